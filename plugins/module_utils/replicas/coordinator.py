@@ -34,6 +34,7 @@ class Coordinator:
         self._name = name
         # {host: since when this one knows of its refusal}
         self._refused: dict[str, float] = {}
+        self._lost: frozenset[str] = frozenset()
 
     def run(self, hosts: Hosts) -> None:
         """Does nothing unless this host coordinates. Raises as the store does."""
@@ -65,6 +66,10 @@ class Coordinator:
     def _candidates(self, found: ReplicaSet, hosts: Hosts) -> dict[str, str]:
         """As placement.filled expects them."""
         core, now = self._core, self._core.clock.monotonic()
+        if hosts.lost - self._lost:
+            # An old refusal must not delay a failover.
+            self._refused = dict.fromkeys(found.refused, now - 2 * _AGAIN_S)
+        self._lost = hosts.lost
         self._refused = {host: self._refused.get(host, now) for host in found.refused
                          if host not in found.replicas and host in hosts.normal}
         if not placement.missing(found, hosts) or hosts.normal <= found.replicas.keys():

@@ -6,11 +6,12 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.errors import MoveRefused, ScaleRefused, UnknownWorkload
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError, MoveRefused, ScaleRefused, UnknownWorkload
+from simulator.fake_images import image_of
 from simulator.fixtures import project
 from simulator.fixtures.exclusive import power_off, power_on
 from simulator.fixtures.metrics import number
-from simulator.fixtures.replicas import boxes, deploy, fleet_with_replicas, healthy, rows, settle
+from simulator.fixtures.replicas import PORTS, boxes, deploy, fleet_with_replicas, healthy, rows, set_of, settle
 from simulator.fleet import Fleet, SimulatedHost
 
 
@@ -201,3 +202,31 @@ def test_released_replicas_keep_running():
     fleet["h1"].call("workload.set", state="released", name="shop")
     fleet.run(90)
     assert (fleet.copies("shop"), rows(fleet)) == (before, {})
+
+
+def test_the_original_container_stays_until_its_files_are_put_aside(monkeypatch):
+    def full_disk(*_arguments):
+        raise FilesError("No space left on device")
+
+    fleet = fleet_with_replicas()
+    (original,) = boxes(fleet["h1"])
+    with monkeypatch.context() as patch:
+        patch.setattr(fleet["h1"].watcher.workloads.data.aside, "keep_layers", full_disk)
+        fleet["h2"].call("drain.start", host="h1")
+        fleet.run(50)
+        assert [each["Id"] for each in boxes(fleet["h1"])] == [original["Id"]]
+        assert "No space left on device" in fleet["h1"].watcher.drain.message
+    fleet.run_until(lambda: not boxes(fleet["h1"]), 60)
+
+
+def test_a_host_that_has_refused_a_replica_is_asked_again_after_a_loss():
+    fleet = Fleet()
+    fleet["h2"].engine.add_image(image_of("web:1"))
+    other = fleet["h2"].engine.run("other", "web:1", {}, PortBindings=PORTS)
+    fleet.run(3)
+    deploy(fleet["h1"], label="3")
+    fleet.run(25)
+    assert list(set_of(fleet).refused) == ["h2"]
+    fleet["h2"].engine.remove_running(other)
+    power_off(fleet["h1"])
+    fleet.run_until(lambda: "h2" in healthy(fleet), 20)

@@ -43,6 +43,8 @@ from .readiness import Readiness
 _QUIET_S = 3.0
 # A command that has not renewed its hold for so long has ended.
 _HOLD_S = 90.0
+# Pause after a removal has failed. Meanwhile the set shows the reason.
+_AGAIN_S = 30.0
 
 
 class Agent:
@@ -64,6 +66,7 @@ class Agent:
             self._containers.prepare, lambda call: jobs.start('prepare ' + name, call), core.clock)
         # {what is watched: (its last value, since when)}
         self._since: dict[str, tuple[object, float]] = {}
+        self._again_at = 0.0
         self.state = ''
 
     def run(self, hosts: Hosts) -> bool:
@@ -171,7 +174,8 @@ class Agent:
             if own.state == PLANNED:
                 self._set(own, state=REFUSED, reason=str(exc))
                 return
-            has_started, reason = False, 'cannot be replaced: %s' % exc
+            self._again_at = self._core.clock.monotonic() + _AGAIN_S * own.leaves
+            has_started, reason = False, _refusal(own, exc)
         workload = containers.find()
         is_old = workload is not None and not containers.is_made_for(workload, own)
         self._set(own, state=STARTING if has_started else UNHEALTHY, reason=reason,
@@ -243,6 +247,8 @@ class Agent:
     def _take_turn(self, found: ReplicaSet, own: Replica, workload: Any, hosts: Hosts) -> bool:
         """Withdraw the replica if it has to leave, is outdated or is gone. Returns as ``run``."""
         core = self._core
+        if workload is not None and core.clock.monotonic() < self._again_at:
+            return False
         # A version that was never healthy stays as it is, with its logs.
         is_gone = own.state == UNHEALTHY and own.version == (found.proven or None) and (
             workload is None or ids_of(workload) != own.containers or workload.state not in UP)
@@ -258,8 +264,7 @@ class Agent:
         except ScaleRefused as exc:
             # Figures in the reason change all the time.
             if without_figures(str(exc)) not in without_figures(own.reason):
-                self._set(own, reason='cannot be %s: %s' % (
-                    'removed' if own.leaves else 'replaced', exc))
+                self._set(own, reason=_refusal(own, exc))
             return False
         if is_gone:
             self._set(own, state=WITHDRAWN, revision=found.revision, reason='')
@@ -268,6 +273,10 @@ class Agent:
                 now.changed(core.host, reason=''), core.host, hosts.alive)
                 if now.version == found.version else now)
         return False
+
+
+def _refusal(own: Replica, error: Exception) -> str:
+    return 'cannot be %s: %s' % ('removed' if own.leaves else 'replaced', error)
 
 
 def _is_released(workload: Any, row: Any) -> bool:

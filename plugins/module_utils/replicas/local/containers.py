@@ -139,7 +139,10 @@ class Containers:
             core.shared_networks.left(self._name)
             if for_good and not workload.labels.get(LABEL_MOVE, '').startswith(_MADE):
                 # The original container may hold files that no other replica has.
-                layers.keep(core.workloads, workload.id)
+                reason = layers.keep(core.workloads, workload.id)
+                if reason:
+                    raise ScaleRefused('its files cannot be put aside (%s)' % reason,
+                                       'Save what you need, and remove it with "docker rm".')
             core.workloads.remove(workload.id)
         self.release_row()
 
