@@ -23,7 +23,7 @@ LEVELS = (
     ("names", "model"),
     ("settings",),
     ("lib", "files", "devices", "networking"),
-    ("engine", "rpc", "store", "observability"),
+    ("engine", "rpc", "store", "observability", "hints"),
     ("old_data", "transfer"),
     ("scheduler", "workloads"),
     ("cluster", "monitoring"),
@@ -50,7 +50,7 @@ PURE = (
     "workloads/workload.py", "workloads/start_order.py", "workloads/networks.py", "workloads/data.py",
     "mesh/routes.py", "mesh/ruleset.py", "monitoring/anomaly.py", "monitoring/condition.py", "monitoring/history.py", "migration/state_machine.py",
     "tunnel/paths.py", "tunnel/peers.py", "tunnel/ruleset.py", "balance/offload.py", "balance/rebalance.py",
-    "replicas/placement.py", "replicas/progress.py", "replicas/replica_set.py", "replicas/rollout.py",
+    "replicas/placement.py", "replicas/progress.py", "replicas/replica_set.py", "replicas/rollout.py", "hints/message.py",
 )
 # Clocks, randomness and I/O. A pure file receives such values as arguments.
 IMPURE = {"asyncio", "docker", "cassandra", "datetime", "io", "logging", "os", "pathlib", "random", "secrets", "selectors", "signal",

@@ -21,6 +21,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.watcher.features im
 from simulator.clock import VirtualClock, VirtualTime
 from simulator.engine_socket import EngineSocket
 from simulator.fake_cgroups import FakeCgroups
+from simulator.fake_datagrams import FakeDatagrams
 from simulator.fake_engine import FakeEngine
 from simulator.crash_injection import Crash, Fuse, Guarded, guarded_store
 from simulator.fake_guard import FakeGuard, FakeProcesses
@@ -126,6 +127,7 @@ class SimulatedHost:
         self.pools = {}
         self.hangs = False
         self.alone = False
+        self.blocks_udp = False
         self.guard = FakeGuard(self)
         self.hook = FakeCommand()
         self.boot()
@@ -138,6 +140,7 @@ class SimulatedHost:
             'host': self.name, 'address': self.address, 'contact_points': [self.address], 'settle_s': 2.0,
             'disk_reserve': 0, 'prefetch_s': 0}, **self.settings))
         self.store = self.make_store()
+        self.datagrams = FakeDatagrams(self)
         self.watcher = build(self.outside(settings), self.wake)
 
     def make_store(self):
@@ -151,11 +154,15 @@ class SimulatedHost:
             Guarded(self.transfer, self.fuse), lambda name, size: self.pools.get(name) or self.jobs, FakeEvents(self),
             HostRow(host=self.name, address=self.address, boot_id=self.boot_id, ssh_host_key='ssh-ed25519 AAAA'), lambda: self.disk, self.probe,
             Guarded(self.guard.files, self.fuse), self.host_files, self.netfilter, StrictLog(logging.getLogger('simulator.%s' % self.name), {}),
-            self.hook.run, FakeProcesses(self.engine), self.namespaces, self.tunnel, self.new_id, one_after_the_other)
+            self.hook.run, FakeProcesses(self.engine), self.namespaces, self.tunnel, self.datagrams, self.new_id, one_after_the_other)
 
     def probe(self, address, port):
         """Like detector.probes.probe."""
         return self.fleet.probe(address, port, self)
+
+    def delivers_to(self, there):
+        """Whether a datagram reaches another host."""
+        return not (self.alone or there.alone or there.blocks_udp)
 
     def new_id(self, clock):
         """Like lib.ids.new_id, but the same in every run: ids of the same millisecond decide which move comes first."""

@@ -4,6 +4,7 @@
 """Events tell all hosts that a row has changed, so that they read it at once. They are only hints: hosts always act on the rows."""
 from __future__ import annotations
 
+from ..hints.message import HOSTS, WORKLOADS
 from ..model import EVENT_KINDS, ClusterEvent
 
 JOINED, ADOPTED, RELEASED, MOVED, EFFECTIVE, DOWN, AWAY, BACK, EXPIRED, LEAVING, DRAINED, LEFT = EVENT_KINDS
@@ -12,9 +13,10 @@ OF_HOSTS = frozenset((JOINED, DOWN, AWAY, BACK, EXPIRED, LEAVING, DRAINED, LEFT)
 
 
 class ClusterEvents:
-    """Sends the events of this host and receives those of all hosts, each event once."""
+    """Sends the events of this host and receives those of all hosts, each event once. :param hint: hints.exchange.Hints.broadcast."""
 
-    def __init__(self, store, clock, host, new_id):
+    def __init__(self, store, clock, host, new_id, hint=lambda kind: None):
+        self._hint = hint
         self._store = store
         self._clock = clock
         self._host = host
@@ -25,6 +27,9 @@ class ClusterEvents:
     def send(self, kind, name='', move='', detail=''):
         """Send an event to all hosts."""
         self._store.put_event(ClusterEvent(self._new_id(), kind, self._host, name, move, detail, self._clock.wall()))
+        if kind not in (MOVED, EFFECTIVE):
+            # The end of a move is not urgent: its old host passes connections on.
+            self._hint(HOSTS if kind in OF_HOSTS else WORKLOADS)
 
     def receive(self, overlap_ms=10000):
         """The events that were not received before. The time ranges overlap, because the clocks of the hosts differ."""

@@ -4,6 +4,7 @@
 """Registers the shared state of the fleet: hosts, events, fleet-wide settings and planned maintenance."""
 from __future__ import annotations
 
+from ..hints.message import HOSTS, WORKLOADS
 from ..lib.timestamps import time_of
 from ..observability.hooks import HOST_RETURNED
 from ..observability.prometheus import Gauge
@@ -21,7 +22,7 @@ _EVENTS_S = 5.0
 
 def install(core):
     """Adds ``members``, ``events``, ``config`` and ``drains``."""
-    core.events = ClusterEvents(core.store, core.clock, core.host, core.new_id)
+    core.events = ClusterEvents(core.store, core.clock, core.host, core.new_id, core.hints.broadcast)
     core.drains = Drains(core.store)
     core.members = Membership(core.store, core.clock, core.events, core.me, core.drains)
     core.config = ClusterConfig(core.store)
@@ -45,6 +46,8 @@ def install(core):
 
     core.loop.every(lambda: _MEMBERS_S if core.members.registered else 1.0, 'members', refresh)
     core.loop.every(_EVENTS_S, 'events', receive)
+    core.hints.on(HOSTS, lambda: core.hurry('members', 'drain', 'replicas'))
+    core.hints.on(WORKLOADS, core.look_again)
     core.loop.every(1.0, 'hook', core.hooks.run)
     core.loop.status(lambda: _status(core))
     core.metrics.watch(lambda: _gauges(core))

@@ -4,6 +4,10 @@
 """The heartbeat loop. It runs in its own thread, so that a hanging Docker engine cannot delay heartbeats."""
 from __future__ import annotations
 
+from ..hints.message import HOSTS, MOVES
+
+_AFTER_S = 0.01
+
 
 class HeartbeatRounds:
     """Sends the heartbeat of this host, reads those of the others, and probes the hosts in doubt.
@@ -26,7 +30,14 @@ class HeartbeatRounds:
         if now >= self._due:
             self._due = self._due + period if self._due + period > now else now + period
             self._round()
+            self._align(period)
         return max(0.0, self._due - clock.monotonic())
+
+    def _align(self, period):
+        """Shift the rounds by up to half a period, so that one follows right after the silence of a host has lasted long enough."""
+        ends = [at + self._core.settings.suspect_after_s + _AFTER_S for at in self._core.detector.quiet().values()]
+        end = min((each for each in ends if each > self._due), default=self._due)
+        self._due += (end - self._due + period / 2) % period - period / 2
 
     def _round(self):
         core = self._core
@@ -39,8 +50,8 @@ class HeartbeatRounds:
         own = core.heartbeats.heartbeat_of(core.host)
         if own is not None and own.notified_at != self._notified_at:
             self._notified_at = own.notified_at
-            for task in ('members', 'drain', 'moves'):
-                core.hurry(task)
+            for kind in (HOSTS, MOVES):
+                core.hints.send(core.host, kind)
         for row in core.detector.update():
             self._probes.start('probe %s' % row.host, lambda row=row: core.routes.ask(row))
         suspects = core.detector.suspects()
@@ -48,7 +59,7 @@ class HeartbeatRounds:
             self._suspects = suspects
             if core.members.registered:
                 # Send again at once: the other observer of the suspected host waits for this second opinion.
-                core.heartbeats.send()
+                core.heartbeats.announce()
         alert = core.detector.alert()
         if alert and not core.detector.alerted:
             # Check for moves at once, and often from now on: this host may be the target of a failover.

@@ -11,6 +11,7 @@ from dataclasses import replace
 
 from ..cluster.host_states import LEFT, DOWN, NORMAL
 from ..cluster.lookups import reports_silent_docker
+from ..hints.exchange import HEARTBEAT_S
 from ..names import WITNESS
 from . import backup_hosts, liveness, loss_vote
 from .fault_tolerance import Node
@@ -19,6 +20,8 @@ from .fault_tolerance import Node
 SWEEP_S = 30.0
 # Recompute which hosts this host observes this often: the tokens of a new ring node appear some seconds after the row of its host.
 _BACKUPS_S = 10.0
+# Without direct heartbeats for so long, a host has probably failed.
+QUIET_S = 1.5
 
 
 class FailureDetector:
@@ -44,6 +47,8 @@ class FailureDetector:
         self._in_doubt = self._observed = frozenset()
         self._suspects = ()
         self._backups_due = 0.0
+        # Names of the hosts that observe this one.
+        self.observers = ()
         # The result of ``alert`` in the last heartbeat round.
         self.alerted = False
 
@@ -56,6 +61,7 @@ class FailureDetector:
         now = self._clock.monotonic()
         if now >= self._backups_due:
             self._observed, self._backups_due = frozenset(backup_hosts.observes(self._me, self.places(), self._token_of)), now + _BACKUPS_S
+            self.observers = backup_hosts.backups(self._me, self.places(), self._token_of) if self._membership.own() in self._members() else ()
         down = {(row.host, row.generation) for row in self._membership.hosts() if row.state == DOWN}
         self._down_since = {key: self._down_since.get(key, now) for key in down}
         silent = {row.host for row in self._members() if reports_silent_docker(self._heartbeats.heartbeat_of(row.host))}
@@ -69,6 +75,15 @@ class FailureDetector:
         """Whether a host may be failing or was marked down within the last minute. Other tasks then run more often."""
         now = self._clock.monotonic()
         return bool(self._in_doubt or self.suspects() or any(now - since <= loss_vote.TOGETHER_S for since in self._down_since.values()))
+
+    def quiet(self):
+        """{observed host: the monotonic second of its last direct heartbeat} of those that have shown no sign of life for QUIET_S."""
+        now, found = self._clock.monotonic(), {}
+        for host in self._observed:
+            row, heard_at = self._membership.of(host), (self._heartbeats.missed_at(host) or now) - HEARTBEAT_S
+            if now - heard_at >= QUIET_S and row is not None and liveness.failed_at(self._signs(row), self._suspect_after_s) is not None:
+                found[host] = heard_at
+        return found
 
     def probe_age(self, row):
         """Seconds since the guard of a host last answered, or None."""
@@ -169,7 +184,7 @@ class FailureDetector:
         answers = self._routes.answers_of(row.host)
         # ``listed`` ends the silence of a host that has just returned, before its first new signal.
         return replace(self._heartbeats.signals_of(row.host), probe=liveness.Probed(answers.answered, answers.unanswered),
-                       listed=self._membership.listed(row.host))
+                       listed=self._membership.listed(row.host), missed=self._heartbeats.missed_at(row.host) if row.host in self._observed else None)
 
     def places(self):
         """A backup_hosts.Place for every host that has not left."""

@@ -4,7 +4,11 @@
 """Registers the failure detector: the heartbeat loop and the probes of the other hosts."""
 from __future__ import annotations
 
+import contextlib
+
 from ..cluster.host_states import LEFT, MEMBERS
+from ..errors import StoreError
+from ..hints.message import HEARTBEATS
 from ..observability.prometheus import Gauge
 from ..store import last_repair
 from ..store.partitioner import token_of
@@ -12,6 +16,9 @@ from .controller import HeartbeatRounds
 from .detector import FailureDetector
 from .heartbeats import Heartbeats
 from .probes import Routes
+
+# For a task that hints start.
+_RARELY_S = 3600.0
 
 
 def install(core):
@@ -22,7 +29,7 @@ def install(core):
 
     probes = core.pool('probes', 4)
     core.routes = Routes(core.settings.guard_port, core.clock, core.probe)
-    core.heartbeats = Heartbeats(core.store, core.api, core.clock, core.settings, core.me.boot_id, core.version, observations)
+    core.heartbeats = Heartbeats(core.store, core.api, core.clock, core.settings, core.me.boot_id, core.version, observations, core.hints)
     core.detector = FailureDetector(core.heartbeats, core.routes, core.members, core.clock, core.settings, token_of)
 
     def measure():
@@ -30,7 +37,16 @@ def install(core):
         others = [row for row in core.members.hosts() if row.host != core.host and row.state in MEMBERS]
         probes.start('routes', lambda: core.routes.measure(others))
 
+    def read_news():
+        # The next round reads them again, and reports the error.
+        with contextlib.suppress(StoreError):
+            core.heartbeats.read_news()
+            core.hurry('failover', 'replicas', 'shared networks')
+
     core.loop.apart('heartbeats', HeartbeatRounds(core, probes).tend)
+    core.loop.apart('direct heartbeats', lambda: core.hints.beat(core.detector.observers))
+    core.loop.every(_RARELY_S, 'news', read_news, core.pool('news', 1))
+    core.hints.on(HEARTBEATS, lambda: core.hurry('news'))
     core.loop.every(lambda: core.settings.probe_s if len(core.members.hosts()) > 1 else 1.0, 'routes', measure)
     core.loop.status(lambda: _status(core))
     core.metrics.watch(lambda: _gauges(core))
@@ -53,6 +69,8 @@ def _gauges(core):
         ((row.host, core.detector.judgement(row).status), 1) for row in rows if row.state != LEFT))
     yield Gauge('ringfleet_host_suspected', 'Whether this host suspects another one.', ('host',), tuple(
         ((row.host,), row.host in suspects) for row in rows if row.state in MEMBERS))
+    yield Gauge('ringfleet_host_heard_directly', 'Whether the UDP messages of another host arrive here.', ('host',), tuple(
+        ((row.host,), core.hints.hears(row.host)) for row in rows if row.state in MEMBERS and row.host != core.host))
     yield Gauge('ringfleet_detector_suspended', 'Whether the failure detector of this host is suspended, for example after a pause.', (),
                 (((), bool(core.detector.detector_suspended())),))
     yield Gauge('ringfleet_host_heartbeat_age_seconds', 'Seconds since the heartbeat of a host last changed.', ('host',), _known(ages))

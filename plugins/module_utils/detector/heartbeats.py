@@ -6,8 +6,10 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ..cluster.host_states import LEFT
+from ..cluster.host_states import DOWN, LEFT
 from ..errors import StoreUnavailable
+from ..hints.exchange import HEARTBEAT_S, Peer
+from ..hints.message import HEARTBEATS
 from ..model import Heartbeat
 from .clock_skew import Reading, Skews, is_off
 from .liveness import OVERRUN_S, Reads, Signs, stalled
@@ -19,10 +21,11 @@ class Heartbeats:
     :param store: Store. :param registry: rpc Registry, for the methods ``load.host`` and ``load.reports``.
     :param clock: ``monotonic()`` seconds, ``wall()`` milliseconds.
     :param observations: function that returns further fields of the Heartbeat by name: route times, suspects, why the detector is suspended.
-    :param settings: for ``host``, ``heartbeat_s`` and ``suspect_after_s``.
+    :param settings: for ``host``, ``heartbeat_s`` and ``suspect_after_s``. :param hints: hints.exchange.Hints.
     """
 
-    def __init__(self, store, registry, clock, settings, boot_id, version, observations):
+    def __init__(self, store, registry, clock, settings, boot_id, version, observations, hints):
+        self._hints = hints
         self._store = store
         self._registry = registry
         self._clock = clock
@@ -31,7 +34,7 @@ class Heartbeats:
         self._boot_id = boot_id
         self._version = version
         self._observations = observations
-        self._started_at = clock.wall()
+        self._started_at = hints.started_at
         self._counter = 0
         # Names of the reports in the table, None before they were read.
         self._shared = None
@@ -50,6 +53,18 @@ class Heartbeats:
                               self._registry.call('load.host'), **self._observations())
         self._store.put_heartbeat(heartbeat)
         return heartbeat
+
+    def announce(self):
+        """Write a heartbeat with news, and ask the other hosts to read it now."""
+        self.send()
+        self._hints.broadcast(HEARTBEATS)
+
+    def read_news(self):
+        """Read the content of the heartbeats between two rounds. Only the rounds count for liveness, because its rules need evenly spaced reads."""
+        for heartbeat in self._store.heartbeats():
+            last = self._heartbeats.get(heartbeat.host)
+            if last is not None and _is_later(heartbeat, last):
+                self._heartbeats[heartbeat.host] = heartbeat
 
     def share(self):
         """Write the load reports of this host and delete those of workloads that are gone."""
@@ -85,9 +100,12 @@ class Heartbeats:
         for row in hosts:
             self._signs.setdefault(row.host, Signs(listed=now))
         for heartbeat in heartbeats:
-            self._heartbeats[heartbeat.host] = heartbeat
+            if not _is_later(self._heartbeats.get(heartbeat.host, heartbeat), heartbeat):
+                self._heartbeats[heartbeat.host] = heartbeat
             signs = self._signs.get(heartbeat.host, Signs(listed=now))
             self._signs[heartbeat.host] = replace(signs, heartbeat=signs.heartbeat.seen((heartbeat.started_at, heartbeat.counter), now))
+        self._hints.set_peers({row.host: Peer(row.address, self._heartbeats[row.host].started_at)
+                               for row in hosts if row.host != self._host and row.host in self._heartbeats and row.state != DOWN})
         try:
             self._endpoints = {each.address: each for each in self._store.gossip()}
         except StoreUnavailable:
@@ -123,6 +141,11 @@ class Heartbeats:
         """The Signs of a host, without its probe."""
         return self._signs.get(host, Signs())
 
+    def missed_at(self, host):
+        """The monotonic second at which the next direct heartbeat of a host is or was due. None if it has sent none."""
+        heard_at = self._hints.heard_at(host)
+        return None if heard_at is None else heard_at + HEARTBEAT_S
+
     def clock_ahead_s(self, host):
         """Seconds by which the clock of a host is at least ahead of this one; negative if it is behind, 0 if neither is certain, None if unknown."""
         return 0.0 if host == self._host else self._skews.ahead_s(host, self._clock.monotonic(), self._suspect_after_s)
@@ -135,3 +158,7 @@ class Heartbeats:
     def reads(self):
         """The Reads of this host so far."""
         return self._reads
+
+
+def _is_later(heartbeat, other):
+    return heartbeat.started_at == other.started_at and heartbeat.counter > other.counter

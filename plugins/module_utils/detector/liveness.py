@@ -32,6 +32,7 @@ OVERRUN_S = 2.0
 # Reads come some milliseconds early or late, and a probe starts some milliseconds after its read. Without this allowance, a silence that is short by
 # that little would have to wait for one more heartbeat.
 JITTER_S = 0.25
+_RELAY_S = 2.5
 
 
 @dataclass(frozen=True)
@@ -65,11 +66,26 @@ class Probed:
 
 @dataclass(frozen=True)
 class Signs:
-    """The signals of one host. ``listed``: when this host first read the present generation and boot of the other."""
+    """The signals of one host. ``listed``: when this host first read the present generation and boot of the other.
+
+    ``missed``: when its next direct heartbeat is or was due, None if this host gets none.
+    """
     heartbeat: Signal = Signal()
     gossip: Signal = Signal()
     probe: Probed = Probed()
     listed: float = None
+    missed: float = None
+
+
+def failed_at(signs, suspect_after_s):
+    """When a host has failed, by its direct heartbeats. None if another signal shows that it was alive later.
+
+    Heartbeat and gossip pass through other ring nodes, so they may still change for a moment after the failure.
+    """
+    if signs.missed is None or signs.probe.answered is None or signs.probe.answered > signs.missed:
+        return None
+    latest = signs.missed + min(_RELAY_S, suspect_after_s / 2)
+    return signs.missed if all(each.changed is not None and each.changed <= latest for each in (signs.heartbeat, signs.gossip)) else None
 
 
 def stalled(signs, now, after_s):
@@ -152,12 +168,15 @@ def judge(signs, reads, now, suspect_after_s, maintenance_s=0.0):
         return Judgement(UNJUDGED)
     silences = {HEARTBEAT: _silence(signs.heartbeat.changed, signs, reads), GOSSIP: _silence(signs.gossip.changed, signs, reads),
                 PROBE: 0.0 if signs.probe.unanswered is None else _silence(signs.probe.unanswered, signs, reads)}
+    failed = failed_at(signs, suspect_after_s) if signs.probe.unanswered is not None else None
+    if failed is not None:
+        silences = {name: max(silence, _silence(failed, signs, reads)) for name, silence in silences.items()}
     silent = tuple(name for name, silence in silences.items() if _established(silence, suspect_after_s))
     answered = None if signs.probe.unanswered is not None else signs.probe.answered
     alive = any(_is_recent(when, reads, suspect_after_s) for when in (signs.heartbeat.advanced, signs.gossip.advanced, answered))
     if not silent:
         return Judgement(ALIVE if alive else UNJUDGED, alive=alive)
-    since = min(silences[name] for name in silent)
+    since, alive = min(silences[name] for name in silent), alive and len(silent) < len(silences)
     if maintenance_s > 0:
         return Judgement(IN_MAINTENANCE, since, silent, alive)
     status = DOWN if len(silent) == len(silences) else ', '.join(_SILENT_STATUS[name] for name in silent)

@@ -4,6 +4,8 @@
 """Finds the open moves of this host and advances each in its own job, outside the watcher's loop."""
 from __future__ import annotations
 
+import math
+
 from ..errors import ProtocolError, RingfleetError, StoreError
 from ..lib.notes import Notes
 from ..names import is_replica
@@ -38,6 +40,7 @@ class MigrationController:
         self._source = Source(parts)
         self._target = Target(parts)
         self._open = ()
+        self._listed, self._listed_at = {}, -math.inf
         self.requests = ()
         self._waiting = Notes()
         self._acted = Notes()
@@ -70,11 +73,20 @@ class MigrationController:
         """What a move waits for on this host, or ''."""
         return self._waiting.get(ident, _NOTHING).reason
 
-    def poll(self):
-        """Find the open moves and start a job for each one that has none."""
+    def list_changed(self):
+        """Read the list of open moves at the next poll."""
+        self._listed_at = -math.inf
+
+    def poll(self, valid_s=0.0):
+        """Find the open moves and start a job for each one that has none. :param valid_s: how old their list may be."""
         try:
-            listed = self._parts.store.open_moves(self._parts.host)
+            if self._parts.clock.monotonic() - self._listed_at >= valid_s:
+                # Before the read, so that a change during the read causes another one.
+                self._listed_at = self._parts.clock.monotonic()
+                self._listed = self._parts.store.open_moves(self._parts.host)
+            listed = self._listed
         except StoreError:
+            self.list_changed()
             for ident in self._source.stops.moves:
                 self._jobs.start('move ' + ident, lambda ident=ident: self._start_again(ident))
             raise

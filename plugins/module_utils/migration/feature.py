@@ -4,6 +4,7 @@
 """Sets up moves, the scheduler, and requests between hosts, which are stored in the same table as moves."""
 from __future__ import annotations
 
+from ..hints.message import MOVES
 from ..lib.ids import made_at
 from ..observability.hooks import FAILOVER_DONE
 from ..observability.prometheus import Gauge
@@ -18,6 +19,8 @@ from .controller import MigrationController
 
 # Seconds between checks for moves if none is open. The heartbeat loop triggers a check when another host adds one.
 _IDLE_S = 10.0
+# While hints arrive from all hosts, the list of open moves is read only this often, in case one was lost.
+_LOST_HINT_S = 1.0
 
 
 def install(core):
@@ -42,13 +45,15 @@ def install(core):
 
     def poll():
         before = core.migrations.open
-        if set(before) - set(core.migrations.poll()):
+        if set(before) - set(core.migrations.poll(_LOST_HINT_S if core.hints.hears_all() else 0.0)):
             core.reconciler.dirty = True
             core.loop.hurry('drain')
         requests.run(core.migrations.requests)
         core.load.note_work()
 
     core.loop.every(lambda: settings.poll_busy_s if core.migrations.open or core.detector.alerted else _IDLE_S, 'moves', poll)
+    core.hints.on(MOVES, core.migrations.list_changed)
+    core.hints.on(MOVES, lambda: core.hurry('moves'))
     core.loop.status(lambda: ['moves open: %s' % ', '.join(core.migrations.open)] if core.migrations.open else [])
     core.busy.append(lambda: ('a move',) if core.migrations.active else ())
     core.metrics.watch(lambda: _gauges(core))

@@ -45,7 +45,7 @@ class Replicas:
 
     def __init__(self, core: Any) -> None:
         self._core = core
-        self.sets = Sets(core.store, core.clock, core.lock(), core.heartbeats.send)
+        self.sets = Sets(core.store, core.clock, core.lock(), core.heartbeats.announce)
         self._jobs, self._readers = core.pool('replicas', 16), core.pool('replica sets', 2)
         self._preparations = core.pool('preparations', 4)
         self._applications: dict[str, _Application] = {}
@@ -78,7 +78,8 @@ class Replicas:
             frozenset(host for host in states if states[host] == NORMAL) - lost,
             frozenset(host for host in states if states[host] in PARTING) - lost, lost,
             frozenset(host for host in states.keys() - lost - silent
-                      if HEARTBEAT not in core.heartbeats.stalled(host)), silent)
+                      if HEARTBEAT not in core.heartbeats.stalled(host)),
+            silent.union(core.detector.quiet()))
 
     def run(self) -> None:
         """Start the jobs that are due. Asks neither the ring nor Docker itself."""

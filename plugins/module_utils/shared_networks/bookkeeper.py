@@ -114,8 +114,11 @@ class Bookkeeper:
         if after != before or after.host_number >= most:
             if not 0 <= after.host_number < most:
                 after = replace(after, host_number=self._new_number(most))
-            self.mine = after = replace(after, number=before.number + 1)
+            after = replace(after, number=before.number + 1)
             self._books.write(host, self._seal(host, after))
+            # Only now, so that a failed write is repeated.
+            self.mine = after
+            self._core.heartbeats.announce()
         return after, containers
 
     def _containers(self, elsewhere: set[str]) -> tuple[dict[str, Any], set[str]]:

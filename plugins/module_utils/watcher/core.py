@@ -10,6 +10,8 @@ from __future__ import annotations
 import threading
 from dataclasses import dataclass
 
+from ..hints.exchange import Hints
+from ..hints.store import HintingStore
 from ..lib.ids import new_id
 from ..lib.workers import for_each
 from ..observability.hooks import Hooks
@@ -32,7 +34,7 @@ class Outside:
     ``netfilter``: mesh.netfilter.Netfilter. ``namespaces``: shared_networks.namespaces.Namespaces.
     ``host_files``: workloads.host_files.HostFiles. ``for_each``: lib.workers.for_each.
     ``run_command``: observability.hooks.run_command. ``processes``: guard.processes.Processes. ``new_id(clock)``: lib.ids.new_id.
-    ``lock()``: a new lock for jobs of ``pool``. ``tunnel_device``: tunnel.device.Device.
+    ``lock()``: a new lock for jobs of ``pool``. ``tunnel_device``: tunnel.device.Device. ``datagrams``: hints.udp.Datagrams.
     """
     settings: object
     key: bytes
@@ -54,6 +56,7 @@ class Outside:
     processes: object
     namespaces: object
     tunnel_device: object
+    datagrams: object
     new_id: object = new_id
     for_each: object = for_each
     lock: object = threading.Lock
@@ -96,7 +99,8 @@ class Core:
         self.metrics = Metrics()
         # What this host finds wrong with itself. Every host shows it.
         self.own_problems = OwnProblems()
-        self.store = InstrumentedStore(outside.store, outside.clock, self.metrics)
+        self.hints = Hints(self.host, self.key, outside.datagrams, self.clock)
+        self.store = HintingStore(InstrumentedStore(outside.store, outside.clock, self.metrics), self.hints)
         self.loop = Loop(outside.clock, self.metrics, outside.log)
         # Methods for this host's socket, and methods that other hosts call.
         self.api, self.peer_api = Registry(), Registry()
@@ -108,9 +112,10 @@ class Core:
         """A new unique id. Ids sort by time of creation."""
         return self._outside.new_id(self.clock)
 
-    def hurry(self, task):
-        """Run a task of the loop at once."""
-        self.loop.hurry(task)
+    def hurry(self, *tasks):
+        """Run tasks of the loop at once."""
+        for task in tasks:
+            self.loop.hurry(task)
         self._wake()
 
     def look_again(self):

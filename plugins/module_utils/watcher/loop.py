@@ -35,6 +35,8 @@ class _Task:
     jobs: object = None
     due: float = 0.0
     ended: float = 0.0
+    # It was hurried while its job ran, which may have missed the cause. The end of the job starts the next cycle.
+    again: bool = False
 
 
 class Loop:
@@ -108,13 +110,14 @@ class Loop:
         for task in self._tasks:
             now = self._clock.monotonic()
             retries = now - task.ended >= _AGAIN_S and self._failures.get(task.name) is not None
-            if task.due > now + _TOGETHER_S and task.name not in self._hurried and not retries:
+            is_hurried = task.again or task.name in self._hurried
+            if task.due > now + _TOGETHER_S and not is_hurried and not retries:
                 continue
             self._hurried.discard(task.name)
             if task.jobs is None:
                 self._run(task)
             else:
-                task.jobs.start(task.name, lambda task=task: self._run(task))
+                task.again = not task.jobs.start(task.name, lambda task=task: self._run(task)) and is_hurried
             # After the run, because it may change the period: the check that finds a new move must soon be followed by the next one.
             period = task.period()
             planned = min(task.due, now) + period

@@ -26,6 +26,7 @@ from ..errors import ConfigError, EngineError, RingfleetError
 from ..files.write_watch import WriteWatch
 from ..guard.orders import Post
 from ..guard.processes import Processes
+from ..hints.udp import Datagrams
 from ..lib.clock import SystemClock
 from ..lib.workers import Workers, Repeater, report_bug
 from ..mesh.netfilter import Netfilter
@@ -103,7 +104,7 @@ def _build_core(settings, secrets, log, wake, make_store):
     post = Post(settings.guard_orders_file, settings.guard_receipt_file)
     core = build(Outside(settings, secrets.seal_key, clock, store, engine, Cgroups(), transfer, lambda name, size: Workers(name, size, on_bug, wake),
                          events, me, free_disk, probe, post, HostFiles(settings.state_dir, WriteWatch()), Netfilter(), log, run_command,
-                         Processes(), Namespaces(), Device()), wake)
+                         Processes(), Namespaces(), Device(), Datagrams(settings.address, settings.guard_port)), wake)
     return core, on_bug
 
 

@@ -202,6 +202,10 @@ class SeededHost(SimulatedHost):
         self.sleep(TIMEOUT_S)
         return Probe(error='no answer')
 
+    def delivers_to(self, there):
+        fleet = self.fleet
+        return not (there.frozen or there.watcher_frozen) and fleet.links.open(PROBE, self.name, there.name) and fleet.chance.random() >= fleet.udp_loss
+
     def reaches(self, address):
         """Whether an image can be sent to the host with this address."""
         there = self.fleet.by_address[address]

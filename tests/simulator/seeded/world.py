@@ -42,6 +42,8 @@ class SeededFleet:
         self.files = {}
         self.uncommitted = {}
         self.outage = 0
+        # The share of the datagrams that are lost.
+        self.udp_loss = (0.0, 0.0, 0.0, 0.3, 1.0)[seed % 5]
         self.latest_s = 10.0
         self.hosts = {}
         self.links = Links(self.hosts, seed)

@@ -1,0 +1,42 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Sends a hint after each write to the ring that another host waits for."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from .exchange import Hints
+from .message import HOSTS, MOVES
+
+
+class HintingStore:
+    """Wraps a store.interface.Store, which describes the methods."""
+
+    def __init__(self, store: Any, hints: Hints) -> None:
+        self._store = store
+        self._hints = hints
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._store, name)
+
+    def put_move(self, ident: str, to: str = '', changed_at: int = 0, **columns: Any) -> None:
+        """Write a step of a move."""
+        self._store.put_move(ident, to, changed_at, **columns)
+        self._hints.send(to, MOVES)
+
+    def index_move(self, host: str, ident: str, name: str = '') -> None:
+        """Add an open move."""
+        self._store.index_move(host, ident, name)
+        self._hints.send(host, MOVES)
+
+    def unindex_move(self, host: str, ident: str) -> None:
+        """Remove an open move."""
+        self._store.unindex_move(host, ident)
+        self._hints.send(host, MOVES)
+
+    def notify(self, host: str) -> None:
+        """Make a host read its own row."""
+        self._store.notify(host)
+        self._hints.send(host, HOSTS)
