@@ -26,7 +26,7 @@ class Context:
     ``ended(what, outcome)`` is called when the source's part of a move ends: ``what`` is the MovePlan, or the MoveRequest if there is no plan;
     ``outcome`` is done, unhealthy, aborted or refused. ``gate``: leases.start_gate.StartGate, which starts exclusive workloads.
     ``decisions``: scheduler.decision_log.DecisionLog. ``mesh``: mesh.controller.Mesh. ``shared_networks``: shared_networks.controller.SharedNetworks.
-    ``giving_away``: leases.giving_away.GivingAway.
+    ``giving_away``: leases.giving_away.GivingAway. ``store``: store.recent_rows.RecentRows.
     Locks: ``choosing`` is held while a target is chosen, ``pausing`` while a workload is paused for a standby copy.
     """
     host: str

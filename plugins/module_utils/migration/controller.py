@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import math
+from functools import partial
 
 from ..errors import ProtocolError, RingfleetError, StoreError
 from ..lib.notes import Notes
@@ -96,7 +97,8 @@ class MigrationController:
         self._acted.retain(self._open)
         # The moves that wait for their turn are checked at once when one has ended.
         has_ended = self._source.turns.ended != self._turns_ended
-        self._checked.retain([ident for ident in self._open if not (has_ended and self.waiting(ident) == ITS_TURN)])
+        self._checked.retain(self._open)
+        self._parts.store.retain(self._open)
         self._turns_ended = self._source.turns.ended
         self._source.stops.retain(self._open)
         now = self._parts.clock.monotonic()
@@ -106,7 +108,8 @@ class MigrationController:
             at, before = self._checked.get(ident, (0.0, None))
             others_turn = self._waiting.get(ident, _NOTHING).name == state_machine.WAIT_FOR_OTHER
             due = now - at >= (_LONGEST_PAUSE_S if others_turn else min(_PAUSE_S, self.waited_s(ident) / 2))
-            if (due or listed[ident] != before) and self._jobs.start('move ' + ident, lambda ident=ident: self.advance(ident)):
+            due = due or has_ended and self.waiting(ident) == ITS_TURN
+            if (due or listed[ident] != before) and self._jobs.start('move ' + ident, partial(self.advance, ident, listed[ident] != before)):
                 self._checked.put(ident, (now, listed[ident]))
         return self._open
 
@@ -118,13 +121,16 @@ class MigrationController:
         except RingfleetError as exc:
             self._log.warning('move %s: its workload was not started again: %s', ident, exc)
 
-    def advance(self, ident):
-        """Take the steps of a move that are possible now. Can be repeated after a crash at any point."""
+    def advance(self, ident, has_changed=True):
+        """Take the steps of a move that are possible now. Can be repeated after a crash at any point. :param has_changed: by the other host."""
+        if has_changed:
+            self._parts.store.forget(ident)
         for _step in range(_STEPS_PER_JOB):
             try:
                 action = self._one(ident)
             except RingfleetError as exc:
                 # Not fatal, even if the engine refused: the next job decides again by the state that it finds.
+                self._parts.store.forget(ident)
                 self._waiting.put(ident, state_machine.Action(state_machine.WAIT, str(exc)))
                 self._log.warning('move %s: %s', ident, exc)
                 return
@@ -137,7 +143,7 @@ class MigrationController:
                 return
 
     def _one(self, ident):
-        move = self._parts.store.move(ident)
+        move = self._parts.store.recent_move(ident)
         if move is None:
             self._parts.store.unindex_move(self._parts.host, ident)
             return state_machine.Action(state_machine.CLOSE, 'its record has expired')
@@ -162,7 +168,7 @@ class MigrationController:
             action = self._source.advance(move, plan)
             if plan.target != self._parts.host or action.name not in (*state_machine.WAITS, state_machine.CLOSE):
                 return action
-            move = self._parts.store.move(ident)
+            move = self._parts.store.recent_move(ident)
         if plan.target != self._parts.host:
             self._parts.store.unindex_move(self._parts.host, ident)
             return state_machine.Action(state_machine.CLOSE, 'another host coordinates this failover now')

@@ -11,6 +11,7 @@ from ..observability.prometheus import Gauge
 from ..rpc.peers import PeerRequests
 from ..scheduler.cooldown import DOWN
 from ..scheduler.decision_log import DecisionLog
+from ..store.recent_rows import RecentRows
 from . import state_machine
 from .api import MigrationApi
 from .cluster_snapshot import ClusterSnapshot
@@ -37,8 +38,8 @@ def install(core):
                 core.hooks.tell(FAILOVER_DONE, what.source, what.name, what.target, outcome)
 
     core.move_context = Context(
-        core.host, settings, core.store, core.engine, core.workloads, core.records, core.clock, core.key, core.transfer, core.events, core.new_id,
-        core.load.host, core.free_disk, core.load.report, core.members.hosts, core.scheduler, ended, core.start_gate, core.decisions, core.mesh,
+        core.host, settings, RecentRows(core.store, core.clock), core.engine, core.workloads, core.records, core.clock, core.key, core.transfer, core.events,
+        core.new_id, core.load.host, core.free_disk, core.load.report, core.members.hosts, core.scheduler, ended, core.start_gate, core.decisions, core.mesh,
         core.shared_networks, core.giving_away, core.lock(), core.lock())
     core.migrations = MigrationController(core.move_context, core.pool('moves', 32), core.log)
     requests = PeerRequests(core.store, core.clock, core.peer_api, core.host, core.pool('requests', 4), core.log)

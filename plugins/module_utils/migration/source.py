@@ -80,7 +80,7 @@ class Source:
 
     def advance(self, move, plan):
         """Take the next Action and return it."""
-        row = self._parts.store.read(WorkloadRow, plan.name)
+        row = self._parts.store.recent_workload(plan)
         self._parts.mesh.update(row)
         copy = self._watch.copy(plan.instance, plan)
         if not state_machine.claimed(plan, row) or state_machine.committed(plan, row):

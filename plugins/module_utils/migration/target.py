@@ -55,7 +55,7 @@ class Target:
         :param waited_s: seconds since the move last took a step on this host.
         """
         parts, plan = self._parts, as_target(plan)
-        row = parts.store.read(WorkloadRow, plan.name)
+        row = parts.store.recent_workload(plan)
         parts.mesh.update(row)
         copy = self._watch.copy_of_move(plan)
         needs_image = copy.state == 'absent' and move.target_step in (state_machine.ADMITTED, state_machine.IMAGE_WANTED, state_machine.IMAGE_READY)
