@@ -7,7 +7,16 @@
     - name: Check the applications of the host
       ringfleet.core.workload_check:
       register: check_result
+      when: not ringfleet_witness | default(false) | bool
 
     - name: Show the result
       ansible.builtin.debug:
-        msg: "{{ check_result.workloads | map(attribute='text') | list or ['This host has no containers.'] }}"
+        msg: "{{ check_result.workloads | default([]) | map(attribute='text') | list or ['This host has no containers.'] }}"
+
+    # On the next host, because a machine often cannot reach its own management board.
+    - name: Test the fence agent of the host
+      ringfleet.core.fence_check:
+        agent: "{{ ringfleet_fence.agent | default('') }}"
+        parameters: "{{ ringfleet_fence | dict2items | rejectattr('key', 'equalto', 'agent') | items2dict }}"
+      delegate_to: "{{ (ansible_play_hosts * 2)[ansible_play_hosts.index(inventory_hostname) + 1] }}"
+      when: ringfleet_fence | default({}) | length > 0

@@ -31,6 +31,7 @@ member_tunnel_encryption_port: "{{ ringfleet_tunnel_encryption_port | default(90
 member_metrics_address: "{{ ringfleet_metrics_address | default('127.0.0.1') }}"
 member_metrics_port: "{{ ringfleet_metrics_port | default(9044) | int }}"
 member_hook_command: "{{ ringfleet_hook_command | default([]) }}"
+member_fence: "{{ ringfleet_fence | default({}) }}"
 member_watcher_settings: "{{ ringfleet_settings | default({}) }}"
 member_repair_calendar: "{{ ringfleet_repair_calendar | default('') }}"
 member_wheels: "{{ ringfleet_wheels | default('') }}"

@@ -96,6 +96,10 @@ class NetworkError(RingfleetError):
     """The packet filter of this host cannot be changed or read."""
 
 
+class FenceError(RingfleetError):
+    """A fence agent has failed, or its answer cannot be true."""
+
+
 class InvalidName(RingfleetError):
     """A name breaks the rules for names."""
 

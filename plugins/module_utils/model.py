@@ -100,7 +100,7 @@ class HostLoad(FromDict):
 
     ``overloaded``: why it is overloaded. ``unjudged``: why there is no verdict now. ``problems``: what is wrong. ``states``: {workload: not running}.
     ``rehearsed``, ``shared``: numbers for store/host_values.py, 0 for none. ``addresses``: others than in its HostRow. ``tunnel_key``: its public key.
-    ``replicas``: {application: revision} of the ReplicaSets that it has just written.
+    ``replicas``: {application: revision} of the ReplicaSets that it has just written. ``fence_agent``: a number like ``shared``.
     """
     cpu_capacity: float = 0.0
     cpu_used: float = 0.0
@@ -122,6 +122,7 @@ class HostLoad(FromDict):
     addresses: tuple = ()
     tunnel_key: str = ''
     replicas: dict = field(default_factory=dict)
+    fence_agent: int = 0
 
     @property
     def cpu_free(self):

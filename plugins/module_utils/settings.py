@@ -53,7 +53,7 @@ KEYS = {
     'tunnel_port': Key(int, 9045, 0, 'UDP port of the tunnel between the hosts, 0 for none'),
     'tunnel_range': Key(str, tunnel_range.DEFAULT, about='addresses that containers on shared networks have in the tunnel'),
     'tunnel_encryption_port': Key(int, 9046, 0, 'UDP port of WireGuard, which encrypts the tunnel, 0 for no encryption'),
-    'guard_port': Key(int, 9043, 1, 'port of the guard, the same on every host'),
+    'guard_port': Key(int, 9043, 1, 'TCP port of the guard and UDP port of the watcher, the same on every host'),
     'metrics_address': Key(str, '127.0.0.1', about='address at which metrics are served'),
     'metrics_port': Key(int, 9044, 0, 'port for metrics, 0 to switch them off'),
     'ssh_port': Key(int, 22, 1, 'port of the SSH server that receives images'),
@@ -106,10 +106,11 @@ Settings.__doc__ = """The validated configuration: one field for each of KEYS, l
 
 @dataclass(frozen=True)
 class Secrets:
-    """The password of the store and the sealing key (32 bytes). Must never be logged."""
+    """The password of the store, the sealing key (32 bytes), and the fence agent of this host. Must never be logged."""
     store_user: str
     store_password: str
     seal_key: bytes
+    fence: dict = None
 
     def __repr__(self):
         return 'Secrets(store_user=%r, ...)' % self.store_user
@@ -252,4 +253,4 @@ def load_secrets(path):
         raise ConfigError('%s: seal_key is not valid base64' % path, 'Run ringfleet.core.join again.') from exc
     if len(key) != 32:
         raise ConfigError('%s: seal_key has %d bytes, must have 32' % (path, len(key)), 'Run ringfleet.core.join again.')
-    return Secrets(data['store_user'], data['store_password'], key)
+    return Secrets(data['store_user'], data['store_password'], key, data.get('fence'))

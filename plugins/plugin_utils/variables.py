@@ -13,9 +13,12 @@ import typing
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.module_utils.parsing.convert_bool import BOOLEANS
 
+from ..module_utils.errors import ConfigError
+from ..module_utils.power.agent import options_of
 from .trust import TrustError, check_secret
 
 SECRET = "ringfleet_secret"
+FENCE = "ringfleet_fence"
 
 
 def problems(given: dict[str, typing.Any], spec: dict[str, dict]) -> list[str]:
@@ -34,6 +37,11 @@ def problems(given: dict[str, typing.Any], spec: dict[str, dict]) -> list[str]:
         try:
             check_secret(given[SECRET])
         except TrustError as error:
+            found.append(str(error))
+    if given.get(FENCE) and isinstance(given[FENCE], dict):
+        try:
+            options_of(given[FENCE])
+        except ConfigError as error:
             found.append(str(error))
     return found
 

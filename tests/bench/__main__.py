@@ -11,8 +11,8 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 from bench import (
-    ambassadors, balance, corpus, corpus_moves, decide, downtime, drain, failover, false_loss, fleet, join, move, proxy, replicas, sampling, scale, score,
-    standby, through, watcher,
+    ambassadors, balance, corpus, corpus_moves, decide, downtime, drain, failover, false_loss, fencing, fleet, freezes, join, move, proxy, replicas,
+    sampling, scale, score, standby, through, watcher,
 )
 
 
@@ -43,6 +43,8 @@ BENCHMARKS = {
     "through": Benchmark(through.run, needs_hosts=True),
     "ambassadors": Benchmark(ambassadors.run, needs_hosts=True),
     "false-loss": Benchmark(false_loss.run, needs_hosts=True),
+    "freezes": Benchmark(freezes.run, needs_hosts=True),
+    "fencing": Benchmark(fencing.run, needs_hosts=True),
     "join": Benchmark(join.run, needs_hosts=False),
 }
 

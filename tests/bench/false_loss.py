@@ -9,7 +9,8 @@ import os
 import subprocess
 import sys
 import time
-from contextlib import ExitStack
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
 
 from bench import fleet
 
@@ -22,9 +23,7 @@ def run(hosts: list[str]) -> list[str]:
     """Run one busy process per core next to the lab. Reads the status of every host and the events."""
     cores = os.cpu_count() or 1
     begun, checks, suspected, without_ring = time.time(), 0, 0, 0
-    with ExitStack() as stack:
-        for _core in range(cores):
-            stack.callback(_end, subprocess.Popen([sys.executable, "-c", BUSY]))
+    with busy_cores():
         while time.time() - begun < 60 * MINUTES:
             for host in hosts:
                 # ringfleet exits with 1 if a host is suspected or the ring is unreachable. That is what is counted here, not an error.
@@ -37,6 +36,15 @@ def run(hosts: list[str]) -> list[str]:
     return [f"{cores} busy processes on {cores} cores for {MINUTES} minutes, {len(hosts)} hosts",
             f"healthy hosts marked down    {len(down)}", *(f"  {each['detail']}" for each in down),
             f"checks with a suspected host {suspected} of {checks}", f"checks without the ring      {without_ring} of {checks}"]
+
+
+@contextmanager
+def busy_cores() -> Iterator[None]:
+    """Run one busy process per core."""
+    with ExitStack() as stack:
+        for _core in range(os.cpu_count() or 1):
+            stack.callback(_end, subprocess.Popen([sys.executable, "-c", BUSY]))
+        yield
 
 
 def _end(process: subprocess.Popen[bytes]) -> None:

@@ -7,6 +7,7 @@ Each step prints the command that a person would type, and its output. The hosts
 
 from __future__ import annotations
 
+import json
 import pathlib
 import subprocess
 import sys
@@ -14,11 +15,13 @@ import threading
 import time
 import urllib.request
 
-from lab import engine, hosts, inventory
+from lab import engine, hosts, inventory, power
 from lab.shell import LabError, run, succeeds, wait_for
 
 PROJECT = pathlib.Path(__file__).parent / "compose.yaml"
 URL = f"http://{hosts.VIRTUAL_IP}:8080/cgi-bin/where"
+# The page is open to this machine, and a copy of the data is used without waiting for its host.
+VARIABLES = {**power.VARIABLES, "ringfleet_metrics_address": "0.0.0.0", "ringfleet_settings": {**inventory.SETTINGS, "standby_delay_s": 0}}
 ROWS = ("docker", "exec", "shop-db-1", "busybox", "tail", "-n", "1", "/rows/all")
 
 
@@ -80,14 +83,14 @@ def main() -> int:
 
 
 def _tell() -> None:
-    say("Start three hosts, each with its own systemd, sshd and Docker")
+    say("Start three hosts, each with its own systemd, sshd and Docker, and a power switch for them")
     engine.ensure()
     names = hosts.up(3)
+    power.connect(names)
     say("Make them a fleet:")
     listed = str(inventory.write(names))
     print(f"$ ansible-playbook -i {listed} ringfleet.core.join", flush=True)
-    # Open the page to this machine.
-    output = run("ansible-playbook", "-i", listed, "ringfleet.core.join", "-e", "ringfleet_metrics_address=0.0.0.0")
+    output = run("ansible-playbook", "-i", listed, "ringfleet.core.join", "-e", json.dumps(VARIABLES))
     print(output.partition("TASK [Show the status of the fleet]")[2].partition("PLAY RECAP")[0].strip())
 
     first = runs_on() or names[0]
@@ -116,11 +119,10 @@ def _tell() -> None:
     witness = next(name for name in names if name != second)
     _watch(witness, began)
     print(f"The database runs on {runs_on()} with the last copy of its data, and has written row {rows(runs_on())}. "
-          f"Before the power failure, it had written row {written}. {second} keeps the newer rows for a week.")
+          f"Before the power failure, it had written row {written}. {second} keeps the newer rows.")
     on(witness, "ringfleet", "status")
 
-    say(f"Start {second} again:")
-    run("docker", "start", second)
+    say(f"The fleet has made sure that {second} was off, and has switched it on again:")
     wait_for("all hosts to be alive", lambda: succeeds("docker", "exec", witness, "ringfleet", "hosts"), 240, 1)
     on(witness, "ringfleet", "hosts")
     say(f"The hosts are still running. Watch them in a browser, on this machine:\n  {run('docker', 'exec', witness, 'ringfleet', 'page').strip()}\n"

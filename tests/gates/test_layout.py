@@ -31,7 +31,7 @@ LEVELS = (
     ("detector", "locks", "mesh", "shared_networks"),
     ("migration",),
     ("reconcile", "leases", "drain", "exit", "balance", "images", "standby", "rehearsal", "replacement", "restarts", "compose"),
-    ("failover", "replicas"),
+    ("failover", "replicas", "power"),
     ("status",),
     ("watcher",),
 )
@@ -50,7 +50,7 @@ PURE = (
     "workloads/workload.py", "workloads/start_order.py", "workloads/networks.py", "workloads/data.py",
     "mesh/routes.py", "mesh/ruleset.py", "monitoring/anomaly.py", "monitoring/condition.py", "monitoring/history.py", "migration/state_machine.py",
     "tunnel/paths.py", "tunnel/peers.py", "tunnel/ruleset.py", "balance/offload.py", "balance/rebalance.py",
-    "replicas/placement.py", "replicas/progress.py", "replicas/replica_set.py", "replicas/rollout.py", "hints/message.py",
+    "replicas/placement.py", "replicas/progress.py", "replicas/replica_set.py", "replicas/rollout.py", "hints/message.py", "power/ledger.py",
 )
 # Clocks, randomness and I/O. A pure file receives such values as arguments.
 IMPURE = {"asyncio", "docker", "cassandra", "datetime", "io", "logging", "os", "pathlib", "random", "secrets", "selectors", "signal",

@@ -188,19 +188,23 @@ class Fleet:
             move = self.wait_for_move(self[3].call('move.ask', name=name, target=target.name)['id'])
             assert move['outcome'] == 'done', move
 
-    @contextmanager
-    def without(self, lost):
-        """Cut the power of a Host. At the end, start it and wait until every host sees all others alive."""
+    def wait_until_alive(self):
+        """Wait until every host sees all others alive."""
         def sees_all(host):
             found = {each['host']: (each['state'], each['liveness']['status']) for each in host.call('host.info')['hosts']}
             return {found.get(each.name) for each in self.hosts} == {('normal', 'alive')}
 
+        self.until(lambda: all(map(sees_all, self.hosts)), 'all hosts to be back', 300)
+
+    @contextmanager
+    def without(self, lost):
+        """Cut the power of a Host. At the end, start it and wait until it is back."""
         sh('docker', 'kill', lost.name)
         try:
             yield
         finally:
             sh('docker', 'start', lost.name)
-            self.until(lambda: all(map(sees_all, self.hosts)), '%s to be back' % lost.name, 300)
+            self.wait_until_alive()
 
     def copies(self, name):
         """[(host, state, container ID)] of every copy."""

@@ -27,6 +27,7 @@ SUBNET6 = f"fd{SUBNET.replace('.', ':')}"
 # One host at a time has it.
 VIRTUAL_IP = f"{SUBNET}.200"
 PREFIX = f"{LAB}-h"
+POWER_SWITCH = f"{LAB}-power"
 CPUS = "1"
 MEMORY = "3g"
 BOOT_TIMEOUT = 90.0
@@ -90,7 +91,7 @@ def _up(count: int, web_on: str) -> list[str]:
 
 def down() -> None:
     """Remove all hosts with their volumes, and the network."""
-    hosts = existing()
+    hosts = existing() + [POWER_SWITCH] * succeeds("docker", "container", "inspect", POWER_SWITCH)
     if hosts:
         run("docker", "rm", "-f", "-v", *hosts)
     if succeeds("docker", "network", "inspect", NETWORK):

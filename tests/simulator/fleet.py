@@ -128,6 +128,9 @@ class SimulatedHost:
         self.hangs = False
         self.alone = False
         self.blocks_udp = False
+        self.gossips = True
+        # Its variable ringfleet_fence, and what stands for the agents of the others (fake_power.py). Both are used at the next boot().
+        self.fence = self.run_agent = None
         self.guard = FakeGuard(self)
         self.hook = FakeCommand()
         self.boot()
@@ -154,7 +157,8 @@ class SimulatedHost:
             Guarded(self.transfer, self.fuse), lambda name, size: self.pools.get(name) or self.jobs, FakeEvents(self),
             HostRow(host=self.name, address=self.address, boot_id=self.boot_id, ssh_host_key='ssh-ed25519 AAAA'), lambda: self.disk, self.probe,
             Guarded(self.guard.files, self.fuse), self.host_files, self.netfilter, StrictLog(logging.getLogger('simulator.%s' % self.name), {}),
-            self.hook.run, FakeProcesses(self.engine), self.namespaces, self.tunnel, self.datagrams, self.new_id, one_after_the_other)
+            self.hook.run, FakeProcesses(self.engine), self.namespaces, self.tunnel, self.datagrams, self.run_agent, self.fence,
+            self.new_id, one_after_the_other)
 
     def probe(self, address, port):
         """Like detector.probes.probe."""
@@ -234,7 +238,7 @@ class Fleet:
         for _tick in range(int(seconds / TICK_S)):
             self.time.pass_(TICK_S)
             for number, host in enumerate(self.hosts.values(), 1):
-                if host.alive:
+                if host.alive and host.gossips:
                     self.tables.endpoints[host.address] = Endpoint(host.address, 1, int(self.time.now), 'NORMAL', 'id-%d' % number,
                                                                    tokens=tokens_of(number))
                 host.cycle()

@@ -76,6 +76,10 @@ class FailureDetector:
         now = self._clock.monotonic()
         return bool(self._in_doubt or self.suspects() or any(now - since <= loss_vote.TOGETHER_S for since in self._down_since.values()))
 
+    def observes(self, host):
+        """Whether this host is a backup of another one."""
+        return host in self._observed
+
     def quiet(self):
         """{observed host: the monotonic second of its last direct heartbeat} of those that have shown no sign of life for QUIET_S."""
         now, found = self._clock.monotonic(), {}

@@ -128,6 +128,7 @@ class FailoverController:
                 break
         if claimable:
             rows = {row.host: row for row in self._core.members.refresh()}
+            self._core.hurry('power fencing', 'replicas', 'shared networks')
             if len(mine) > known and self._core.clock.monotonic() - now >= _CLAIMS_S:
                 self._due = now
                 self._core.loop.hurry('failover')

@@ -105,15 +105,19 @@ class ExpiryWatch:
                 # Failsafe mode promised this moment not to take over.
                 return
             self._marked[row.host] = row.renewals
+        self.mark_expired(row, 'its lease was not renewed for %d s' % lease_rules.age_s(self._seen[row.host], now))
+
+    def mark_expired(self, row, reason):
+        """End the lease of a host whose exclusive workloads have certainly stopped, unless its HostRow has changed."""
+        core = self._core
         try:
             core.store.swap(row, lease_rules.expired(row, core.settings.host))
         except Conflict:
             # The lease was renewed after all, or another host has marked it.
             return
-        age_s = lease_rules.age_s(self._seen[row.host], now)
-        core.events.send(EXPIRED, detail='%s: its lease was not renewed for %d s' % (row.host, age_s))
-        core.failover.take_over_moves(row.host, row.coordinator)
+        core.events.send(EXPIRED, detail='%s: %s' % (row.host, reason))
         core.members.refresh()
+        core.failover.take_over_moves(row.host, row.coordinator)
 
     def _is_responsible(self, row, now):
         """Whether this host has to mark a lease.

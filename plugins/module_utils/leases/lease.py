@@ -142,6 +142,13 @@ class Lease:
         if self._held:
             self._move_deadline(lease_rules.fence_at(start, self._settings.lease_ttl_s))
 
+    def cut_short(self):
+        """Move the fence deadline to now. The next renewal moves it as usual."""
+        with self._lock:
+            deadline = min(self._deadline, self._clock.boottime())
+            self._fencing.extend(deadline)
+            self._deadline = deadline
+
     def _move_deadline(self, deadline):
         with self._lock:
             if deadline > self._deadline:

@@ -9,13 +9,10 @@ at a time, for 30 s at most. A failure is logged and counted, and has no other e
 from __future__ import annotations
 
 import json
-import os
-import signal
-import subprocess
-import tempfile
 from collections import deque
 from dataclasses import asdict, dataclass
 
+from ..lib.commands import execute
 from ..lib.fingerprint import without_figures
 
 HOST_DOWN = 'host_down'
@@ -29,7 +26,6 @@ KINDS = (HOST_DOWN, HOST_RETURNED, FAILOVER_DONE, FAILOVER_PENDING, FENCED)
 TIMEOUT_S = 30.0
 # Events of one kind that may be queued. While a command hangs, further ones are dropped.
 _QUEUED = 100
-_LAST_BYTES = 2000
 
 
 @dataclass(frozen=True)
@@ -52,28 +48,8 @@ class Event:
 
 
 def run_command(argv, text, environment, timeout_s):
-    """Run a command with ``text`` on its standard input and with ``environment`` and PATH. After ``timeout_s`` it is killed with its children.
-
-    :return: '' after exit status 0, otherwise the failure with the last line of its standard error.
-    """
-    # Files instead of pipes: a child that survives the kill would keep a pipe open and block this thread.
-    with tempfile.TemporaryFile() as stdin, tempfile.TemporaryFile() as errors:
-        stdin.write(text.encode('utf-8'))
-        stdin.seek(0)
-        try:
-            process = subprocess.Popen(argv, stdin=stdin, stdout=subprocess.DEVNULL, stderr=errors, cwd='/', start_new_session=True,
-                                       env=dict(environment, PATH=os.environ.get('PATH', os.defpath)))
-        except OSError as exc:
-            return 'cannot be started: %s' % exc.strerror
-        try:
-            status = process.wait(timeout_s)
-        except subprocess.TimeoutExpired:
-            os.killpg(process.pid, signal.SIGKILL)
-            process.wait()
-            return 'took over %d s and was killed' % timeout_s
-        errors.seek(max(0, errors.seek(0, os.SEEK_END) - _LAST_BYTES))
-        lines = errors.read().decode('utf-8', 'replace').strip().splitlines()
-    return 'exited with status %d: %s' % (status, lines[-1] if lines else 'no error output') if status else ''
+    """As lib.commands.execute. Returns only the failure, or ''."""
+    return execute(argv, text, environment, timeout_s)[1]
 
 
 class Hooks:

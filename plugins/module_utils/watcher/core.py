@@ -35,6 +35,7 @@ class Outside:
     ``host_files``: workloads.host_files.HostFiles. ``for_each``: lib.workers.for_each.
     ``run_command``: observability.hooks.run_command. ``processes``: guard.processes.Processes. ``new_id(clock)``: lib.ids.new_id.
     ``lock()``: a new lock for jobs of ``pool``. ``tunnel_device``: tunnel.device.Device. ``datagrams``: hints.udp.Datagrams.
+    ``execute``: lib.commands.execute. ``fence``: the variable ringfleet_fence of this host, or None.
     """
     settings: object
     key: bytes
@@ -57,6 +58,8 @@ class Outside:
     namespaces: object
     tunnel_device: object
     datagrams: object
+    execute: object
+    fence: object
     new_id: object = new_id
     for_each: object = for_each
     lock: object = threading.Lock
@@ -78,6 +81,7 @@ class Core:
     | tunnel | tunnel/ | lets applications see the addresses of clients that asked another host |
     | scheduler, decisions, migrations | migration/ | target hosts, recorded decisions, open moves |
     | images, standby, replicas, failover, pending, drain, balance, compose | the folder of that name | |
+    | fence_agents | power/ | the programs that switch hosts off |
     | page, logs | status/ | the page about the whole fleet, and the logs of its workloads |
 
     :param wake: called to start the next cycle of the loop at once.
@@ -91,6 +95,7 @@ class Core:
         self.processes, self.for_each, self.namespaces = outside.processes, outside.for_each, outside.namespaces
         self.workloads = Workloads(outside.engine, outside.host_files, outside.for_each, self.clock, self.host, self.lock)
         self.netfilter, self.tunnel_device = outside.netfilter, outside.tunnel_device
+        self.execute, self.fence = outside.execute, outside.fence
         # Notes that survive a crash of this host.
         self.records = outside.host_files
         self.version = VERSION

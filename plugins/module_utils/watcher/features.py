@@ -20,6 +20,7 @@ from ..locks import feature as locks
 from ..mesh import feature as mesh
 from ..migration import feature as migration
 from ..monitoring import feature as monitoring
+from ..power import feature as power
 from ..reconcile import feature as reconcile
 from ..rehearsal import feature as rehearsal
 from ..replacement import feature as replacement
@@ -33,7 +34,7 @@ from .core import Core
 
 FEATURES = (
     cluster, locks, detector, monitoring, leases, reconcile, restarts, mesh, tunnel, shared_networks, migration, replacement, images, standby, rehearsal,
-    replicas, failover, drain, exit_, balance, compose, status)
+    replicas, failover, power, drain, exit_, balance, compose, status)
 
 
 def build(outside, wake):

@@ -28,11 +28,13 @@ from ..guard.orders import Post
 from ..guard.processes import Processes
 from ..hints.udp import Datagrams
 from ..lib.clock import SystemClock
+from ..lib.commands import execute
 from ..lib.workers import Workers, Repeater, report_bug
 from ..mesh.netfilter import Netfilter
 from ..model import HostRow
 from ..monitoring.cgroup import Cgroups, read_text
 from ..observability.hooks import run_command
+from ..power.agent import options_of
 from ..rpc.server import Server
 from ..shared_networks.namespaces import Namespaces
 from ..status.server import serve as serve_page
@@ -104,7 +106,7 @@ def _build_core(settings, secrets, log, wake, make_store):
     post = Post(settings.guard_orders_file, settings.guard_receipt_file)
     core = build(Outside(settings, secrets.seal_key, clock, store, engine, Cgroups(), transfer, lambda name, size: Workers(name, size, on_bug, wake),
                          events, me, free_disk, probe, post, HostFiles(settings.state_dir, WriteWatch()), Netfilter(), log, run_command,
-                         Processes(), Namespaces(), Device(), Datagrams(settings.address, settings.guard_port)), wake)
+                         Processes(), Namespaces(), Device(), Datagrams(settings.address, settings.guard_port), execute, secrets.fence), wake)
     return core, on_bug
 
 
@@ -188,6 +190,8 @@ def check(settings):
     missing = [path for path in (settings.ca_file, settings.ssh_key_file, settings.state_dir) if not os.path.exists(path)]
     if missing:
         raise ConfigError('Missing files: %s' % ', '.join(missing), 'Run the playbook ringfleet.core.join, which creates them.')
+    if secrets.fence:
+        options_of(secrets.fence)
     if settings.hook_command:
         path = settings.hook_command[0]
         if not os.path.isfile(path) or not os.access(path, os.X_OK):

@@ -81,6 +81,10 @@ fleet_variables:
   ringfleet_hook_command:
     type: list
     description: command that the watchers run when a host fails or returns and when a container fails over or waits (default none)
+  ringfleet_fence:
+    type: dict
+    no_log: true
+    description: the fence agent that switches this host off, and its options (default none)
   ringfleet_uninstall_confirm:
     type: str
     description: the ring's name, which confirms that the fleet should be uninstalled; set as an extra variable

@@ -28,6 +28,7 @@ member_jvm_options: []
 member_cassandra_settings: {}
 member_repair_calendar: ""
 member_hook_command: []
+member_fence: {}
 member_watcher_settings: {}
 member_watcher_memory_max: 256M
 

@@ -147,6 +147,10 @@ argument_specs:
         type: list
         elements: str
         default: []
+      member_fence:
+        description: The fence agent with which other hosts switch this one off, as the key C(agent), and its options.
+        type: dict
+        default: {}
       member_watcher_settings:
         description: Further settings of the watcher, which checks them.
         type: dict

@@ -63,6 +63,7 @@ member_watcher_secrets:
   store_user: "ringfleet_watcher@{{ inventory_hostname }}"
   store_password: "{{ member_secret | ringfleet.core.derived_password('ringfleet_watcher@' ~ inventory_hostname ~ ' ' ~ member_public_key) }}"
   seal_key: "{{ member_secret | ringfleet.core.derived_key('seal') }}"
+  fence: "{{ member_fence }}"
 
 member_tls:
   keystore: /etc/ringfleet/tls/node.pem

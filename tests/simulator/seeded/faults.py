@@ -56,7 +56,7 @@ class Faults:
         """Repair the dead hosts and let drained hosts rejoin. Returns False if there were none."""
         for host, disks in self.gone:
             host.given_up = False
-            self._back(host, disks)
+            self.power_on(host, disks)
         return self._users.rejoin() or bool(self.gone)
 
     # -- faults -----------------------------------------------------------------------------------------------------
@@ -123,7 +123,7 @@ class Faults:
         if not host.alive:
             return
         host.die()
-        self._for(event, lambda: self._back(host, event.value))
+        self._for(event, lambda: self.power_on(host, event.value))
 
     def _late_disk(self, event):
         """The host restarts, and the disk with the data of a workload is mounted only later. Until then, Docker cannot start its container."""
@@ -134,7 +134,7 @@ class Faults:
         host.die()
         files.rename(path, '/unmounted' + path)
         host.engine.refuses_start.add(event.name)
-        self._back(host, 'old')
+        self.power_on(host, 'old')
 
         def mount():
             files.rename('/unmounted' + path, path)
@@ -162,12 +162,12 @@ class Faults:
 
         def end():
             over.append(True)
-            self._back(host, 'old')
+            self.power_on(host, 'old')
         self._fleet.ask(host, 'maintenance.start', for_s=event.value)
         self._fleet.tasks.at(self._fleet.time.now + 1.0, off)
         self._for(event, end)
 
-    def _back(self, host, disks):
+    def power_on(self, host, disks):
         if host.alive:
             return
         self._fleet.safety.gone.update(dict.fromkeys(host.power_on(disks), self._fleet.time.now))

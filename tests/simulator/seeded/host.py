@@ -63,6 +63,7 @@ class SeededHost(SimulatedHost):
         self.hears = {}
         self.serving = None
         self.starts = 0
+        self.more_settings = {}
         super().__init__(fleet, name, number)
         self.boots = 1
 
@@ -82,7 +83,7 @@ class SeededHost(SimulatedHost):
         if self.frozen:
             self.fleet.tasks.freeze(self.name)
         self.up = True
-        self.settings = SETTINGS
+        self.settings = {**SETTINGS, **self.more_settings}
         super().boot()
         self.fleet.trace(self.name, 'the watcher starts')
         self.serving = self.fleet.tasks.spawn(self.name, self._serve, self.fleet.chance.random() * 0.5)

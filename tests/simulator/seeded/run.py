@@ -11,6 +11,7 @@ from unittest import mock
 from ansible_collections.ringfleet.core.plugins.module_utils.failover import reschedule
 from ansible_collections.ringfleet.core.plugins.module_utils.migration import source
 
+from simulator.seeded import power_history
 from simulator.seeded.faults import Faults
 from simulator.invariants.data import DataRule
 from simulator.invariants.safety import Violation
@@ -42,11 +43,13 @@ class Outcome:
 def simulate(seed, verbose=False, about=()):
     """Run a seed. Returns its Outcome, which is the same on every machine.
 
-    :param about: see random_scenario.scenario_of; with 'replicas', see replica_history.py.
+    :param about: see random_scenario.scenario_of; with 'replicas' or 'power', see replica_history.py and power_history.py.
     """
     with mock.patch.multiple(source, **_SOURCE_WAITS), mock.patch.multiple(reschedule, _AGAIN_S=8.0):
         if 'replicas' in about:
             return _simulated(Scenario(seed, 3 + seed % 2, (), {}, (), 0.0), verbose, lambda fleet, faults, _scenario: ReplicaHistory(fleet, faults).run())
+        if 'power' in about:
+            return _simulated(power_history.scenario_of(seed), verbose, lambda *parts: power_history.PowerHistory(*parts).run())
         return _simulated(scenario_of(seed, about), verbose, _run)
 
 

@@ -1,0 +1,110 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Publishes the fence agent of this host, and tests those of the hosts that it is a backup of.
+
+Each host stores its own agent in the ring, encrypted. A file on the other hosts would be outdated
+after a playbook with --limit, and could then switch off the wrong machine.
+"""
+
+from __future__ import annotations
+
+from base64 import b64decode, b64encode
+from collections.abc import Iterator
+from dataclasses import dataclass
+from functools import partial
+from typing import Any, NamedTuple
+
+from ..cluster.host_states import MEMBERS
+from ..errors import FenceError, RingfleetError
+from ..from_dict import FromDict
+from ..lib.notes import Notes
+from ..store.encryption import seal, spec_hash, unseal
+from ..store.host_values import HostValues
+from .agent import Agent
+
+_KEY = 'fence agent of %s'
+# Seconds between two tests of an agent that works, and of one that does not.
+_TEST_S, _RETRY_S = 300.0, 30.0
+
+
+@dataclass(frozen=True)
+class SealedAgent(FromDict):
+    """The variable ringfleet_fence of a host. ``number``: its hash. ``text``: in base64."""
+
+    number: int = 0
+    text: str = ''
+
+
+class _Test(NamedTuple):
+    number: int = 0
+    failure: str = ''
+    due: float = 0.0
+
+
+class Agents:
+    """``number``: SealedAgent.number of this host, or 0. :param core: watcher.core.Core."""
+
+    def __init__(self, core: Any) -> None:
+        self._core = core
+        self.number = int(spec_hash(core.key, core.fence)[:12], 16) if core.fence else 0
+        self._is_published = not self.number
+        self._values = HostValues(core.store, _KEY, SealedAgent, lambda: [
+            row.host for row in core.members.hosts() if row.host != core.host], self._number_of)
+        self._tests = Notes()
+        self._jobs = core.pool('tests of fence agents', 1)
+
+    def run(self) -> None:
+        """Start the tests that are due. Raises as the store does."""
+        core = self._core
+        if not self._is_published:
+            text = seal(core.key, _KEY % core.host, str(self.number), core.fence)
+            self._values.write(core.host, SealedAgent(self.number, b64encode(text).decode()))
+            self._is_published = True
+        for host, sealed in self._values.all().items():
+            last, row = self._tests.get(host, _Test()), core.members.of(host)
+            is_due = last.number != sealed.number or core.clock.monotonic() >= last.due
+            if is_due and self._is_tested_here(host) and sealed.number == self._number_of(host):
+                self._jobs.start('test ' + host, partial(self._test, row, sealed))
+
+    def works(self, host: str) -> bool:
+        """Whether the present agent of a host has passed its last test on this host."""
+        last = self._tests.get(host)
+        return last is not None and last.number == self._number_of(host) and not last.failure
+
+    def of(self, host: str) -> Agent:
+        """The agent of a host. :raises FenceError: it has none. Also raises as the store does."""
+        sealed = self._values.all().get(host)
+        if sealed is None or sealed.number != self._number_of(host):
+            raise FenceError('%s has no fence agent' % host)
+        return self._opened(host, sealed)
+
+    def results(self) -> Iterator[tuple[str, str]]:
+        """(host, why the last test of its agent has failed or '')."""
+        return ((host, last.failure) for host, last in sorted(self._tests.all().items())
+                if last.number == self._number_of(host) and self._is_tested_here(host))
+
+    def _is_tested_here(self, host: str) -> bool:
+        row = self._core.members.of(host)
+        return row is not None and row.state in MEMBERS and self._core.detector.observes(host)
+
+    def _number_of(self, host: str) -> int:
+        heartbeat = self._core.heartbeats.heartbeat_of(host)
+        return int(heartbeat.load.fence_agent) if heartbeat is not None else 0
+
+    def _opened(self, host: str, sealed: SealedAgent) -> Agent:
+        return Agent(unseal(self._core.key, _KEY % host, str(sealed.number),
+                            b64decode(sealed.text)), self._core.execute)
+
+    def _test(self, row: Any, sealed: SealedAgent) -> None:
+        failure = ''
+        try:
+            self._opened(row.host, sealed).test()
+        except RingfleetError as exc:
+            failure = str(exc)
+        due = self._core.clock.monotonic() + (_RETRY_S if failure else _TEST_S)
+        last = self._tests.get(row.host, _Test())
+        if failure and last.number == sealed.number and self._core.routes.ask(row).error:
+            # The host may really be off.
+            failure = last.failure
+        self._tests.put(row.host, _Test(sealed.number, failure, due))

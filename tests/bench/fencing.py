@@ -1,0 +1,45 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Measures how long a PostgreSQL with copies of its data is down after a power failure, with and without power fencing."""
+
+from __future__ import annotations
+
+import time
+
+from endure.database import Database
+from integration.fencing import power_fencing, wait_for_copies
+from integration.fleet import Fleet
+from lab import databases, hosts as lab_hosts
+
+from bench import fleet
+
+LIMIT_S = 400
+
+
+def run(hosts: list[str]) -> list[str]:
+    """One round of each. The one with fencing also sets standby_delay_s to 0."""
+    lab, image = Fleet(hosts), databases.ensure()
+    lab.each(lambda host: lab_hosts.load(host.name, image))
+    with power_fencing(lab, lab.hosts[-1]):
+        fenced = _downtime(lab)
+    leased = _downtime(lab)
+    return [f"s until PostgreSQL answers again: {fenced:.1f} with power fencing, {leased:.1f} without, ratio {fenced / leased:.2f}"]
+
+
+def _downtime(lab: Fleet) -> float:
+    database, (*others, lost) = Database(lab, "postgres", int(time.time())), lab.hosts
+    database.create(lost)
+    try:
+        wait_for_copies(lab, database.name)
+        # The first copy may be older than the table.
+        lab.until(lambda: lost.run_in(database.container, "database postgres write 1; database postgres read"), "the database")
+        written = time.time()
+        lab.until(lambda: max(each["age_s"] for each in lab[1].call("standby.info")["copies"] if each["name"] == database.name)
+                  < time.time() - written - 10, "copies with the row", LIMIT_S)
+        began = time.monotonic()
+        with lab.without(lost):
+            fleet.until("the row", lambda: any(fleet.running(host.name, database.name) and database.rows(host) for host in others), LIMIT_S)
+            return time.monotonic() - began
+    finally:
+        lab.each(lambda host: database.compose(host, "down", "-v", check=False))

@@ -1,0 +1,33 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A host hangs. Another one switches it off, its application starts elsewhere, and the host comes back."""
+
+from __future__ import annotations
+
+from integration.clerk import owner_of
+from integration.fencing import power_fencing, wait_for_copies
+from integration.fleet import sh
+
+
+def test_a_frozen_host_is_switched_off_and_on(fleet, name, volume):
+    frozen = fleet[3]
+
+    def state(field):
+        return sh("docker", "inspect", "-f", f"{{{{.State.{field}}}}}", frozen.name).strip()
+
+    frozen.run(name, "-v", f"{volume}:/data", "--label", "ringfleet.standby=1m", command=("sh", "-c", "echo started >> /data/log; sleep 9999"))
+    with power_fencing(fleet, frozen):
+        wait_for_copies(fleet, name)
+        started_at = state("StartedAt")
+        sh("docker", "pause", frozen.name)
+        try:
+            fleet.until(lambda: state("StartedAt") != started_at, "the host to be switched on again")
+        finally:
+            sh("docker", "unpause", frozen.name, check=False)
+        fleet.until(lambda: fleet.row(name)["owner"] != frozen.name and not fleet.row(name)["move"], "the failover")
+        assert owner_of(fleet, name).run_in(name, "cat /data/log").split() == ["started"] * 2
+        assert f"{frozen.name}: it was switched off by" in fleet[1].sh("ringfleet", "events")
+        fleet.wait_until_alive()
+        assert [host for host, status, _ident in fleet.copies(name) if status == "running"] == [fleet.row(name)["owner"]]
+        fleet.remove(name)

@@ -1,0 +1,125 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""When a host is switched off, and what follows."""
+
+from __future__ import annotations
+
+import pytest
+from simulator.fake_power import FAILS, IGNORES, LIES, PASSWORD, PowerSwitch
+from simulator.fixtures import standby
+from simulator.fixtures.exclusive import CheckedFleet, cut_off, power_off, power_on, reconnect
+from simulator.fixtures.host_down import coordinator_of, fleet_of
+
+
+def with_switch(fleet, on=lambda host: None):
+    switch = PowerSwitch(fleet, power_off, on)
+    for host in fleet.hosts.values():
+        host.boot()
+    fleet.run(30)
+    return fleet, switch
+
+
+def commands(switch):
+    return [(action, host) for _caller, action, host in switch.switched]
+
+
+def isolate(fleet):
+    """h1 keeps running, but no other host hears of it."""
+    cut_off(fleet["h1"])
+    fleet["h1"].gossips = False
+
+
+def problems(fleet):
+    return " ".join(each for host in ("h2", "h3") for each in fleet[host].watcher.own_problems.texts())
+
+
+def test_an_exclusive_workload_does_not_wait_for_the_lease():
+    fleet, switch = with_switch(CheckedFleet())
+    assert switch.switched == []
+    isolate(fleet)
+    fleet.run_until(lambda: fleet.running() in (["h2"], ["h3"]), 14)
+    fleet.run(200)
+    assert commands(switch) == [("off", "h1"), ("on", "h1")]
+
+
+def test_the_host_may_still_return_with_its_newer_data():
+    fleet, switch = with_switch(standby.fleet_with(), power_on)
+    standby.write(fleet["h1"], "row 2")
+    power_off(fleet["h1"])
+    fleet.run(60)
+    assert commands(switch) == [("off", "h1"), ("on", "h1")]
+    assert (fleet.row("db").owner, standby.state(fleet["h1"]), standby.read(fleet["h1"])) == ("h1", "running", "row 2")
+
+
+@pytest.mark.parametrize(("behaviour", "text"), [(IGNORES, "the host is still on"), (FAILS, "cannot log in with ********")])
+def test_without_a_confirmation_the_lease_has_to_run_out(behaviour, text):
+    fleet, switch = with_switch(CheckedFleet())
+    switch.behaviour = behaviour
+    isolate(fleet)
+    fleet.run(25)
+    assert not fleet.lease("h1").lease_expired and text in problems(fleet)
+    fleet.run_until(lambda: fleet.running() in (["h2"], ["h3"]), 25)
+
+
+def test_a_host_that_is_cut_off_does_not_rely_on_its_agent():
+    fleet, switch = with_switch(CheckedFleet(labels={"simulator.term": "ignore"}))
+    switch.behaviour = LIES
+    isolate(fleet)
+    fleet.run_until(lambda: fleet.running() in (["h2"], ["h3"]), 14)
+
+
+@pytest.mark.parametrize("alone", [False, True])
+def test_an_outage_of_the_ring_stops_nothing_and_one_of_the_network_only_while_it_lasts(alone):
+    fleet, switch = with_switch(CheckedFleet())
+    for host in fleet.hosts.values():
+        cut_off(host, alone)
+    fleet.run(12)
+    assert fleet.running() == ([] if alone else ["h1"])
+    for host in fleet.hosts.values():
+        reconnect(host)
+    fleet.run(15)
+    assert fleet.settled("h1") and switch.switched == []
+
+
+def paused():
+    fleet = CheckedFleet()
+    fleet.run(15)
+    fleet["h2"].call("fleet.pause", reason="maintenance of the network")
+    return fleet
+
+
+def without_copies():
+    fleet = CheckedFleet()
+    fleet["h1"].engine.remove_running("db")
+    standby.write(fleet["h1"], "row 1")
+    fleet["h1"].engine.run("db", "db:1", {"ringfleet.managed": "true", "ringfleet.exclusive": "true"}, Binds=["rows:/var/lib/db"])
+    return fleet
+
+
+@pytest.mark.parametrize("make", [paused, without_copies, lambda: fleet_of(3)], ids=["paused", "without copies", "not exclusive"])
+def test_no_host_is_switched_off_in_vain(make):
+    fleet, switch = with_switch(make())
+    isolate(fleet)
+    fleet.run(40)
+    assert switch.switched == []
+
+
+def test_an_agent_that_fails_its_test_is_reported_and_not_used():
+    fleet, switch = with_switch(CheckedFleet())
+    assert PASSWORD not in repr(fleet.tables.rows)
+    switch.seem_off.add("h1")
+    fleet.run_until(lambda: "cannot switch h1 off" in problems(fleet), 310)
+    fleet.run(10)
+    assert "reports that the running host is off" in str(fleet["h1"].call("fleet.status"))
+    isolate(fleet)
+    fleet.run(25)
+    assert switch.switched == []
+
+
+def test_the_next_watcher_switches_the_host_on():
+    fleet, switch = with_switch(CheckedFleet(), power_on)
+    power_off(fleet["h1"])
+    fleet.run_until(lambda: switch.switched, 10)
+    coordinator_of(fleet, "h1").boot()
+    fleet.run_until(lambda: fleet["h1"].alive, 10)

@@ -1,0 +1,32 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The rules of power fencing hold in random histories, and each of them finds code that breaks it."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.leases.lease import Lease
+from ansible_collections.ringfleet.core.plugins.module_utils.power import controller
+from ansible_collections.ringfleet.core.plugins.module_utils.power.agent import Agent
+from ansible_collections.ringfleet.core.plugins.module_utils.power.ledger import Ledger
+from simulator.seeded.run import simulate
+
+
+def problems(seeds):
+    return (f"seed {seed}: {problem}" for seed in seeds if (problem := simulate(seed, about=("power",)).problem))
+
+
+def test_the_rules_hold():
+    assert list(problems(range(1, 13))) == []
+
+
+@pytest.mark.parametrize(("damage", "text"), [
+    ((Lease, "cut_short", lambda self: None), "as expired while"),
+    ((controller, "STOPPED_S", 0.0), "as expired while"),
+    ((Ledger, "opened", lambda self, host, generation, by, members: Ledger({**self.open, host: by})), "switch each other off"),
+    ((Agent, "switch_on", lambda self: None), "is off"),
+], ids=["trust in the agent", "no time for the guard", "no ledger", "left off"])
+def test_broken_code_is_found(monkeypatch, damage, text):
+    monkeypatch.setattr(*damage)
+    assert any(text in each for each in problems(range(1, 80)))
