@@ -46,7 +46,7 @@ def install(core):
 
     core.loop.every(lambda: _MEMBERS_S if core.members.registered else 1.0, 'members', refresh)
     core.loop.every(_EVENTS_S, 'events', receive)
-    core.hints.on(HOSTS, lambda: core.hurry('members', 'drain', 'replicas'))
+    core.hints.on(HOSTS, lambda: core.hurry('members', 'drain', 'replicas', 'shared networks'))
     core.hints.on(WORKLOADS, core.look_again)
     core.loop.every(1.0, 'hook', core.hooks.run)
     core.loop.status(lambda: _status(core))

@@ -30,6 +30,7 @@ def install(core: Any) -> None:
     core.shared_networks = SharedNetworks(core, books)
     core.loop.every(_PERIOD_S, 'shared networks', core.members.only(core.shared_networks.run),
                     core.pool('shared networks', 1))
+    core.loop.after('workloads', 'changed endpoints', lambda: core.loop.hurry('shared networks'))
     core.workloads.connects_hosts = lambda: bool(
         core.settings.tunnel_port) and all_have(core, _SINCE)
     core.own_problems.watch(core.shared_networks.problems)

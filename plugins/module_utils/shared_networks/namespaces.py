@@ -5,9 +5,13 @@
 
 from __future__ import annotations
 
+import re
+import sys
 import time
+from ipaddress import ip_address, ip_network
 
 from ..networking.commands import Commands
+from . import tickle
 from .way import DEVICE, Rules
 
 _PROGRAMS = Commands('nftables, iproute2, conntrack and util-linux')
@@ -48,6 +52,20 @@ class Namespaces:
             for flows in (('-p', 'udp'), ('-p', 'tcp', '--state', 'SYN_SENT')):
                 # Reports an error if there are none.
                 _PROGRAMS.execute(*_inside(pid, 'conntrack', '-D', *flows))
+        if rules.ended:
+            _wake_clients(pid, rules.ended)
+
+
+def _wake_clients(pid: int, networks: tuple[str, ...]) -> None:
+    """Without this, a request that a lost host had received would wait for its time-out."""
+    listed = _PROGRAMS.run(*_inside(pid, 'conntrack', '-L', '-f', 'ipv4', '-p', 'tcp'))
+    lost = [ip_network(each) for each in networks]
+    lines = [found[0] for found in re.finditer(r'ESTABLISHED .* src=(\S+)', listed)
+             if any(ip_address(found[1]) in each for each in lost)]
+    if lines:
+        # It fails if the ambassador has just given up a fixed address. The rules apply anyway.
+        _PROGRAMS.execute(*_inside(pid, sys.executable, '-IS', tickle.__file__),
+                          text='\n'.join(lines))
 
 
 def _inside(pid: int, *argv: str) -> tuple[str, ...]:

@@ -67,7 +67,7 @@ class Rules:
     ``tunnel``: the number of the tunnel that ends in it, 0 for none. ``ip``, ``bridge``, ``nft``:
     input for ``ip -batch``, ``bridge -batch`` and ``nft -f``. Each can be applied again.
     ``redirects``: whether flows of datagrams and unanswered connections follow them to another
-    destination.
+    destination. ``ended``: networks to which they end open connections.
     """
 
     tunnel: int = 0
@@ -75,6 +75,7 @@ class Rules:
     bridge: str = ''
     nft: str = ''
     redirects: bool = False
+    ended: tuple[str, ...] = ()
 
 
 def gateway(fleet_range: IPv4Network, network: str, host: int, others: Iterable[str],
@@ -131,8 +132,8 @@ def ambassador(fleet_range: IPv4Network, targets: Sequence[str], fixed: str, own
     :param keeps_open: whether those to other former targets go on.
     """
     verdict = 'dnat to %s' % in_turn(targets) if targets else HOLD
-    ended = ', '.join('%s/%d' % (fleet_range[each << _BITS], 32 - _BITS) for each in sorted(down))
-    chains = _END % ('ip daddr { %s }' % ended) if ended else ''
+    ended = tuple('%s/%d' % (fleet_range[each << _BITS], 32 - _BITS) for each in sorted(down))
+    chains = _END % ('ip daddr { %s }' % ', '.join(ended)) if ended else ''
     if patient:
         # In a move, the old copy still answers its open connections.
         chains += _PATIENT
@@ -141,7 +142,7 @@ def ambassador(fleet_range: IPv4Network, targets: Sequence[str], fixed: str, own
     ip = 'route replace %s dev eth0\n%s\n' % (fleet_range, _NO_FIXED)
     if fixed:
         ip += 'address replace %s/32 dev eth0 label %s\n' % (fixed, _FIXED)
-    return Rules(ip=ip, redirects=True, nft=_NFT % '''%schain send_on {
+    return Rules(ip=ip, redirects=True, ended=ended, nft=_NFT % '''%schain send_on {
     type nat hook prerouting priority -100;
     ip daddr { %s } %s;
   }''' % (chains, ', '.join(filter(None, (own, fixed))), verdict))

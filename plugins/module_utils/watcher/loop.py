@@ -120,7 +120,8 @@ class Loop:
                 task.again = not task.jobs.start(task.name, lambda task=task: self._run(task)) and is_hurried
             # After the run, because it may change the period: the check that finds a new move must soon be followed by the next one.
             period = task.period()
-            planned = min(task.due, now) + period
+            # A task that was hurried keeps its rhythm, and with it the wake-ups that it shares with others.
+            planned = min(task.due, now + period) if task.due > now + _TOGETHER_S else min(task.due, now) + period
             task.due = planned if planned > now else now + period
             self._show_alive()
         ended = self._clock.monotonic()

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import os
+import signal
 import subprocess
 import sys
 from ipaddress import IPv4Network
@@ -159,6 +160,20 @@ def test_connections_end_as_soon_as_their_host_is_down(programs):
     assert ask(client) == "ConnectionResetError"
     lead_to(programs, NEW, down=[0])
     assert ask(connect(programs, AMBASSADOR, "SOCK_STREAM")) == "new"
+
+
+def test_a_request_that_the_lost_host_had_received_fails_at_once(programs):
+    lead_to(programs, OLD)
+    client = connect(programs, AMBASSADOR, "SOCK_STREAM")
+    assert ask(client) == "old"
+    programs[0].send_signal(signal.SIGSTOP)
+    os.waitpid(programs[0].pid, os.WUNTRACED)
+    client.stdin.write("\n")
+    # The SYN and both requests. The client has nothing left to repeat.
+    wait_for("the acknowledgement", lambda: b"bytes_acked:3" in subprocess.check_output(["ss", "-N", f"{PREFIX}client", "-ti"]), 120)
+    ip("-n", PREFIX + "old", "link", "set", "eth0", "down")
+    lead_to(programs, NEW, patient=True, down=[0])
+    assert client.stdout.readline() == "ConnectionResetError\n"
 
 
 @pytest.mark.parametrize("state", ["closed", "withdrawn"])
