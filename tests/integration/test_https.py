@@ -13,8 +13,9 @@ from contextlib import ExitStack
 from functools import partial
 
 import pytest
+import yaml
 from lab import hosts, proxies
-from lab.shell import ROOT
+from lab.shell import ROOT, succeeds
 
 from integration.client import DOMAIN, Requests, connect, get
 from integration.deployments import Deployments
@@ -24,6 +25,7 @@ EXAMPLES = ROOT / "examples" / "https"
 # The address of this machine on the network of the lab.
 CLIENT = f"{hosts.SUBNET}.1"
 DIRECTORY = f"https://{hosts.address(1)}:14000/dir"
+LOGIN = {"identity": "admin@example.com", "secret": "password-of-the-lab"}
 
 
 class Examples(Deployments):
@@ -48,6 +50,17 @@ class Examples(Deployments):
         if program == "traefik":
             override["services"][program].setdefault("environment", {})["TRAEFIK_PROVIDERS_DOCKER_NETWORK"] = self._prefix
         self.up(host, name, {"compose.override.yaml": override, **self.certificates, **dict(files)}, source)
+        return name
+
+    def start_original(self, host, example, **services):
+        """The same with the images that the example names. Skips the test if neither this machine nor a registry has them."""
+        source = EXAMPLES / example
+        for image in (each["image"] for each in yaml.safe_load((source / "compose.yaml").read_text())["services"].values()):
+            if not succeeds("docker", "image", "inspect", image) and not succeeds("docker", "pull", "-q", image):
+                pytest.skip(f"needs the image {image}")
+            self._fleet.each(lambda each, image=image: hosts.load(each.name, image))
+        name, override = f"{self._prefix}-{source.name}", {"services": services, "networks": {"proxy": {"name": self._prefix}}}
+        self.up(host, name, {"compose.override.yaml": override, **self.certificates}, source)
         return name
 
 
@@ -82,10 +95,14 @@ def visit(fleet, stack, addresses, tls):
     return [stack.enter_context(Requests(each)) for each in requests]
 
 
-@pytest.mark.parametrize("programs", [("traefik", "nginx"), pytest.param(("nginx", "caddy", "traefik"), marks=pytest.mark.on_demand)], ids="-".join)
+@pytest.mark.parametrize("programs", [("traefik", "nginx"), pytest.param(("nginx", "caddy", "traefik"), marks=pytest.mark.on_demand),
+                                      pytest.param(("nginx-proxy",) * 2, marks=pytest.mark.on_demand)], ids="-".join)
 def test_an_application_moves_and_fails_over_behind_a_proxy_on_each_host(fleet, examples, wiki, programs):
     for host, program in zip(fleet.hosts, programs, strict=False):
-        examples.start(host, f"each/{program}", program)
+        if program in proxies.RECIPES:
+            examples.start(host, f"each/{program}", program)
+        else:
+            examples.start_original(host, f"each/{program}")
     addresses = [hosts.address(1), hosts.address(2)]
 
     def all_see_the_present_copy(clients):
@@ -127,17 +144,40 @@ def authority(fleet, examples, name):
     return ssl.create_default_context(cadata=root)
 
 
+def start_one(fleet, examples, program):
+    """Start the example with one proxy on the second host. Returns its name."""
+    example, volumes, trusted = f"one/{program}", ["./certificates:/trusted:ro"], "/trusted/fullchain.pem"
+    if program == "nginx-proxy":
+        return examples.start_original(fleet[2], example, acme={"volumes": volumes, "environment": {"ACME_CA_URI": DIRECTORY, "CA_BUNDLE": trusted}})
+    if program == "nginx-proxy-manager":
+        name = examples.start_original(fleet[2], example, manager={"volumes": volumes, "environment": {
+            "LE_SERVER": DIRECTORY, "REQUESTS_CA_BUNDLE": trusted, "IP_RANGES_FETCH_ENABLED": "false",
+            "INITIAL_ADMIN_EMAIL": LOGIN["identity"], "INITIAL_ADMIN_PASSWORD": LOGIN["secret"]}})
+        add_proxy_host(fleet, fleet[2])
+        return name
+    caddyfile = f"{{\ncert_issuer acme {DIRECTORY}\n}}\n" + (EXAMPLES / "one" / "caddy" / "Caddyfile").read_text()
+    return examples.start(fleet[2], example, program, {"Caddyfile": caddyfile}, volumes=volumes, environment={
+        "SSL_CERT_FILE": trusted, "TRAEFIK_CERTIFICATESRESOLVERS_ACME_ACME_CASERVER": DIRECTORY})
+
+
+def add_proxy_host(fleet, host):
+    """What a person enters on the page of Nginx Proxy Manager."""
+    def post(path, body, *options):
+        return json.loads(host.sh("curl", "-sS", "--fail-with-body", "--json", json.dumps(body), *options, f"http://127.0.0.1:81/api/{path}"))
+
+    token = fleet.until(lambda: post("tokens", LOGIN), "Nginx Proxy Manager")["token"]
+    post("nginx/proxy-hosts", {"domain_names": [DOMAIN], "forward_scheme": "http", "forward_host": "wiki", "forward_port": 80,
+                               "certificate_id": "new", "meta": {}}, "--oauth2-bearer", token)
+
+
 @pytest.mark.on_demand
-@pytest.mark.parametrize("program", ["traefik", "caddy"])
+@pytest.mark.parametrize("program", ["traefik", "caddy", "nginx-proxy", "nginx-proxy-manager"])
 def test_one_proxy_moves_and_fails_over_with_its_certificate(fleet, examples, wiki, authority, program):
     def certificate():
         with connect(hosts.address(1), 443, authority) as connection:
             return connection.getpeercert()["serialNumber"]
 
-    caddyfile = f"{{\ncert_issuer acme {DIRECTORY}\n}}\n" + (EXAMPLES / "one" / "caddy" / "Caddyfile").read_text()
-    proxy = examples.start(
-        fleet[2], f"one/{program}", program, {"Caddyfile": caddyfile}, volumes=["./certificates:/trusted:ro"], environment={
-            "SSL_CERT_FILE": "/trusted/fullchain.pem", "TRAEFIK_CERTIFICATESRESOLVERS_ACME_ACME_CASERVER": DIRECTORY})
+    proxy = start_one(fleet, examples, program)
     everywhere = [*map(hosts.address, (1, 2, 3)), hosts.VIRTUAL_IP]
 
     def answers_at(addresses):
@@ -145,6 +185,12 @@ def test_one_proxy_moves_and_fails_over_with_its_certificate(fleet, examples, wi
 
     answers_at(everywhere)
     first = certificate()
+    with ExitStack() as stack:
+        (client,) = visit(fleet, stack, [hosts.VIRTUAL_IP], authority)
+        for host in (fleet[2], fleet[1]):
+            fleet.move(wiki, host)
+            answers_at(everywhere)
+    assert client.failed == []
     fleet.move(proxy, fleet[3])
     answers_at(everywhere)
     assert certificate() == first

@@ -195,6 +195,7 @@ class Target:
         if not state_machine.committed(plan, row):
             parts.workloads.data.record_places(plan.name, instance, data_in(request), parts.workloads.inspect(instance), lineage_of(parts, plan))
             parts.workloads.data.ancestry.record(plan.name, lineage_of(parts, plan) or instance, seals_of(parts, plan))
+        parts.shared_networks.arrive(plan.name)
         self._record.step(move, state_machine.CREATED, instance=instance)
 
     def _start(self, plan, row, move, copy, why):

@@ -21,6 +21,8 @@ from .way import Rules
 _NO_RESTART = {'Name': 'no', 'MaximumRetryCount': 0}
 # Most containers that are created to get a certain address.
 _MOST_GAPS = 8
+# Helpers that one change creates. Each takes half a second, in which moves wait.
+_MOST_NEW = 12
 
 
 @dataclass(frozen=True)
@@ -57,8 +59,9 @@ class Arrangement:
         self._taken: set[str] = set()
 
     def change(self, helpers: Iterable[Helper], receivers: Iterable[tuple[Any, Rules]],
-               reserved: Collection[str]) -> None:
+               reserved: Collection[str]) -> bool:
         """Create missing helpers, remove others, and apply what has changed. Gateways come first.
+        Returns whether some helpers may be left for the next call.
 
         :param receivers: running containers that others may reach, as the engine inspects them.
         :param reserved: addresses that containers get when they start here.
@@ -68,18 +71,21 @@ class Arrangement:
         self._taken &= {each.address for each in wanted.values()}
         # Clients need their rules before they meet a new helper.
         present = {self._update(each, own) for each, own in receivers}
+        created = 0
         for name, helper in wanted.items():
             found = there.pop(name, None)
             inspected = self._kept(found, helper, reserved) if found else None
-            if inspected is None:
+            if inspected is None and (found or helper.address or created < _MOST_NEW):
                 with self._address_lock:
                     inspected = self._create(helper, reserved)
+                created += inspected is not None
             if inspected is not None:
                 present.add(self._update(
                     inspected, helper.rules(address_of(inspected, helper.network))))
         for each in there.values():
             self._remove(each.id)
         self._applied = {key: own for key, own in self._applied.items() if key in present}
+        return created >= _MOST_NEW
 
     def _update(self, container: Any, rules: Rules) -> tuple[str, int]:
         """Apply rules unless the container has them. Returns its id and its process."""

@@ -92,6 +92,16 @@ class SharedNetworks:
                 self._due = now + (_SOON_S if self._change() else _AGAIN_S)
             self._view, self._seen = view, seen
 
+    def arrive(self, application: str) -> None:
+        """Let the new containers of an application find those of other hosts from their start.
+        Raises as ``run`` does."""
+        if self._core.reconciler.last_run_at is not None and any(
+                each.application == application
+                for book in self._books.others().values() for each in book.endpoints):
+            with self._lock:
+                if self._change():
+                    self._due = 0.0
+
     def leave(self, application: str) -> None:
         """Prepare the stop of an application that moves away from this host.
 
@@ -148,22 +158,25 @@ class SharedNetworks:
             each.endpoint.key: layout.known(each, before.get(each.endpoint.key, Known()))
             for each in found})
         try:
-            self._arrange(layout, found)
+            is_cut = self._arrange(layout, found)
             self._problem = ''
         except (EngineError, NetworkError) as exc:
             self._problem = 'containers of other hosts cannot be reached by name: %s' % exc
             return True
-        return bool(self._closed) or any(each.endpoint.application in moving for each in found)
+        return is_cut or bool(self._closed) or any(
+            each.endpoint.application in moving for each in found)
 
-    def _arrange(self, layout: Layout, found: list[Ambassador]) -> None:
-        """Change the helpers of this host."""
+    def _arrange(self, layout: Layout, found: list[Ambassador]) -> bool:
+        """Change the helpers of this host. Returns as Arrangement.change."""
         peers = sorted(row.address for row in self._core.members.hosts()
                        if row.host in layout.books and row.host != layout.host)
         networks = layout.connected(found)
         wanted = [layout.gateway(each, peers, self._core.tunnel.mtu) for each in networks]
-        for each in found:
+        # First what is about to leave this host, then databases and the like.
+        for each in sorted(found, key=lambda one: (
+                one.host != layout.host, one.endpoint.is_routed)):
             wanted.extend(layout.ambassadors(each, self._memory.known[each.endpoint.key]))
-        self._arrangement.change(wanted, layout.receivers(networks), layout.reserved)
+        return self._arrangement.change(wanted, layout.receivers(networks), layout.reserved)
 
     def _is_moving(self, row: Any) -> bool:
         """Whether the clients of a workload have to try again: it moves, has just moved, or its

@@ -60,14 +60,19 @@ class Endpoint(FromDict):
         """By what other containers reach it: its names, and its fixed address."""
         return (*self.names, self.fixed) if self.fixed else self.names
 
+    @property
+    def is_routed(self) -> bool:
+        """Whether it has labels or variables for a reverse proxy."""
+        return bool(self.variables) or any(
+            not each.startswith('com.docker.') for each in self.labels)
+
     def may_be_called(self, name: str) -> bool:
         """Whether programs may use this name of it.
 
         Proxies that find a container by its labels do not ask for the name of its service, which
         Compose adds by itself, and which many projects share: ``web``, ``app``, ``server``.
         """
-        routed = self.variables or any(not each.startswith('com.docker.') for each in self.labels)
-        return not routed or name != self.labels.get(LABEL_SERVICE)
+        return not self.is_routed or name != self.labels.get(LABEL_SERVICE)
 
 
 def endpoints(containers: Iterable[Mapping[str, Any]], networks: Iterable[str],

@@ -116,15 +116,18 @@ def ambassadors(host: str, books: Mapping[str, Book], owner_of: Callable[[str], 
     leads_to = _holders(host, books)
     here: dict[str, set[str]] = {}
     for each in books[host].endpoints:
-        if each.running:
+        # Many programs end at once if they cannot look up their database when they start.
+        if each.running or each.managed:
             here.setdefault(each.network, set()).add(each.application)
+    running = {(each.network, each.application) for each in books[host].endpoints if each.running}
     found: dict[tuple[str, str], Ambassador] = {}
     for other in sorted(books, key=lambda other: (other != host, other)):
         for each in books[other].endpoints:
             clients = here.get(each.network, set()) - {each.application}
             if not each.number or not clients:
                 continue
-            if each.key not in kept and (other == host or each.application in here[each.network]):
+            if each.key not in kept and (
+                    other == host or (each.network, each.application) in running):
                 continue
             guests = books[other].guests.get(each.network, ())
             if not each.managed and not clients & set(guests):

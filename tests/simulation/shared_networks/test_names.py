@@ -223,3 +223,26 @@ def test_connections_do_not_wait_for_an_application_that_stays_down(fleet):
     assert leads_to(fleet, "h1", "ringfleet.wiki.proxy") is None
     fleet.run(60)
     assert "drop" not in rules_of(fleet, "h1", "ringfleet.wiki.proxy").nft
+
+
+@pytest.mark.parametrize("how", ["move", "failover", "replica"])
+def test_an_application_finds_its_database_from_its_start(fleet, how, monkeypatch):
+    """Nothing else uses the network on h2, and the database is one of many containers."""
+    for number in range(14):
+        run(fleet, "h3", f"blog-{number}", labels={**MANAGED, "traefik.enable": "true"})
+    run(fleet, "h3", "db", labels=MANAGED)
+    run(fleet, "h1", "wiki", labels={**MANAGED, "ringfleet.require": "host!=h3"})
+    fleet.run(20)
+    engine, start, found = fleet["h2"].engine, fleet["h2"].engine.start, []
+
+    def starting(ident):
+        if engine.inspect(ident)["Name"] == "/wiki":
+            found.append(helpers(fleet, "h2"))
+        start(ident)
+
+    monkeypatch.setattr(engine, "start", starting)
+    {"move": lambda: fleet["h3"].call("move.ask", name="wiki", target="h2"), "failover": lambda: power_off(fleet["h1"]),
+     "replica": lambda: fleet["h3"].call("replicas.scale", name="wiki", replicas="2")}[how]()
+    fleet.run(20)
+    assert "ringfleet.db.proxy" in found[0]
+    assert sum("blog" in each for each in helpers(fleet, "h2")) == 14

@@ -16,7 +16,7 @@ services:
       - certificates:/etc/nginx/certs:ro
       - challenges:/usr/share/nginx/html
   acme:
-    image: nginxproxy/acme-companion:2.5
+    image: nginxproxy/acme-companion:2.8
     restart: unless-stopped
     depends_on: [nginx-proxy]
     labels:

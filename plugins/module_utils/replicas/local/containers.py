@@ -102,6 +102,7 @@ class Containers:
                     raise EngineError('The image %s is gone' % name)
             core.workloads.replicated.add(self._name)
             ident = core.workloads.create(spec.request, _MADE + str(replica.revision))
+            core.shared_networks.arrive(self._name)
         else:
             ident = workload.id
         if core.workloads.start_new(ident):
