@@ -26,13 +26,14 @@ LIMIT_S = 300
 @dataclass(frozen=True)
 class Turn:
     """``moved``: seconds until all services ran elsewhere. ``waits``: how long the client of each service waited at most. ``bad``: failed and slow requests.
-    ``ended``: seconds until the command ended.
+    ``ended``: seconds until the command ended. ``requests``: those of all watchers to the ring until then.
     """
 
     moved: float
     waits: list[float]
     bad: int
     ended: float
+    requests: int = 0
 
 
 def run(hosts: list[str]) -> list[str]:
@@ -52,7 +53,13 @@ def run(hosts: list[str]) -> list[str]:
             compared("s until the command ends", lambda turn: turn.ended),
             compared("s that clients of a service wait", lambda turn: statistics.median(turn.waits)),
             compared("s that clients wait at most", lambda turn: max(turn.waits)),
-            compared("requests that fail or take over 1 s", lambda turn: turn.bad)]
+            compared("requests that fail or take over 1 s", lambda turn: turn.bad),
+            f"requests to the ring: {statistics.median(turn.requests for turn in ours):.0f}"]
+
+
+def _requests(hosts: list[str]) -> int:
+    lines = (line for host in hosts for line in fleet.on(host, "curl", "-s", "http://127.0.0.1:9044/metrics").splitlines())
+    return round(sum(float(line.split()[1]) for line in lines if line.startswith("ringfleet_store_call_seconds_count")))
 
 
 def _wait_until_moved(hosts: list[str], drained_host: str, prefix: str) -> None:
@@ -70,6 +77,7 @@ def _ringfleet(hosts: list[str], turn: int) -> Turn:
             fleet.on(drained_host, "docker", "run", "-d", "--name", f"{prefix}-{port}", "--label", "ringfleet.managed=true", "--stop-signal", "SIGKILL",
                      "-p", f"{port}:80", fleet.IMAGE)
         fleet.wait_for_ports(first, PORTS, prefix, LIMIT_S)
+        before = _requests(hosts)
         with Clients(PORTS, [first]) as clients, ThreadPoolExecutor(1) as pool:
             begun = time.monotonic()
             command = pool.submit(fleet.on, first, "ringfleet", "drain", drained_host)
@@ -77,7 +85,7 @@ def _ringfleet(hosts: list[str], turn: int) -> Turn:
             moved = time.monotonic() - begun
             command.result()
             ended = time.monotonic() - begun
-        return Turn(moved, clients.waits(), clients.bad(), ended)
+        return Turn(moved, clients.waits(), clients.bad(), ended, _requests(hosts) - before)
     finally:
         for host in hosts:
             fleet.remove(host)
