@@ -12,7 +12,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 
 def engine(method: str, path: str) -> str:
-    return subprocess.check_output(["curl", "-s", "--unix-socket", "/run/docker.sock", "-X", method, f"http://docker/containers/{path}"], text=True)
+    return subprocess.check_output(["curl", "-s", "--unix-socket", "/run/docker.sock", "-X", method, f"http://localhost/containers/{path}"], text=True)
 
 
 class Switch(BaseHTTPRequestHandler):
