@@ -17,7 +17,7 @@ from .connection import check_not_stopped, connect
 from .containerd import Containerd, disk_of
 from .create_request import with_endpoints
 from .interface import LIFE, STATE, Engine, Event, summary_of
-from .layer import ns_of, own_changes
+from .layer import ns_of, own_changes, timed_on_disk
 from .pauses import Pauses
 from .tar_files import dated, joined
 
@@ -152,7 +152,8 @@ class DockerEngine(Engine):
         if answer.status_code == 404:
             # Removed since the diff.
             return change
-        answer.raise_for_status()
+        if not answer.ok:
+            return timed_on_disk(self.inspect(ident), change)
         stat = json.loads(base64.b64decode(answer.headers['X-Docker-Container-Path-Stat']))
         return None if stat['mode'] & _DIRECTORY else replace(change, modified_ns=ns_of(stat['mtime']))
 

@@ -4,10 +4,14 @@
 """Changed files in a container's writable layer. A move copies only those that Compose copied in, and lists the others."""
 from __future__ import annotations
 
+import os
 import posixpath
 import re
+import stat
+from dataclasses import replace
 from datetime import datetime
 
+from ..errors import EngineError
 from ..names import LABEL_PROJECT
 from .create_request import labels_of
 from .interface import Change
@@ -42,6 +46,24 @@ def own_changes(diff, inspected):
     found = [Change(each['Path'], _KINDS[each['Kind']]) for each in diff
              if each['Path'] not in parents and not any((each['Path'] + '/').startswith(mount + '/') for mount in mounts)]
     return sorted(found, key=lambda each: (not each.path.startswith(_SECRETS), _ORDER.index(each.kind), each.path))
+
+
+def timed_on_disk(inspected, change):
+    """The Change with the modification time that its file has in the writable layer, or None for a directory.
+
+    Some versions of Docker refuse "docker cp" for every container that mounts /var/run/docker.sock (moby/moby#52653).
+
+    :raises EngineError: the layer is not a folder of this host.
+    """
+    layer = ((inspected.get('GraphDriver') or {}).get('Data') or {}).get('UpperDir', '')
+    if not os.path.isdir(layer):
+        raise EngineError('Docker refuses "docker cp" for container %s' % inspected['Name'].lstrip('/'), 'Upgrade Docker.')
+    try:
+        found = os.lstat(layer + change.path)
+    except (FileNotFoundError, NotADirectoryError):
+        # Removed since the diff.
+        return change
+    return None if stat.S_ISDIR(found.st_mode) else replace(change, modified_ns=found.st_mtime_ns)
 
 
 def paths_of(paths):

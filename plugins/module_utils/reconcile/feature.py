@@ -58,6 +58,7 @@ def install(core):
     core.start_refusal = failed.refusal
     waiting = WaitingStarts(core.workloads.list, core.engine.inspect, last_run.interrupted)
     core.own_problems.watch(waiting.problems)
+    core.own_problems.watch(inspector.problems)
     passes = _Passes(core, duplicates, last_run, waiting)
 
     core.loop.every(passes.period_s, 'workloads', passes.run)

@@ -15,12 +15,15 @@ from ..cluster.name_conflict import is_same_project, rival_of
 from ..cluster.spec_store import keep, spec_of
 from ..engine.labels import is_exclusive
 from ..errors import EngineError, EngineUnavailable, FilesError, NoSuchContainer, NoSuchImage, SpecTooLarge, StoreError
+from ..lib.notes import Notes
 from ..migration.planner import pinned
 from ..migration.standby_data import replaced
 from ..workloads.data import bound_to_host, data_in
 
 
 _FILES_S = 60.0
+# Report a workload whose inspections have failed for so long.
+_FAILING_S = 30.0
 
 
 @dataclass(frozen=True)
@@ -65,6 +68,13 @@ class Inspector:
         self._due = {}
         # {name of a duplicate: (hash of the specification on the other host, its Rival)}
         self._rivals = {}
+        # {name of a workload: (when its inspections began to fail, when the last one did, the error)}
+        self._failures = Notes()
+
+    def problems(self):
+        """A sentence about each workload that Docker keeps from being inspected. A new one is not adopted meanwhile."""
+        return ['workload %s cannot be inspected, so other hosts cannot start its present version: %s' % (name, error)
+                for name, (first, last, error) in self._failures.all().items() if last - first >= _FAILING_S]
 
     def rival(self, row):
         """The cluster.name_conflict.Rival that a row names. Raises as the store does."""
@@ -120,6 +130,7 @@ class Inspector:
 
     def retain(self, workloads):
         """Forget all but these Workloads."""
+        self._failures.retain({each.name for each in workloads})
         keys = {_key(each) for each in workloads}
         idents = {ident for key in keys for ident in key}
         with self._lock:
@@ -168,9 +179,14 @@ class Inspector:
         changes = [self._changes.get(ident, 0) for ident in key]
         try:
             found = self.inspect(workload, stored)
-        except (EngineError, StoreError):
-            # The workload is gone, or the engine or the ring is unreachable. The next pass starts another inspection.
+        except (NoSuchContainer, StoreError):
+            # The workload is gone, or the ring is unreachable. The next pass starts another inspection.
             return
+        except EngineError as exc:
+            now = self._clock.monotonic()
+            self._failures.put(workload.name, (self._failures.get(workload.name, (now,))[0], now, str(exc)))
+            return
+        self._failures.drop(workload.name)
         with self._lock:
             if [self._changes.get(ident, 0) for ident in key] == changes:
                 self._found[key] = found

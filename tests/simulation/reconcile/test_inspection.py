@@ -7,6 +7,7 @@ from __future__ import annotations
 import logging
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineUnavailable
 from simulator.fixtures.redeploy import MANAGED
 from simulator.fake_images import image_of
 from simulator.fleet import Fleet
@@ -58,3 +59,16 @@ def test_a_changed_number_of_containers_is_logged(fleet, caplog):
     for number in range(3):
         run(fleet, 'h1', 'web%d' % number)
     assert [each for each in ('2 workloads here', '3 workloads here') if each not in caplog.messages] == []
+
+
+def test_a_workload_that_cannot_be_inspected_is_reported(fleet, monkeypatch):
+    def too_slow(_ident):
+        raise EngineUnavailable('Read timed out')
+
+    with monkeypatch.context() as patch:
+        patch.setattr(fleet['h1'].engine, 'changes', too_slow)
+        run(fleet, 'h1')
+        fleet.run(70)
+        assert 'workload web cannot be inspected' in str(fleet['h2'].call('fleet.status'))
+    fleet.run(70)
+    assert (fleet.row('web').owner, fleet['h1'].watcher.own_problems.texts()) == ('h1', ())
