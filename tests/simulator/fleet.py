@@ -145,6 +145,13 @@ class SimulatedHost:
         self.store = self.make_store()
         self.datagrams = FakeDatagrams(self)
         self.watcher = build(self.outside(settings), self.wake)
+        self._measure_less_often(self.watcher.metrics)
+
+    def _measure_less_often(self, metrics):
+        """The gauges would take a seventh of the time of a simulation. Compute every tenth update, and one for each scrape."""
+        turns, text = itertools.cycle(range(10)), metrics.text
+        self.replace_task('metrics', lambda: next(turns) or metrics.measure())
+        metrics.text = lambda: metrics.measure() or text()
 
     def make_store(self):
         """A new client of the ring."""

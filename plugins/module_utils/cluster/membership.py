@@ -169,7 +169,7 @@ class Membership:
             if self._maintenance.get(row.host, (0, None))[0] != row.maintenance_until:
                 self._maintenance[row.host] = (row.maintenance_until, now)
         # Assign this last: other threads look up ``_lives`` for every host in ``_hosts``.
-        self._hosts = hosts
+        self._hosts = dict(sorted(hosts.items()))
         own = hosts.get(self._me.host)
         if own is not None and own.state in (DOWN, LEFT):
             self._registered_facts = None
@@ -205,4 +205,4 @@ class Membership:
 
     def hosts(self):
         """All HostRows as last read, by name."""
-        return [row for _name, row in sorted(self._hosts.items())]
+        return list(self._hosts.values())

@@ -185,10 +185,10 @@ class FailureDetector:
         return [row for row in self._membership.hosts() if row.host != self._me and row.state not in (LEFT, DOWN)]
 
     def _signs(self, row):
-        answers = self._routes.answers_of(row.host)
+        answers, read = self._routes.answers_of(row.host), self._heartbeats.signals_of(row.host)
         # ``listed`` ends the silence of a host that has just returned, before its first new signal.
-        return replace(self._heartbeats.signals_of(row.host), probe=liveness.Probed(answers.answered, answers.unanswered),
-                       listed=self._membership.listed(row.host), missed=self._heartbeats.missed_at(row.host) if row.host in self._observed else None)
+        return liveness.Signs(read.heartbeat, read.gossip, liveness.Probed(answers.answered, answers.unanswered), self._membership.listed(row.host),
+                              self._heartbeats.missed_at(row.host) if row.host in self._observed else None)
 
     def places(self):
         """A backup_hosts.Place for every host that has not left."""

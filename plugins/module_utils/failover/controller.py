@@ -101,7 +101,7 @@ class FailoverController:
         self._index_failovers(rows)
         losses = self._core.detector.losses()
         mine = [row for row in rows.values() if row.coordinator == me != row.host and (row.state == DOWN or row.lease_expired)]
-        gone = self.gone()
+        gone = self.gone() if any(row.state == DOWN or row.lease_expired for row in rows.values()) else ()
         failed = [row for row in rows.values() if row.state in MEMBERS and row.host in losses]
         orphaned = [row for row in rows.values() if row.coordinator != me != row.host and row.coordinator in gone and (
             row.state == DOWN or row.lease_expired)]
