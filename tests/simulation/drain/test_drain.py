@@ -245,7 +245,7 @@ def test_the_state_survives_a_restart_and_join_ends_the_drain(fleet, when):
 def test_moves_that_have_not_started_are_dropped_after_a_join(fleet):
     drain(fleet)
     poll = fleet['h1'].watcher.migrations.poll
-    fleet['h1'].watcher.migrations.poll = lambda: ()
+    fleet['h1'].watcher.migrations.poll = lambda _valid_s: ()
     fleet.run_until(lambda: fleet.tables.open_moves.get('h1'))
     fleet['h1'].call('host.join', by='ada')
     fleet['h1'].watcher.migrations.poll = poll

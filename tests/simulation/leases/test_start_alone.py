@@ -13,10 +13,10 @@ from simulator.fixtures.standby import VOLUME, fleet_with, state
 
 @pytest.fixture
 def fleet():
-    """Its ring has been out of reach for longer than a lease."""
+    """Its hosts have been cut off from each other for longer than a lease. Otherwise failsafe mode would keep the database running."""
     made = fleet_with()
     for host in made.hosts.values():
-        cut_off(host, alone=False)
+        cut_off(host)
     made.run(60)
     assert state(made['h1']) == 'exited'
     return made

@@ -123,7 +123,7 @@ class UnavailableStore:
 
 
 def test_metrics_while_the_ring_is_out_of_reach(fleet):
-    store = fleet['h2'].watcher.store
+    store = fleet['h2'].watcher.store._store
     inner, store._store = store._store, UnavailableStore()
     fleet.run(10)
     assert number(fleet, 'h2', 'store_up') == 0
@@ -135,7 +135,7 @@ def test_metrics_while_the_ring_is_out_of_reach(fleet):
 
 
 def test_the_fault_tolerance_is_zero_while_the_detector_is_suspended(fleet):
-    store = fleet['h2'].watcher.store
+    store = fleet['h2'].watcher.store._store
     store._store = UnavailableStore()
     fleet.run(65)
     assert number(fleet, 'h2', 'failover_tolerance') == 0
