@@ -127,7 +127,8 @@ def test_metrics_while_the_ring_is_out_of_reach(fleet):
     inner, store._store = store._store, UnavailableStore()
     fleet.run(10)
     assert number(fleet, 'h2', 'store_up') == 0
-    assert number(fleet, 'h2', 'task_failing', task='heartbeats') == 1
+    # The simulator calls this task twice in its period, and the other call does nothing.
+    fleet.run_until(lambda: number(fleet, 'h2', 'task_failing', task='heartbeats') == 1, 1)
     assert number(fleet, 'h2', 'store_errors_total', kind='StoreUnavailable') > 5
     store._store = inner
     fleet.run(3)
