@@ -8,6 +8,8 @@ from __future__ import annotations
 
 import time
 
+import docker
+
 from bench import fleet
 
 NETWORK, GUEST, MOST = f"{fleet.PREFIX}-shared", f"{fleet.PREFIX}-guest", 100
@@ -46,5 +48,4 @@ def _cpu_share(host: str) -> float:
 
 
 def _cpu_s(host: str) -> float:
-    lines = fleet.on(host, "cat", "/sys/fs/cgroup/cpu.stat").splitlines()
-    return next(int(line.split()[1]) for line in lines if line.startswith("usage_usec")) / 1e6
+    return docker.APIClient().stats(host, stream=False, one_shot=True)["cpu_stats"]["cpu_usage"]["total_usage"] / 1e9

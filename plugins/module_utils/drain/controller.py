@@ -83,7 +83,8 @@ class DrainController:
             return
         if own.state == DRAINED:
             self._become(own, LEAVING)
-        blockers = self._send([row for row in rows if row.owner == me and not is_replica(row.name)], moving, self._request(own))
+        owned = [row for row in rows if row.owner == me and not is_replica(row.name)]
+        blockers = self._send(owned, moving, self._request(own)) if any(row.name not in moving for row in owned) else {}
         blockers.update((row.name, core.replicas.blocker(row.name)) for row in rows if is_replica(row.name))
         self._publish(blockers)
         texts = ['%d left' % sum(row.owner == me for row in rows)]

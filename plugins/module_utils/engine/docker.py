@@ -12,6 +12,7 @@ from dataclasses import replace
 
 from ..devices.shared import present
 from ..errors import EngineError, EngineUnavailable, NoSuchContainer, NoSuchImage, NoSuchNetwork, NoSuchVolume
+from ..lib.shared_call import SharedCall
 from ..names import LABEL_HELPER, LABEL_MOVE
 from .connection import check_not_stopped, connect
 from .containerd import Containerd, disk_of
@@ -78,8 +79,8 @@ class DockerEngine(Engine):
 
     def __init__(self, url):
         self._url = url
-        self._api = None
-        self._loop_api = None
+        self._api = self._loop_api = None
+        self._listed = SharedCall(self._list)  # With containerd's image store, a listing takes 2 ms per container.
         self._root = ''
         self._containerd = Containerd()
         self._pauses = Pauses(self._unpause, lambda ref: any(each.id == ref and each.state == 'paused' for each in self.containers()))
@@ -110,7 +111,7 @@ class DockerEngine(Engine):
     def helpers(self):
         return [each for each in self._listed() if LABEL_HELPER in each.labels]
 
-    def _listed(self):
+    def _list(self):
         with _translated():
             found = self._loop_client.containers(all=True)
         return [summary_of(each) for each in found]
