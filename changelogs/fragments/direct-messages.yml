@@ -1,6 +1,6 @@
 ---
 minor_changes:
-  - Hosts send each other heartbeats and hints at UDP port 9043, which makes moves and failovers faster. Everything works without that port.
+  - Hosts send each other heartbeats and hints at UDP port 9043, so they poll less and notice a failure sooner. Everything works without that port.
 bugfixes:
   - Shared networks - an application finds containers of other hosts from its start, also on a host where nothing else uses the network.
   - Shared networks - a request that a lost host had received fails when that host is marked down, instead of waiting for the time-out of the proxy.

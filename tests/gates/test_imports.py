@@ -14,12 +14,11 @@ from gates import imports
 from gates.part import ROOT
 
 PLUGINS = ROOT / "plugins"
-# workload_check judges applications on hosts without a watcher, by the same rules.
-MODULES = sorted(path for path in (PLUGINS / "modules").glob("*.py") if path.stem not in ("__init__", "workload_check"))
+# workload_check and fence_check work on hosts without a watcher, by the same rules.
+MODULES = sorted(path for path in (PLUGINS / "modules").glob("*.py") if path.stem not in ("__init__", "workload_check", "fence_check"))
 UTILS = PLUGINS / "module_utils"
 # The files that a module may import. Whatever these import is allowed too.
-CLIENT_FILES = ("model.py", "errors.py", "rpc/client.py", "rpc/operations.py", "host_state/preflight.py", "host_state/state.py",
-                "power/agent.py", "lib/commands.py")
+CLIENT_FILES = ("model.py", "errors.py", "rpc/client.py", "rpc/operations.py", "host_state/preflight.py", "host_state/state.py")
 
 
 def allowed(plugins: Path) -> set[Path]:

@@ -173,8 +173,8 @@ class DrainApi:
 
     def _moves(self, host, since):
         """{workload: (MoveRow, MovePlan)} of the newest move of each workload in the drain that began at wall-clock millisecond ``since``."""
-        found = {}
-        for move in self._reader.read(self._core.store.planned_moves(host, since - _SKEW_MS) if since else ()):
+        found, store = {}, self._core.store
+        for move in self._reader.read(store.planned_moves(host, since - _SKEW_MS), store.open_moves(host)) if since else ():
             try:
                 plan = plan_of(move)
                 drains = plan is not None and move_request(move).trigger == DRAIN and plan.source == host

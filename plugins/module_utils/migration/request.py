@@ -127,12 +127,17 @@ class MoveReader:
     def __init__(self, store):
         self._store = store
         self._ended = {}
+        self._open = {}
 
-    def read(self, idents):
-        """The MoveRows with these ids, oldest first, without those that have expired."""
-        before = self._ended
-        found = [before.get(ident) or self._store.move(ident) for ident in sorted(set(idents))]
+    def read(self, idents, listed=None):
+        """The MoveRows with these ids, oldest first, without those that have expired.
+
+        :param listed: the open moves of their source. With it, a move is read again only after an important step of its target.
+        """
+        before, listed = self._ended, listed or {}
+        found = [before.get(ident) or self._open.get((ident, listed.get(ident))) or self._store.move(ident) for ident in sorted(set(idents))]
         found = [move for move in found if move is not None]
+        self._open = {(move.id, listed[move.id]): move for move in found if move.id in listed and listed[move.id].changed_at}
         ended = {move.id: move for move in found if move.source_step in SOURCE_ENDS and move.target_step in TARGET_ENDS}
         # Replaced as a whole, because several queries may run at the same time.
         self._ended = dict(sorted({**before, **ended}.items())[-_REMEMBERED:])
