@@ -25,8 +25,9 @@ apt_install() {
 }
 
 # Prints the first Python 3.11 or newer that starts. A version manager may have shims for versions that are not installed.
+# Debian's own comes first: it is built with profile-guided optimisation, and runs the simulator a quarter faster than a plain build.
 find_python() {
-    for candidate in ${PYTHON:-python3.11 python3.12 python3.13 python3}; do
+    for candidate in ${PYTHON:-/usr/bin/python3 python3.11 python3.12 python3.13 python3}; do
         if "$candidate" -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2> /dev/null; then
             echo "$candidate"
             return

@@ -191,8 +191,7 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
             box['NetworkSettings'].update(Ports=box['HostConfig']['PortBindings'], Networks=networks)
         for name, each in box['NetworkSettings']['Networks'].items():
             each.setdefault('IPAddress', self.address(box['Id'], name))
-        if self.health_of(box):
-            box['State']['Health'] = {'Status': self.health_of(box)}
+        box['State'].update(self.health_state(box))
         return box
 
     def layer_size(self, ref):
@@ -254,6 +253,7 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
         box = self._box(ref)
         if box['State']['Status'] == 'paused':
             box['State'].update(Status='running')
+            box['resumed'] = self.clock.monotonic()
             self._emit('unpause', box)
 
     def run_command(self, ref, command, timeout_s):

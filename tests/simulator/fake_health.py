@@ -7,6 +7,9 @@ from __future__ import annotations
 
 from typing import Any
 
+# Docker's defaults for a health check.
+_INTERVAL_S, _RETRIES = 30.0, 3
+
 
 class FakeHealth:
     """``health_s``: seconds from the start of a container until its check has a result."""
@@ -29,22 +32,40 @@ class FakeHealth:
         self._hangs[name] = starts
         self.report_health()
 
+    def signal(self, name: str) -> None:
+        """Send a signal that does not end the container, as the first step of ``docker stop`` does with one that hangs."""
+        self._emit("kill", self._box(name))
+
     def note_start(self, box: dict[str, Any]) -> None:
         """A container starts."""
         name = box["Name"].lstrip("/")
+        box.pop("resumed", None)
         if name in self._hangs:
             self._hangs[name] -= 1
             if not self._hangs[name]:
                 del self._hangs[name]
 
     def health_of(self, box: dict[str, Any]) -> str:
-        """The result of the check of a running container, '' if it has none."""
+        """The result of the check of a running or paused container, '' if it has none."""
         test = (box["Config"].get("Healthcheck") or {}).get("Test")
-        if not test or box["State"]["Status"] != "running":
+        if not test or box["State"]["Status"] not in ("running", "paused"):
             return ""
         if self.clock.monotonic() - box["since"] < self.health_s:
             return "starting"
         return "unhealthy" if test == ["CMD", "false"] or box["Name"].lstrip("/") in self._hangs else "healthy"
+
+    def health_state(self, box: dict[str, Any]) -> dict[str, Any]:
+        """``Health`` for the State of an inspected container, or nothing.
+
+        Docker calls a container unhealthy when it stops, and from a pause until its next check passes.
+        """
+        if not (box["Config"].get("Healthcheck") or {}).get("Test") or box["since"] is None:
+            return {}
+        result = self.health_of(box)
+        is_checked = box["State"]["Status"] == "running" and self.clock.monotonic() - box.get("resumed", float("-inf")) >= _INTERVAL_S
+        return {"Health": {
+            "Status": result if is_checked else "unhealthy", "FailingStreak": _RETRIES * (result == "unhealthy"),
+            "Log": [{"Start": box["State"]["StartedAt"], "ExitCode": 0}] * (result == "healthy")}}
 
     def report_health(self) -> None:
         """Send the events of the checks whose result has changed."""

@@ -7,16 +7,19 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from .labels import ALWAYS, UNLESS_STOPPED
+from .layer import ns_of
 
 NONE = 'none'
 STARTING = 'starting'
 HEALTHY = 'healthy'
 UNHEALTHY = 'unhealthy'
+# Docker's default for the number of checks that must fail in a row.
+_RETRIES = 3
 
 
 @dataclass(frozen=True)
 class Health:
-    """``status``: Docker's state (running, exited ...). ``check``: result of the health check, or ``none``.
+    """``status``: Docker's state (running, exited ...). ``check``: result of the health check; ``none`` without one, or if the container has ended.
 
     ``oom_killed``: whether the last run ended because memory ran out. ``memory_limit``: in bytes, 0 for no limit. ``policy``: name of its restart policy.
     """
@@ -34,11 +37,27 @@ class Health:
 def health_of(inspected):
     """Health of an inspected container."""
     state = inspected.get('State') or {}
-    return Health(state.get('Status', ''), (state.get('Health') or {}).get('Status') or NONE,
+    return Health(state.get('Status', ''), _check_of(inspected),
                   int(inspected.get('RestartCount') or 0), int(state.get('Pid') or 0), state.get('StartedAt', ''),
                   int(state.get('ExitCode') or 0), bool(state.get('OOMKilled')),
                   int((inspected.get('HostConfig') or {}).get('Memory') or 0),
                   ((inspected.get('HostConfig') or {}).get('RestartPolicy') or {}).get('Name') or '')
+
+
+def _check_of(inspected):
+    """Docker also reports "unhealthy" whenever it ends its checks: after a stop, and from a pause until the next check passes."""
+    state = inspected.get('State') or {}
+    health = state.get('Health') or {}
+    if health.get('Status') != UNHEALTHY:
+        return health.get('Status') or NONE
+    if state.get('Status') not in ('running', 'paused'):
+        return NONE
+    retries = ((inspected.get('Config') or {}).get('Healthcheck') or {}).get('Retries') or _RETRIES
+    if health.get('FailingStreak', retries) >= retries:
+        return UNHEALTHY
+    # The log also has checks of earlier runs.
+    has_passed = any(not each['ExitCode'] and ns_of(each['Start']) >= ns_of(state['StartedAt']) for each in health.get('Log') or ())
+    return HEALTHY if has_passed else STARTING
 
 
 def has_check(inspected):

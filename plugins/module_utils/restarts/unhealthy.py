@@ -32,6 +32,8 @@ _FIRST_S, _LONGEST_S = 60.0, 3600.0
 _STEADY_S = 2 * _LONGEST_S
 # Seconds until a container is checked again that must not be restarted now, such as a locked one.
 _AGAIN_S = 10.0
+# Seconds without a restart after a signal. It may begin a stop, which a restart would undo.
+_STOP_S = 30.0
 # After this many restarts, the container is reported as a problem.
 _OFTEN = 3
 
@@ -57,6 +59,8 @@ class Unhealthy:
         self._passed: dict[str, str] = self._records.read_record(_RECORD)
         # Ids of running containers for which an event has reported the same. Samples can miss that.
         self._became_healthy: set[str] = set()
+        # {id of a running container: when it last got a signal}
+        self._signalled: dict[str, float] = {}
         # {id of a container: (number of its restarts, when the last one was)}
         self._restarted = Notes()
         # {id of a container: when it may be looked at again}
@@ -70,6 +74,9 @@ class Unhealthy:
             self._became_healthy.add(event.id)
         elif event.action in ('start', 'die', 'destroy'):
             self._became_healthy.discard(event.id)
+            self._signalled.pop(event.id, None)
+        elif event.action == 'kill':
+            self._signalled[event.id] = self._core.clock.monotonic()
 
     def stream_broke(self) -> None:
         """Containers may have started again without an event."""
@@ -96,6 +103,7 @@ class Unhealthy:
         view, passed, now = self._view(), dict(self._passed), self._core.clock.monotonic()
         present = {each.id: (each, workload) for workload in view.managed
                    if view.statuses.get(workload.name) == OURS for each in workload.containers}
+        self._signalled = {ident: at for ident, at in self._signalled.items() if now - at < _STOP_S}
         failing = set()
         for ident, (container, workload) in present.items():
             health = self._health(ident)
@@ -103,7 +111,7 @@ class Unhealthy:
                 passed[ident] = health.started
             elif health is not None and health.check == UNHEALTHY:
                 failing.add(ident)
-                if now >= self._due.get(ident, 0.0):
+                if now >= self._due.get(ident, 0.0) and ident not in self._signalled:
                     self._jobs.start('restart ' + ident, partial(self._look, workload, container))
         self._refused.retain(failing)
         self._restarted.retain([ident for ident, (_count, at) in self._restarted.all().items()
@@ -122,7 +130,9 @@ class Unhealthy:
             containers = core.workloads.inspect(workload.id)
             found = next((each for each in containers if each['Id'] == ident), None)
             health = health_of(found or {})
-            if health.check != UNHEALTHY or not self._has_passed(found):
+            if (health.status, health.check) != ('running', UNHEALTHY):
+                return
+            if not self._has_passed(found):
                 return
             if not self._is_wanted(container, containers) or not self._may_restart(workload):
                 return

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
+import pytest
 from simulator.fake_images import image_of
 from simulator.fixtures.host_down import ALWAYS
 from simulator.fleet import Fleet
@@ -164,3 +165,35 @@ def test_a_check_that_passed_only_between_two_samples_counts() -> None:
     fleet.run(6)
     h1.up = True
     fleet.run_until(lambda: _health(fleet) == "healthy", 30)
+
+
+@pytest.mark.parametrize("offset_s", range(5))
+def test_a_container_that_its_user_stops_stays_stopped(offset_s: int) -> None:
+    """Docker calls it unhealthy, and its row says for some seconds that it should run."""
+    fleet = _fleet()
+    fleet.run(offset_s)
+    fleet["h1"].engine.stop("web", 10)
+    fleet.run(60)
+    assert [state for _host, state, _id in fleet.copies("web")] == ["exited"]
+
+
+def test_a_pause_is_no_failed_check() -> None:
+    fleet = _fleet()
+    engine, before = fleet["h1"].engine, _started(fleet)
+    for change in (engine.pause, engine.unpause):
+        change("web")
+        fleet.run(20)
+        assert (_health(fleet), _started(fleet)) == ("unhealthy", before)
+    assert fleet["h1"].call("watcher.status")["own_problems"] == []
+
+
+def test_a_container_that_hangs_is_not_restarted_while_somebody_stops_it() -> None:
+    """Such a stop takes until its time-out, and the restart would start the container again after it."""
+    fleet = _fleet()
+    engine, before = fleet["h1"].engine, _started(fleet)
+    engine.hang("web")
+    engine.signal("web")
+    fleet.run(15)
+    assert _started(fleet) == before
+    # The signal may also be one that does not end it.
+    fleet.run_until(lambda: _health(fleet) == "healthy", 60)
