@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from datetime import datetime, timezone
 
 from ..lib.texts import age, liveness, stuck
-from ..names import WITNESS, is_replica
+from ..names import WITNESS
 
 
 @dataclass(frozen=True)
@@ -139,7 +139,7 @@ def plan(answer):
 def drain_plan(answer):
     """The table for drain.plan: where each workload would go."""
     return Table(('WORKLOAD', 'FROM', 'TO', 'WHY'), [
-        (each['name'], each['host'], each['target'] or ('' if is_replica(each['name']) else 'stays'), each['pinned'] or each['reason'])
+        (each['name'], each['host'], each['target'] or ('' if each.get('ends') else 'stays'), each['pinned'] or each['reason'])
         for each in answer['departures']])
 
 
@@ -190,8 +190,11 @@ def why(name, workloads_answer, load_answer, decisions_answer, moves_answer):
                          for each in report['containers'])
     # What the host says about all of its workloads.
     lines.extend('%s.' % text for host in silent for text in host['load']['problems'] if 'Docker' in text)
-    if row['pinned'] or not silent:
-        lines.append('It cannot move: %s.' % '; '.join(row['pinned']) if row['pinned'] else 'It can move.')
+    others = {host['host'] for host in load_answer['hosts']} - {row['owner']}
+    if row['pinned']:
+        lines.append('It cannot move: %s.' % '; '.join(row['pinned']))
+    elif not silent:
+        lines.append('No other host can take it now.' if others and others <= set(row.get('refused') or ()) else 'It can move.')
     problem = (workloads_answer.get('problems') or {}).get(name)
     lines.extend(['%s.' % problem.rstrip('.')] if problem else [])
     lines.extend('It needs the %s, which %s.' % (device, 'these hosts have: %s' % ', '.join(hosts) if hosts else 'no host has')

@@ -36,6 +36,8 @@ class Endpoint(FromDict):
     Docker finds it on this network. ``labels``, ``variables``: for reverse proxies. ``ports``: what
     it exposes, such as ``80/tcp``. ``number``: its address among those of its host, 0 if there was
     none left. ``fixed``: the address on this network that its user has chosen, or ''.
+    ``is_unique``: the fleet does not manage it, and it has data, like a database. A container of
+    the same name on another host is no substitute.
     """
 
     network: str = ''
@@ -49,6 +51,7 @@ class Endpoint(FromDict):
     ports: tuple[str, ...] = ()
     number: int = 0
     fixed: str = ''
+    is_unique: bool = False
 
     @property
     def key(self) -> tuple[str, str]:
@@ -103,7 +106,17 @@ def _endpoint(container: Mapping[str, Any], network: str, attached: Mapping[str,
          if key.startswith(_LABELS) and key != _PROXY_ITSELF},
         tuple(each for each in config.get('Env') or () if each.startswith(_VARIABLES)),
         tuple(sorted(config.get('ExposedPorts') or ())),
-        fixed=chosen.get('IPv4Address') or '')
+        fixed=chosen.get('IPv4Address') or '',
+        is_unique=application not in managed and _has_own_data(container))
+
+
+def _has_own_data(container: Mapping[str, Any]) -> bool:
+    """Reverse proxies do not count: people run one on each host, with its own certificates."""
+    mounts, published = container.get('Mounts') or (), container['HostConfig'].get('PortBindings')
+    is_proxy = any(each['Destination'].endswith('docker.sock') for each in mounts) or any(
+        each.get('HostPort') in ('80', '443') for port in (published or {}).values()
+        for each in port or ())
+    return not is_proxy and any(each.get('RW') and each['Type'] != 'tmpfs' for each in mounts)
 
 
 def address_of(container: Mapping[str, Any], network: str) -> str:

@@ -11,7 +11,7 @@ on that network, on any host: a name never leads to another application than bef
 
 from __future__ import annotations
 
-from collections.abc import Callable, Container, Iterable, Mapping
+from collections.abc import Callable, Collection, Container, Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -78,11 +78,25 @@ def numbered(found: Iterable[Endpoint], before: Book, most: int) -> tuple[list[E
     return made, last
 
 
+def _reached(host: str, applications: Collection[str],
+             books: Mapping[str, Book]) -> list[tuple[str, Endpoint]]:
+    """(host, endpoint) of the containers of a host, and of the unique ones that these applications
+    of it have left behind on their former hosts."""
+    return [(other, each) for other, book in books.items() for each in book.endpoints
+            if other == host or each.is_unique and any(
+                name in applications for name in book.guests.get(each.network, ()))]
+
+
+def _applications(book: Book) -> set[str]:
+    return {each.application for each in book.endpoints}
+
+
 def _holders(host: str, books: Mapping[str, Book]) -> dict[tuple[str, str], str]:
     """{(network, name or fixed address): the application to which it leads on a host}, without
     ambiguous ones.
 
-    Containers of the host itself come first, then those that were there before they moved away.
+    Containers of the host itself come first, then those that were there before they moved away,
+    then those that its applications have left behind.
     """
     found: dict[tuple[str, str], set[str]] = {}
     local: dict[tuple[str, str], set[str]] = {}
@@ -93,9 +107,14 @@ def _holders(host: str, books: Mapping[str, Book]) -> dict[tuple[str, str], str]
                 if other == host:
                     local.setdefault((each.network, name), set()).add(each.application)
     guests = {network: set(names) for network, names in books[host].guests.items()}
+    behind: dict[tuple[str, str], set[str]] = {}
+    for _other, each in _reached(host, _applications(books[host]), books):
+        for name in each.handles:
+            behind.setdefault((each.network, name), set()).add(each.application)
     result = {}
     for key, applications in found.items():
-        known = local.get(key) or applications & guests.get(key[0], set()) or applications
+        former = applications & guests.get(key[0], set())
+        known = local.get(key) or former or behind.get(key) or applications
         if len(known) == 1:
             (result[key],) = known
     return result
@@ -147,15 +166,20 @@ def conflicts(application: str, source: str, target: str, books: Mapping[str, Bo
 
     :param source: the host of the application, or its last one.
     """
-    there = {(each.network, name): each for each in books.get(target, Book()).endpoints
+    neighbours = _applications(books.get(target, Book())) - {application}
+    # The containers of the target itself come last, because Docker answers with them.
+    met = sorted(_reached(target, neighbours, books), key=lambda pair: pair[0] == target)
+    there = {(each.network, name): (host, each) for host, each in met
              for name in each.handles if each.application != application}
-    endpoints = books.get(source, Book()).endpoints
+    reached = _reached(source, {application}, books)
+    endpoints = [each for _host, each in reached]
     networks, found = {each.network for each in endpoints if each.application == application}, {}
-    for each in endpoints:
+    for host, each in reached:
         names = each.handles if each.application == application else each.names
         for name in names if each.network in networks else ():
-            other = there.get((each.network, name))
-            if other is None or other.application == each.application:
+            other_host, other = there.get((each.network, name), (host, each))
+            is_twin = host != other_host and (each.is_unique or other.is_unique)
+            if other.application == each.application and not is_twin:
                 continue
             called = each.may_be_called(name)
             # Containers of the target may use the name, too.
