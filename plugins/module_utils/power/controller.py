@@ -12,8 +12,9 @@ from __future__ import annotations
 
 import contextlib
 import json
-from collections.abc import Iterator
-from dataclasses import dataclass
+import math
+from collections.abc import Container, Iterator
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
@@ -21,8 +22,10 @@ from ..cluster.host_states import DOWN, LEFT
 from ..cluster.standby_copies import copies_of
 from ..errors import FenceError, StoreError
 from ..leases.lease_rules import has_lease
+from ..migration.planner import need_of
 from ..model import RUNNING, FleetRow, HostRow, WorkloadRow
-from ..scheduler.evacuate import pinned
+from ..scheduler.evacuate import Leaver, pinned
+from ..scheduler.rehearse import Rehearsal
 from ..store.values import change_value, value_at, value_in
 from .agents import Agents
 from .isolation import STOPPED_S
@@ -38,10 +41,12 @@ _GIVE_UP_S = 600.0
 
 @dataclass
 class _Attempt:
-    """``row``: the HostRow before the host was switched off, until its lease is dealt with.
-    ``is_certain``: no command is under way. Times are monotonic seconds."""
+    """``sent``: since when a command may be under way. ``row``: the HostRow before the host was
+    switched off, until its lease is dealt with. ``is_certain``: no command is under way. Times are
+    monotonic seconds."""
 
     began: float
+    sent: float
     row: HostRow | None = None
     is_certain: bool = False
     due: float = 0.0
@@ -58,6 +63,8 @@ class PowerFencing:
         self._has_resumed = False
         # {host: when to consider it again}
         self._due: dict[str, float] = {}
+        # {host that is down: when to check whether a failed coordinator has left it off}
+        self._rescue_due: dict[str, float] = {}
         self._failures: dict[str, str] = {}
 
     def period_s(self) -> float:
@@ -73,15 +80,42 @@ class PowerFencing:
         core, now = self._core, self._core.clock.monotonic()
         if not self._has_resumed:
             # The last watcher may have left a host switched off.
-            self._attempts = {host: _Attempt(now) for host, by
-                              in value_at(core.store, KEY, Ledger).open.items() if by == core.host}
+            ledger = value_at(core.store, KEY, Ledger)
+            self._attempts = {host: _Attempt(now - ledger.age_s(host, core.clock.wall()), now)
+                              for host, by in ledger.open.items() if by == core.host}
             self._has_resumed = True
+        down = {row.host for row in core.members.hosts() if row.state == DOWN}
+        self._rescue_due = {host: due for host, due in self._rescue_due.items() if host in down}
         for row in core.members.hosts():
             if row.state != DOWN:
                 self._failures.pop(row.host, None)
             attempt = self._attempts.get(row.host)
             if now >= attempt.due if attempt else self._is_due(row, now):
                 self._jobs.start('fence ' + row.host, partial(self._step, row.host))
+            is_mine = (row.state, row.coordinator) == (DOWN, core.host)
+            if is_mine and len(down) > 1 and now >= self._rescue_due.get(row.host, 0.0):
+                self._rescue_due[row.host] = now + _AGAIN_S
+                self._jobs.start('rescue ' + row.host, partial(self._rescue, row.host, down))
+
+    def _rescue(self, host: str, down: Container[str]) -> None:
+        """Switch a host on for a coordinator that has failed after switching it off.
+
+        The entry in the ledger stays open: that coordinator may only be frozen.
+        """
+        core = self._core
+        try:
+            ledger = value_at(core.store, KEY, Ledger)
+            is_recent = ledger.age_s(host, core.clock.wall()) < _GIVE_UP_S
+            if ledger.open.get(host, '') in down and is_recent:
+                self._agents.of(host).switch_on()
+            elif host in ledger.open and is_recent:
+                return
+            self._rescue_due[host] = math.inf
+        except StoreError:
+            # Other tasks report that the ring is out of reach. A later run tries again.
+            return
+        except FenceError as exc:
+            self._fail(host, 'could not be switched on', exc)
 
     def _is_due(self, row: HostRow, now: float) -> bool:
         return self._is_candidate(row) and now >= self._due.get(row.host, 0.0)
@@ -112,7 +146,8 @@ class PowerFencing:
             self._due[host] = began + _AGAIN_S
             return
         # Before the write: if its answer is lost, the entry must be closed all the same.
-        attempt = self._attempts[host] = _Attempt(began, is_certain=True)
+        attempt = self._attempts[host] = _Attempt(began, began, is_certain=True)
+        after = replace(after, began_at={**after.began_at, host: core.clock.wall()})
         core.store.swap(before, FleetRow(KEY, json.dumps(after.to_dict())))
         try:
             agent = self._agents.of(host)
@@ -128,17 +163,23 @@ class PowerFencing:
             attempt.due, attempt.is_certain, attempt.row = began + STOPPED_S, True, row
             core.hurry('power fencing')
         except FenceError as exc:
-            attempt.began = core.clock.monotonic()
+            attempt.began = attempt.sent = core.clock.monotonic()
             self._fail(host, 'was not switched off, so its lease has to run out', exc)
 
     def _would_help(self, host: str) -> bool:
         """Whether an exclusive workload of a host can start elsewhere. A power cut only harms
         those that have to wait for their host."""
         core, reports = self._core, self._core.scheduler.reports(host)
-        return any(not pinned(row, reports.get(row.name), copies_of(core.store, row.name),
-                              core.members.hosts())
-                   for row in core.store.scan(WorkloadRow)
-                   if row.owner == host and row.exclusive and row.desired_state == RUNNING)
+        others, leavers = [each for each in core.members.hosts() if each.host != host], []
+        for row in core.store.scan(WorkloadRow):
+            if row.owner == host and row.exclusive and row.desired_state == RUNNING:
+                report, copies = reports.get(row.name), copies_of(core.store, row.name)
+                need = need_of(report, row.name, host, tuple(copies.usable(others, report)) or None)
+                leavers.append(
+                    Leaver(need, row.priority, True, pinned(row, report, copies, others)))
+        rehearsal = Rehearsal(core.scheduler.views(''), core.config.weights())
+        departures, _load = rehearsal.of(core.scheduler.origin(host), leavers)
+        return any(each.target for each in departures)
 
     def _finish(self, host: str, attempt: _Attempt) -> None:
         """End the lease of a host that is off, and switch the host on."""
@@ -157,7 +198,7 @@ class PowerFencing:
             except FenceError as exc:
                 self._fail(host, 'could not be switched on', exc)
                 return
-            if not attempt.is_certain and age_s < _LATE_S:
+            if not attempt.is_certain and core.clock.monotonic() - attempt.sent < _LATE_S:
                 return
         change_value(core.store, KEY, Ledger, lambda now: now.closed(host, core.host))
         del self._attempts[host]

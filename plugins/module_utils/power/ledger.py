@@ -10,7 +10,7 @@ not switch off any other, even if it is back: the two could lose their power at 
 from __future__ import annotations
 
 from collections.abc import Container
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from ..from_dict import FromDict
 
@@ -20,10 +20,12 @@ KEY = 'power fencing'
 @dataclass(frozen=True)
 class Ledger(FromDict):
     """``open``: {host: the host that switches it off and on again}. ``generations``: {host: its
-    HostRow.generation at the last attempt}."""
+    HostRow.generation at the last attempt}. ``began_at``: {host: the wall-clock millisecond of
+    that attempt}."""
 
     open: dict[str, str] = field(default_factory=dict)
     generations: dict[str, int] = field(default_factory=dict)
+    began_at: dict[str, int] = field(default_factory=dict)
 
     def opened(self, host: str, generation: int, by: str, members: Container[str]) -> Ledger | None:
         """The ledger in which ``by`` may switch a host off, or None if it may not.
@@ -33,9 +35,14 @@ class Ledger(FromDict):
         still = {each: other for each, other in self.open.items() if other in members}
         if host in still or by in still or self.generations.get(host) == generation:
             return None
-        return Ledger({**still, host: by}, {**self.generations, host: generation})
+        return replace(self, open={**still, host: by},
+                       generations={**self.generations, host: generation})
+
+    def age_s(self, host: str, now: int) -> float:
+        """Seconds from the last attempt on a host until the wall-clock millisecond ``now``."""
+        return max(0, now - self.began_at.get(host, now)) / 1000
 
     def closed(self, host: str, by: str) -> Ledger:
         """The ledger after ``by`` has finished with a host."""
-        return Ledger({each: other for each, other in self.open.items()
-                       if (each, other) != (host, by)}, self.generations)
+        return replace(self, open={each: other for each, other in self.open.items()
+                                   if (each, other) != (host, by)})

@@ -123,3 +123,36 @@ def test_the_next_watcher_switches_the_host_on():
     fleet.run_until(lambda: switch.switched, 10)
     coordinator_of(fleet, "h1").boot()
     fleet.run_until(lambda: fleet["h1"].alive, 10)
+
+
+def test_a_host_stays_on_if_no_other_one_may_take_its_workload():
+    fleet, switch = with_switch(CheckedFleet(labels={"ringfleet.require": "disk=ssd"}))
+    isolate(fleet)
+    fleet.run(60)
+    assert switch.switched == []
+
+
+def off_and_its_coordinator_too():
+    """(fleet, switch, coordinator) after h1 was switched off by a host that then lost its own power."""
+    fleet, switch = with_switch(CheckedFleet(5))
+    isolate(fleet)
+    fleet.run_until(lambda: switch.switched, 15)
+    coordinator = fleet[switch.switched[0][0]]
+    power_off(coordinator)
+    return fleet, switch, coordinator
+
+
+def test_another_host_switches_it_on_if_the_coordinator_fails():
+    fleet, switch, _coordinator = off_and_its_coordinator_too()
+    fleet.run(120)
+    assert [each for each in commands(switch) if each[1] == "h1"] == [("off", "h1"), ("on", "h1")]
+
+
+def test_a_coordinator_that_returns_much_later_does_not_switch_it_on():
+    """Somebody may be repairing the machine."""
+    fleet, switch, coordinator = off_and_its_coordinator_too()
+    fleet.run(620)
+    switch.switched.clear()
+    power_on(coordinator)
+    fleet.run(40)
+    assert switch.switched == []
