@@ -35,6 +35,6 @@ def line(before: dict, after: dict) -> str:
 def _moves(result: dict) -> list[str]:
     """A text for each move of a result."""
     return [
-        f"{each['name']} -> {each['target']}: {each['outcome'] if each['outcome'] != 'open' else each['step'] or 'requested'}"
+        f"{each['name']} -> {each['target'] or 'other replicas'}: {each['outcome'] if each['outcome'] != 'open' else each['step'] or 'requested'}"
         for each in (*result.get("moved", []), *result.get("under_way", []))
     ]

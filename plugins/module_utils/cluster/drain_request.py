@@ -23,13 +23,14 @@ class Drain(FromDict):
 
     ``by``: who requested it. ``started_at``: when; 0 if there is no request. ``deadline_at``: no move starts after this time. Both are wall-clock
     milliseconds of the host that took the request. ``partial``: drain even if the other hosts cannot take all workloads. ``avoid``: hosts that
-    will be drained next, so no workload may move there.
+    will be drained next, so no workload may move there. ``replicas``: those that the host had at the start; they leave without a move.
     """
     by: str = ''
     started_at: int = 0
     deadline_at: int = 0
     partial: bool = False
     avoid: tuple = ()
+    replicas: tuple = ()
 
 
 @dataclass(frozen=True)

@@ -19,6 +19,7 @@ from ..migration import state_machine
 from ..migration.planner import need_of
 from ..migration.request import MoveReader, move_request, plan_of
 from ..model import WorkloadRow, HostRow
+from ..names import is_replica
 from ..rpc.registry import method, query
 from ..scheduler.cooldown import DRAIN
 from ..scheduler.evacuate import Leaver, evacuate
@@ -50,7 +51,7 @@ class DrainApi:
         plan = self._plan(hosts)
         return {'observer': self._core.settings.host, 'hosts': list(hosts),
                 'without_room': [each.name for each in plan.without_room], 'pinned': [each.name for each in plan.departures if each.pinned],
-                'departures': [{'name': each.name, 'host': each.source, 'target': each.target, 'pinned': each.pinned, 'reason': each.reason,
+                'departures': [{'name': each.name, 'host': each.source, 'target': each.target, 'pinned': each.pinned, 'reason': each.reason, 'ends': each.ends,
                                 'candidates': [score.to_dict() for score in each.choice.scores] if each.choice else []}
                                for each in plan.departures],
                 'before': plan.before, 'after': plan.after}
@@ -123,7 +124,9 @@ class DrainApi:
     def _start(self, before, by, deadline_s, partial, avoid):
         core = self._core
         now = core.clock.wall()
-        drain = Drain(by, core.drains.of(before.host).started_at or now, now + deadline_s * 1000, partial, tuple(avoid))
+        last = core.drains.of(before.host)
+        replicas = {row.name for row in core.store.scan(WorkloadRow) if row.owner == before.host and is_replica(row.name)}
+        drain = Drain(by, last.started_at or now, now + deadline_s * 1000, partial, tuple(avoid), tuple(sorted(replicas.union(last.replicas))))
         if before.state == NORMAL:
             # The state comes first: a request without it would drain the host when it returns from a failure, perhaps years later.
             core.store.swap(before, moved(before, LEAVING, PERSON, by, now))
@@ -152,6 +155,8 @@ class DrainApi:
                 under_way.append(shown)
             elif outcome != 'aborted' and name not in left:
                 gone.append(shown)
+        counted = {each['name'] for each in gone + under_way} | set(left)
+        gone.extend({'name': name, 'target': '', 'step': '', 'move': '', 'outcome': 'done'} for name in drain.replicas if name not in counted)
         blockers = core.drains.blockers(host).reasons if row.state == LEAVING else {}
         named = [{'name': name, 'reason': why, 'remedy': remedy} for name, (why, remedy) in sorted(blockers.items())
                  if name in left or name == host]
@@ -160,7 +165,7 @@ class DrainApi:
         return {'observer': core.settings.host, 'host': host, 'ended': ended, 'failure': _failure(row, left, named) if ended else '',
                 'state': row.state, 'since_at': row.since_at, 'by': row.by, 'partial': drain.partial,
                 'deadline_at': drain.deadline_at, 'deadline_s': max(0, drain.deadline_at - now) // 1000,
-                'total': len({each['name'] for each in gone + under_way} | set(left)), 'moved': gone, 'under_way': under_way, 'left': left,
+                'total': len(counted.union(drain.replicas)), 'moved': gone, 'under_way': under_way, 'left': left,
                 'blockers': named}
 
     def _silent_watcher(self, host):

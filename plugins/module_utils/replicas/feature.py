@@ -9,10 +9,12 @@ from collections.abc import Iterator
 from functools import partial
 from typing import Any
 
+from ..notation import ALL
 from ..observability.prometheus import Gauge
 from . import relocation
 from .api import ReplicaApi
 from .controller import Replicas
+from .replica_set import ReplicaSet
 
 
 def install(core: Any) -> None:
@@ -21,13 +23,20 @@ def install(core: Any) -> None:
     core.migrations.relocate = partial(relocation.advance, core.move_context, replicas.sets)
     core.loop.every(replicas.period_s, 'replicas', core.members.only(replicas.run))
     core.own_problems.watch(replicas.problems)
-    core.metrics.watch(lambda: _gauges(replicas.describe()))
+    core.metrics.watch(lambda: _gauges(replicas))
     core.api.register(ReplicaApi(core, replicas))
 
 
-def _gauges(found: dict[str, dict[str, Any]]) -> Iterator[Gauge]:
+def _wanted(found: ReplicaSet, normal: frozenset[str]) -> int:
+    """With "all", hosts that refuse a replica count too, but not those that labels exclude."""
+    hosts = found.replicas.keys() | normal.intersection(found.refused)
+    return len(hosts) if found.wanted == ALL else found.wanted
+
+
+def _gauges(replicas: Replicas) -> Iterator[Gauge]:
+    found = replicas.describe()
     counts = {name: {
-        'wanted': len(each['replicas']) if each['wanted'] == 'all' else int(each['wanted']),
+        'wanted': _wanted(replicas.sets.known[name], replicas.hosts().normal),
         'healthy': each['healthy'], 'updated': sum(one['updated'] for one in each['replicas']),
     } for name, each in found.items()}
     yield Gauge('ringfleet_replicas', 'Replicas of an application: wanted, healthy and updated.',

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.cli import tables
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError, MoveRefused, ScaleRefused, UnknownWorkload
 from simulator.fake_images import image_of
 from simulator.fixtures import project
@@ -230,3 +231,26 @@ def test_a_host_that_has_refused_a_replica_is_asked_again_after_a_loss():
     fleet["h2"].engine.remove_running(other)
     power_off(fleet["h1"])
     fleet.run_until(lambda: "h2" in healthy(fleet), 20)
+
+
+def test_a_drain_counts_a_replica_that_has_left():
+    fleet = fleet_with_replicas()
+    fleet["h2"].call("drain.start", host="h1")
+    fleet.run_until(lambda: fleet["h2"].call("drain.status", host="h1")["ended"], 30)
+    status = fleet["h2"].call("drain.status", host="h1")
+    assert (status["total"], [each["name"] for each in status["moved"]]) == (1, ["shop@h1"])
+
+
+def test_the_plans_tell_a_replica_that_ends_from_one_that_stays():
+    fleet = fleet_with_replicas()
+    assert [each["waits"] for each in fleet["h2"].call("failover.plan")["hosts"]] == [[]] * 3
+    fleet["h2"].call("lock.take", name="shop@h1", by="ada", reason="debugging", for_s=60)
+    assert [tables.drain_plan(fleet["h2"].call("drain.plan", hosts=[host])).rows[0][2] for host in ("h1", "h3")] == ["stays", ""]
+
+
+def test_with_all_the_metric_counts_hosts_that_refuse_a_replica():
+    fleet = Fleet()
+    fleet["h3"].netfilter.programs.add("8080/tcp")
+    deploy(fleet["h1"], label="all")
+    settle(fleet)
+    assert [number(fleet, "h1", "replicas", workload="shop", kind=kind) for kind in ("wanted", "healthy")] == [3, 2]
