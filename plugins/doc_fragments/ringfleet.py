@@ -53,3 +53,9 @@ attributes:
     membership:
       - ringfleet.core.ringfleet
 """
+
+    DURATIONS = r"""
+options: {}
+notes:
+  - Options that take seconds also take a duration, such as V(90s), V(15min) or V(1h30m).
+"""

@@ -63,6 +63,12 @@ def duration_s(text: str) -> int | None:
     return sum(int(number) * unit for (number, _unit), unit in zip(parts, units))
 
 
+def in_seconds(value: object) -> object:
+    """The seconds of a text with a duration, such as ``15min``. Other values stay as they are."""
+    found_s = duration_s(value) if isinstance(value, str) else None
+    return value if found_s is None else found_s
+
+
 def replica_count(text: str) -> int | None:
     """The number of replicas in a text such as ``3`` or ``all``, or None if it has none."""
     bare = unquoted(text).lower()

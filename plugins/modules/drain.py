@@ -49,6 +49,7 @@ options:
     type: int
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
+  - ringfleet.core.ringfleet.durations
   - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.actiongroup
 attributes:
@@ -99,7 +100,7 @@ moved:
       description: Name of the workload.
       type: str
     target:
-      description: The target host.
+      description: The target host. Empty for a replica, whose requests the other replicas take over.
       type: str
     step:
       description: The last step of the move, see RV(ringfleet.core.move_info#module:moves).
@@ -163,6 +164,9 @@ departures:
     pinned:
       description: Why it cannot move to any host, or empty.
       type: str
+    ends:
+      description: Whether it is a replica that ends without a successor, because no other host can take one.
+      type: bool
     reason:
       description: Why this target was chosen, or why there is none.
       type: str
@@ -183,6 +187,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.errors import DrainRefused
 from ..module_utils.rpc.client import argument_spec, asker, run
+from ..module_utils.rpc.durations import with_durations
 
 STATUS = ('host', 'state', 'total', 'moved', 'under_way', 'left', 'blockers', 'deadline_at', 'ended')
 # Time for moves that are still open at the deadline.
@@ -225,7 +230,7 @@ def _start(module, client, plan):
 
 
 def main():
-    module = AnsibleModule(argument_spec(
+    module = with_durations(AnsibleModule)(argument_spec(
         host={'type': 'str', 'required': True}, together={'type': 'list', 'elements': 'str', 'default': []},
         partial={'type': 'bool', 'default': False}, deadline={'type': 'int', 'default': 3600}, begin={'type': 'bool', 'default': True},
         wait={'type': 'bool', 'default': True}, timeout={'type': 'int'}), supports_check_mode=True)

@@ -23,6 +23,7 @@ options:
     choices: [joined, adopted, released, moved, effective, down, away, back, expired, leaving, drained, left, lost]
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
+  - ringfleet.core.ringfleet.durations
   - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.info
   - ringfleet.core.ringfleet.actiongroup
@@ -74,13 +75,14 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.model import EVENT_KINDS
 from ..module_utils.rpc.client import argument_spec, run
+from ..module_utils.rpc.durations import with_durations
 
 # {former name of a kind: its name}
 FORMER_KINDS = {'lost': 'down'}
 
 
 def main():
-    module = AnsibleModule(argument_spec(
+    module = with_durations(AnsibleModule)(argument_spec(
         since={'type': 'int', 'default': 3600},
         kind={'type': 'str', 'choices': [*EVENT_KINDS, *FORMER_KINDS]}),
         supports_check_mode=True)

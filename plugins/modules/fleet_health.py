@@ -23,6 +23,7 @@ options:
     default: ''
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
+  - ringfleet.core.ringfleet.durations
   - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.info
   - ringfleet.core.ringfleet.actiongroup
@@ -49,6 +50,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.errors import StateRefused, StoreUnavailable, WatcherUnavailable
 from ..module_utils.rpc.client import argument_spec, run
+from ..module_utils.rpc.durations import with_durations
 
 POLL_S = 0.5
 
@@ -87,7 +89,7 @@ def wait(client, timeout, host=''):
 
 
 def main():
-    module = AnsibleModule(argument_spec(timeout={'type': 'int', 'default': 0}, host={'type': 'str', 'default': ''}), supports_check_mode=True)
+    module = with_durations(AnsibleModule)(argument_spec(timeout={'type': 'int', 'default': 0}, host={'type': 'str', 'default': ''}), supports_check_mode=True)
     run(module, lambda client: wait(client, module.params['timeout'], module.params['host']))
 
 

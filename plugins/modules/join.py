@@ -24,6 +24,7 @@ options:
     default: 90
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
+  - ringfleet.core.ringfleet.durations
   - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.actiongroup
 attributes:
@@ -53,6 +54,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.errors import StateRefused, WatcherUnavailable
 from ..module_utils.rpc.client import argument_spec, asker, run
+from ..module_utils.rpc.durations import with_durations
 
 # Seconds to wait until the watcher knows which ports are in use on its host.
 _PORTS_S = 10
@@ -81,7 +83,7 @@ def join(module, client):
 
 
 def main():
-    module = AnsibleModule(argument_spec(host={'type': 'str', 'required': True}, timeout={'type': 'int', 'default': 90}), supports_check_mode=True)
+    module = with_durations(AnsibleModule)(argument_spec(host={'type': 'str', 'required': True}, timeout={'type': 'int', 'default': 90}), supports_check_mode=True)
     run(module, lambda client: join(module, client))
 
 

@@ -38,6 +38,7 @@ options:
     default: 300
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
+  - ringfleet.core.ringfleet.durations
   - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.actiongroup
 attributes:
@@ -113,6 +114,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.rpc import operations
 from ..module_utils.rpc.client import argument_spec, asker, run
+from ..module_utils.rpc.durations import with_durations
 
 
 def migrate(module, client):
@@ -137,7 +139,7 @@ def migrate(module, client):
 
 
 def main():
-    module = AnsibleModule(argument_spec(
+    module = with_durations(AnsibleModule)(argument_spec(
         name={'type': 'str', 'required': True}, host={'type': 'str', 'default': 'best'},
         wait={'type': 'bool', 'default': True}, timeout={'type': 'int', 'default': 300}), supports_check_mode=True)
     run(module, lambda client: migrate(module, client))

@@ -28,6 +28,7 @@ options:
     default: 900
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
+  - ringfleet.core.ringfleet.durations
   - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.actiongroup
 attributes:
@@ -133,6 +134,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.errors import MoveRefused
 from ..module_utils.rpc.client import argument_spec, asker, run
+from ..module_utils.rpc.durations import with_durations
 
 ENDED = ('done', 'unhealthy', 'aborted')
 
@@ -173,7 +175,7 @@ def _run_move(client, planned, timeout):
 
 
 def main():
-    module = AnsibleModule(argument_spec(
+    module = with_durations(AnsibleModule)(argument_spec(
         max_moves={'type': 'int', 'default': 5}, timeout={'type': 'int', 'default': 900}), supports_check_mode=True)
     run(module, lambda client: rebalance(module, client))
 

@@ -29,6 +29,7 @@ options:
     default: 600
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
+  - ringfleet.core.ringfleet.durations
   - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.actiongroup
 attributes:
@@ -90,6 +91,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.rpc import operations
 from ..module_utils.rpc.client import Client, argument_spec, run
+from ..module_utils.rpc.durations import with_durations
 
 
 def scale(module: AnsibleModule, client: Client) -> dict[str, Any]:
@@ -108,7 +110,7 @@ def scale(module: AnsibleModule, client: Client) -> dict[str, Any]:
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = with_durations(AnsibleModule)(
         argument_spec(name={'type': 'str', 'required': True},
                       replicas={'type': 'raw', 'required': True},
                       timeout={'type': 'int', 'default': 600}),

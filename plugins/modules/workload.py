@@ -35,6 +35,7 @@ options:
     default: 30
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
+  - ringfleet.core.ringfleet.durations
   - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.actiongroup
 attributes:
@@ -93,6 +94,7 @@ workloads:
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.rpc.client import argument_spec, run
+from ..module_utils.rpc.durations import with_durations
 
 SELECTORS = ('name', 'pattern')
 OPPOSITE = {'managed': 'released', 'released': 'managed'}
@@ -117,7 +119,7 @@ def workload(module, client):
 
 
 def main():
-    module = AnsibleModule(
+    module = with_durations(AnsibleModule)(
         argument_spec(state={'type': 'str', 'choices': ['managed', 'released'], 'default': 'managed'},
                       timeout={'type': 'int', 'default': 30}, name={'type': 'str', 'aliases': ['project']}, pattern={'type': 'str'}),
         supports_check_mode=True, mutually_exclusive=[SELECTORS], required_one_of=[SELECTORS])

@@ -43,6 +43,7 @@ options:
     default: false
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
+  - ringfleet.core.ringfleet.durations
   - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.actiongroup
 attributes:
@@ -103,6 +104,7 @@ lock:
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.rpc.client import argument_spec, person, run
+from ..module_utils.rpc.durations import with_durations
 
 
 def comparable(lock):
@@ -123,7 +125,7 @@ def workload_lock(module, client):
 
 
 def main():
-    module = AnsibleModule(
+    module = with_durations(AnsibleModule)(
         argument_spec(name={'type': 'str', 'required': True}, state={'type': 'str', 'choices': ['present', 'absent'], 'default': 'present'},
                       reason={'type': 'str'}, by={'type': 'str'}, duration={'type': 'int', 'default': 3600},
                       force={'type': 'bool', 'default': False}),

@@ -14,17 +14,19 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.module_utils.parsing.convert_bool import BOOLEANS
 
 from ..module_utils.errors import ConfigError
+from ..module_utils.notation import in_seconds
 from ..module_utils.power.agent import options_of
 from .trust import TrustError, check_secret
 
 SECRET = "ringfleet_secret"
 FENCE = "ringfleet_fence"
+_DURATIONS = ("_deadline", "_timeout")
 
 
 def problems(given: dict[str, typing.Any], spec: dict[str, dict]) -> list[str]:
     """A message with a remedy for each variable that is unknown, missing or of the wrong type. No message contains a value."""
     found = [_unknown(name, spec) for name in sorted(set(given) - set(spec))]
-    known = {name: value for name, value in given.items() if name in spec}
+    known = {name: in_seconds(value) if name.endswith(_DURATIONS) else value for name, value in given.items() if name in spec}
     for name, value in sorted(known.items()):
         kind = spec[name].get("type", "str")
         if not _fits(value, kind):

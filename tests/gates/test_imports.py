@@ -18,7 +18,7 @@ PLUGINS = ROOT / "plugins"
 MODULES = sorted(path for path in (PLUGINS / "modules").glob("*.py") if path.stem not in ("__init__", "workload_check", "fence_check"))
 UTILS = PLUGINS / "module_utils"
 # The files that a module may import. Whatever these import is allowed too.
-CLIENT_FILES = ("model.py", "errors.py", "rpc/client.py", "rpc/operations.py", "host_state/preflight.py", "host_state/state.py")
+CLIENT_FILES = ("model.py", "errors.py", "rpc/client.py", "rpc/durations.py", "rpc/operations.py", "host_state/preflight.py", "host_state/state.py")
 
 
 def allowed(plugins: Path) -> set[Path]:
@@ -47,7 +47,7 @@ def test_modules_need_only_the_standard_library() -> None:
 
 def test_the_client_files_import_no_other_folder() -> None:
     folders = {path.relative_to(UTILS).parts[0] for path in allowed(PLUGINS)}
-    assert folders <= {"__init__.py", "model.py", "errors.py", "from_dict.py", "version.py", "tunnel_range.py", "rpc", "host_state"}
+    assert folders <= {"__init__.py", "model.py", "errors.py", "from_dict.py", "notation.py", "version.py", "tunnel_range.py", "rpc", "host_state"}
 
 
 def test_there_are_modules() -> None:

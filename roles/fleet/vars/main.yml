@@ -125,7 +125,7 @@ fleet_playbook_variables:
       description: whether the playbooks uninstall and exit also delete all data, the configuration and the program (default false); set as an extra variable
     ringfleet_drain_deadline:
       type: int
-      description: seconds after which a drain starts no further moves (default 3600)
+      description: seconds after which a drain starts no further moves, or a duration such as 15min (default 3600)
     ringfleet_partial:
       type: bool
       description: move only the containers for which the other hosts have room (default false)
@@ -151,7 +151,7 @@ fleet_playbook_variables:
       description: drain each host before its reboot; otherwise its containers are down during the reboot (default false)
     ringfleet_reboot_timeout:
       type: int
-      description: seconds until a host must be a healthy member again (default 900)
+      description: seconds until a host must be a healthy member again, or a duration such as 15min (default 900)
   upgrade:
     ringfleet_target:
       type: list
@@ -163,7 +163,7 @@ fleet_playbook_variables:
       description: highest number of moves (default 5)
     ringfleet_move_timeout:
       type: int
-      description: seconds to wait for each move (default 900)
+      description: seconds to wait for each move, or a duration such as 15min (default 900)
 
 # The hosts in ringfleet_target, which is a list or a text with commas.
 fleet_selected: "{{ fleet_text if fleet_text is not string else fleet_text.split(',') | map('trim') | select | list }}"

@@ -41,7 +41,7 @@
     host: "{{ item }}"
     together: "{{ fleet_targets }}"
     partial: "{{ ringfleet_partial | default(false) | bool }}"
-    deadline: "{{ ringfleet_drain_deadline | default(3600) | int }}"
+    deadline: "{{ ringfleet_drain_deadline | default(3600) | ringfleet.core.seconds }}"
   loop: "{{ fleet_targets }}"
   # After a failure, do not start with the next host: the containers that stay use the room that was planned.
   loop_control:

@@ -5,7 +5,7 @@
     - name: Balance the load
       ringfleet.core.rebalance:
         max_moves: "{{ ringfleet_max_moves | default(5) | int }}"
-        timeout: "{{ ringfleet_move_timeout | default(900) | int }}"
+        timeout: "{{ ringfleet_move_timeout | default(900) | ringfleet.core.seconds }}"
       register: maintenance_balanced
   always:
     - name: Show the result

@@ -13,7 +13,7 @@ maintenance_after: 300
 maintenance_pause: the playbook upgrade is running
 # The longest time for which the host of an interrupted run counts as being upgraded.
 maintenance_upgrade_timeout: 900
-maintenance_reboot_timeout: "{{ ringfleet_reboot_timeout | default(900) | int }}"
+maintenance_reboot_timeout: "{{ ringfleet_reboot_timeout | default(900) | ringfleet.core.seconds }}"
 
 # A member that watches over this host, another one if possible.
 maintenance_witness: "{{ ((maintenance_answering | difference([inventory_hostname]) | sort) + [inventory_hostname]) | first }}"

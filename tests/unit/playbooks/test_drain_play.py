@@ -65,6 +65,6 @@ def test_without_room_the_plan_is_printed_and_nothing_is_drained(live_fleet: Liv
 
 def test_after_a_failed_drain_the_next_host_is_not_drained(live_fleet: LiveFleet) -> None:
     live_fleet.fleet["h1"].call("lock.take", name="web", by="ada", reason="nightly backup", for_s=600000)
-    code, output = drain(live_fleet, "h1,h2", "-e", "ringfleet_drain_deadline=5")
+    code, output = drain(live_fleet, "h1,h2", "-e", "ringfleet_drain_deadline=5s")
     assert (code != 0, "web: it is locked by ada" in output) == (True, True), output
     assert (state(live_fleet, "h1"), state(live_fleet, "h2")) == ("leaving", "normal")

@@ -1,0 +1,26 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Lets the options of modules that take seconds also take durations such as ``15min``."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ..notation import in_seconds
+
+OPTIONS = ('deadline', 'duration', 'since', 'timeout')
+
+
+def with_durations(module_class: Any) -> Any:
+    """A subclass of AnsibleModule that converts durations before it checks the types.
+
+    So these options keep the type ``int``, on which tools and their users rely.
+    """
+    class Module(module_class):
+        def _load_params(self) -> None:
+            super()._load_params()
+            self.params.update({name: in_seconds(value) for name, value in self.params.items()
+                                if name in OPTIONS})
+
+    return Module
