@@ -6,7 +6,9 @@
 from __future__ import annotations
 
 import contextlib
+import json
 import os
+import subprocess
 import time
 import typing
 
@@ -91,3 +93,12 @@ def test_interfaces_have_their_addresses(ends: Ends) -> None:
     with ends.inside("h1"):
         (found,) = [each for each in ends.devices["h1"].interfaces() if each.name == "eth0"]
     assert (found.addresses, found.mtu) == ((ADDRESSES["h1"],), 1500)
+
+
+@pytest.mark.parametrize("ends", ["kernel"], indirect=True)
+def test_routing_rules_come_before_those_of_tailscale_and_are_left_alone_by_networkd(ends: Ends) -> None:
+    ends.connect("h1", ["h2", "h3"])
+    with ends.inside("h1"):
+        rules = json.loads(subprocess.run(["ip", "-d", "-j", "rule"], capture_output=True, check=True).stdout)
+    ours = [each for each in rules if each["table"].isdecimal()]
+    assert [(each["priority"] < 5210, each["protocol"]) for each in ours] == [(True, "kernel")] * 2

@@ -72,6 +72,18 @@ def ask(host, container, name):
     return inside(host, container, "curl", "-sS", "-m", "9", url, check=False)
 
 
+def answers_without_watchers(fleet, proxy, copy):
+    """Check that the proxy of the first host reaches a copy on the second one while both watchers are stopped."""
+    try:
+        for host in fleet.hosts[:2]:
+            host.sh("systemctl", "stop", "ringfleet-watcher")
+        assert ask(fleet[1], proxy, "wiki") == copy
+    finally:
+        for host in fleet.hosts[:2]:
+            host.sh("systemctl", "start", "ringfleet-watcher")
+    fleet.wait_until_alive()
+
+
 def test_an_application_answers_by_its_name_on_all_hosts(fleet, name, network, port):
     proxy = f"{name}-proxy"
     fleet[1].run(name, "--network", network, "--network-alias", "wiki")
@@ -87,6 +99,8 @@ def test_an_application_answers_by_its_name_on_all_hosts(fleet, name, network, p
             fleet.move(name, host)
             copy = fleet.row(name)["instance"][:12]
             fleet.until(lambda copy=copy: copy in requests.answers, "an answer of the new copy")
+            if host is fleet[2]:
+                answers_without_watchers(fleet, proxy, copy)
     assert (requests.failed, len(requests.answers)) == ([], 3)
     for host in fleet.hosts[:2]:
         fleet.until(

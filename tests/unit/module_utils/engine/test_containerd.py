@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.containerd import (
     Containerd,
+    disk_of,
     repository_of,
 )
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.data import layer_of
@@ -132,3 +133,12 @@ def test_a_hanging_containerd_is_left_alone_for_a_while(ctr: Ctr) -> None:
 )
 def test_the_repository_of_an_image(reference: str, repository: str) -> None:
     assert repository_of(reference) == repository
+
+
+@pytest.mark.parametrize(("is_a_service", "folder"), [(True, "/var/lib/containerd"), (False, "/srv/docker/containerd")])
+def test_the_disk_of_the_images_is_that_of_containerd(monkeypatch: pytest.MonkeyPatch, is_a_service: bool, folder: str) -> None:
+    with monkeypatch.context() as patch:
+        patch.setattr("os.path.exists", lambda _path: is_a_service)
+        found = [disk_of({"DockerRootDir": "/srv/docker", "DriverStatus": [status]})
+                 for status in (["Backing Filesystem", "extfs"], ["driver-type", "io.containerd.snapshotter.v1"])]
+    assert (found[0], found[1].startswith(folder)) == ("", True)
