@@ -75,7 +75,8 @@ class Users:
         host, boxes = self._here(event.name)
         self._fleet.safety.started.add(event.name)
         for box in boxes:
-            if box['Name'].lstrip('/') in host.engine.refuses_start:
+            # Docker refuses to start a paused container, for example during a copy of its data.
+            if box['Name'].lstrip('/') in host.engine.refuses_start or box['State']['Status'] == 'paused':
                 continue
             self._fleet.safety.stopped.discard(box['Id'])
             if exclusive(box):
