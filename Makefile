@@ -7,7 +7,7 @@ export PATH := $(ROOT)/.cache/venv/bin:$(PATH)
 export PYTHONDONTWRITEBYTECODE := 1
 PY := $(ROOT)/.cache/venv/bin/python
 HOSTS ?= 3
-# Parts of "make test" to run, for example PARTS="lint units"; all if empty. "make parts" lists them.
+# Parts of "make test" to run, for example PARTS="lint units"; the usual ones if empty. "make parts" lists them.
 PARTS ?=
 # "make simulate" runs SEEDS seeds, starting with FIRST. TRACE=1 prints every step.
 SEEDS ?= 1000
@@ -21,21 +21,24 @@ BENCH ?=
 FAULTS ?=
 
 .DEFAULT_GOAL := help
-.PHONY: help bootstrap test fast parts simulate lab demo molecule bench chaos endure five mutants clean distclean fmt shell build constraints
+.PHONY: help bootstrap test test-extended fast parts simulate lab demo molecule bench chaos endure five mutants clean distclean fmt shell build constraints
 
 help: ## list the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 bootstrap: ## create .cache/venv, install missing system packages and vendored collections
 	@PYTHONPATH= $(ROOT)/tests/gates/bootstrap.sh
 
-test: bootstrap ## run all tests and print a summary (PARTS="a b": only these; KEEP=1: leave the lab running)
+test: bootstrap ## run the tests for every change and print a summary (PARTS="a b": only these; KEEP=1: leave the lab running)
 	@$(PY) -m gates $(PARTS)
+
+test-extended: bootstrap ## run the slower tests, as CI does after make test (MINUTES=20: start no part after that time)
+	@$(PY) -m gates --extended $(if $(MINUTES),--minutes $(MINUTES))
 
 fast: bootstrap ## run the tests that need no lab
 	@$(PY) -m gates --cheap
 
-parts: bootstrap ## list the parts of make test
+parts: bootstrap ## list all parts of the tests
 	@$(PY) -m gates --list
 
 simulate: bootstrap ## run the simulator on all cores (SEEDS=10000 FIRST=1; SEEDS=1 FIRST=4711 TRACE=1: trace one seed)

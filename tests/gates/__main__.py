@@ -1,12 +1,15 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""``python -m gates [--cheap | --list | PART ...]``: run the parts of the test suite and print a summary."""
+"""``python -m gates [--cheap | --extended | --list | PART ...]``: run the parts of the test suite and print a summary."""
 
 from __future__ import annotations
 
 import argparse
+import math
 import sys
+import time
+from collections.abc import Sequence
 
 from gates import lab, parts
 from gates.part import LOGS, Outcome, Part
@@ -26,11 +29,12 @@ def table(chosen: list[Part], done: dict[str, tuple[Outcome, float]]) -> str:
 
 
 def main() -> int:
-    """Run the selected parts. Returns 0 only if all of them ran and passed."""
+    """Run the selected parts. Returns 0 only if all of them passed, apart from those for which ``--minutes`` left no time."""
     names = [part.name for part in parts.PARTS]
     parser = argparse.ArgumentParser(prog="gates", description=__doc__)
-    rare = " and ".join(part.name for part in parts.ON_DEMAND)
-    parser.add_argument("parts", nargs="*", metavar="PART", help=f"one of: {' '.join(names)}; default: all but {rare}")
+    parser.add_argument("parts", nargs="*", metavar="PART", help=f"one of: {' '.join(names)}")
+    parser.add_argument("--extended", action="store_true", help="run the parts of make test-extended instead of those of make test")
+    parser.add_argument("--minutes", type=float, default=math.inf, help="start no further part on the lab after this time")
     parser.add_argument("--cheap", action="store_true", help="run only the parts that need no lab")
     parser.add_argument("--list", action="store_true", help="list the parts")
     options = parser.parse_args()
@@ -38,11 +42,17 @@ def main() -> int:
     if unknown:
         parser.error(f"unknown part: {' '.join(unknown)}. The parts are: {' '.join(names)}")
 
-    def selected(group: tuple[Part, ...]) -> list[Part]:
-        return [part for part in group if not options.parts or part.name in options.parts]
+    usual = parts.EARLY + parts.BACKGROUND + parts.LAB_SETUP + parts.ON_LAB
+    extended = parts.EXTENDED_BACKGROUND + parts.LAB_SETUP[:1] + parts.EXTENDED_ON_LAB
+    wanted = options.parts or [part.name for part in (parts.PARTS if options.list else extended if options.extended else usual)]
 
-    early, background = selected(parts.EARLY), selected(parts.BACKGROUND)
-    lab_setup, on_lab = ([], []) if options.cheap else (selected(parts.LAB_SETUP), selected(parts.ON_LAB + (parts.ON_DEMAND if options.parts else ())))
+    def selected(group: tuple[Part, ...]) -> list[Part]:
+        return [part for part in group if part.name in wanted]
+
+    early, background = selected(parts.EARLY), selected(parts.BACKGROUND + parts.EXTENDED_BACKGROUND)
+    # The parts that remove the hosts or their fleet come last.
+    on_lab = sorted(selected(parts.ON_LAB + parts.EXTENDED_ON_LAB + parts.ON_DEMAND), key=lambda part: part.name in parts.LAST)
+    lab_setup, on_lab = ([], []) if options.cheap else (selected(parts.LAB_SETUP), on_lab)
     chosen = early + background + lab_setup + on_lab
     if options.list:
         print("\n".join(f"{part.name:<13}{part.what}" for part in chosen))
@@ -50,26 +60,29 @@ def main() -> int:
 
     LOGS.mkdir(parents=True, exist_ok=True)
     interrupt_on_sigterm()
-    run = Run()
+    run, deadline = Run(), time.monotonic() + options.minutes * 60
+    late: Sequence[Part] = ()
     try:
         if run.until_failure(early):
             if lab_setup or on_lab:
                 with run.in_background(background):
                     if run.until_failure(lab_setup):
-                        run.run_all(on_lab)
+                        late = run.run_all(on_lab, deadline)
             else:
                 run.run_all(background)
     finally:
         if "lab" in run.done:
             lab.down()
     print(f"\n{table(chosen, run.done)}\n")
+    if late:
+        print(f"no time was left for: {' '.join(part.name for part in late)}")
     # Print the failures last: a long log is read from its end.
     for name in [name for outcome, _seconds in run.done.values() for name in outcome.names]:
         print(f"did not pass: {name}")
     passed = sum(outcome.passed for outcome, _seconds in run.done.values())
     failed = sum(outcome.failed for outcome, _seconds in run.done.values())
     print(f"{passed} passed, {failed} failed")
-    return 0 if run.done and failed == 0 and len(run.done) == len(chosen) else 1
+    return 0 if run.done and failed == 0 and len(run.done) + len(late) == len(chosen) else 1
 
 
 if __name__ == "__main__":

@@ -37,7 +37,8 @@ find_python() {
 
 missing=""
 for pair in git:git rsync:rsync debootstrap:debootstrap ssh-keygen:openssh-client java:openjdk-17-jdk-headless mvn:maven \
-    chromium-headless-shell:chromium-headless-shell mkfs.xfs:xfsprogs fence_dummy:fence-agents; do
+    chromium-headless-shell:chromium-headless-shell mkfs.xfs:xfsprogs fence_dummy:fence-agents \
+    nft:nftables conntrack:conntrack wg:wireguard-tools wireguard-go:wireguard-go; do
     command -v "${pair%%:*}" > /dev/null || missing="$missing ${pair#*:}"
 done
 python=$(find_python)

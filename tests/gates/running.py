@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import fcntl
+import math
 import os
 import signal
 import threading
@@ -32,10 +33,15 @@ class Run:
         """Run parts until one fails. Returns whether all passed."""
         return all(self._run(part) for part in parts)
 
-    def run_all(self, parts: Sequence[Part]) -> None:
-        """Run all parts, even after a failure: these runs are slow, so one run should show every problem."""
-        for part in parts:
+    def run_all(self, parts: Sequence[Part], deadline: float = math.inf) -> Sequence[Part]:
+        """Run all parts, even after a failure: these runs are slow, so one run should show every problem.
+
+        Returns the parts that were not started, because the monotonic second ``deadline`` had passed."""
+        for number, part in enumerate(parts):
+            if time.monotonic() >= deadline:
+                return parts[number:]
             self._run(part)
+        return ()
 
     @contextlib.contextmanager
     def in_background(self, parts: Sequence[Part]) -> Iterator[None]:

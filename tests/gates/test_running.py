@@ -57,6 +57,12 @@ def test_a_failed_lab_part_does_not_stop_the_others(gates, capsys: pytest.Captur
     assert capsys.readouterr().out.splitlines()[-1] == "11 passed, 2 failed"
 
 
+def test_parts_without_time_are_named(gates, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+    monkeypatch.setattr("sys.argv", ["gates", "--minutes", "0"])
+    assert gates(lab_setup=[Outcome(1, 0)], on_lab=[Outcome(3, 0), Outcome(4, 0)]) == 0
+    assert capsys.readouterr().out.splitlines()[-2:] == ["no time was left for: on_lab0 on_lab1", "1 passed, 0 failed"]
+
+
 def test_background_parts_run_at_idle_priority(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     monkeypatch.setattr(running, "LOGS", tmp_path)
     begun, go_on, own = threading.Event(), threading.Event(), os.sched_getscheduler(0)

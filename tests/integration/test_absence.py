@@ -4,6 +4,10 @@
 """Planned maintenance starts with a command, but not with a restart of the units of a host. test_first_host_down.py shuts a host down."""
 from __future__ import annotations
 
+import pytest
+
+pytestmark = pytest.mark.extended
+
 
 def host_info(fleet, observer, host):
     """One host as another one sees it."""

@@ -7,6 +7,8 @@ write is data. Only the kernel can tell who wrote a file.
 
 from __future__ import annotations
 
+import pytest
+
 SLEEP = ("-c", "while sleep 0.2; do :; done")
 
 
@@ -20,6 +22,7 @@ def move(fleet, name):
     assert fleet.wait_for_move(ident)["outcome"] == "done"
 
 
+@pytest.mark.extended
 def test_an_edited_file_is_configuration(fleet, name, volume):
     path = "/srv/%s/site.conf" % volume
     fleet[1].sh("sh", "-c", "mkdir /srv/%s && echo timeout 5 > %s" % (volume, path))

@@ -32,7 +32,7 @@ def crashing_fleet(fleet):
     pytest.param(1, 'put_move', "'copying data'", 'after', marks=pytest.mark.on_demand),
     pytest.param(1, 'put_move', "'stopped'", 'after', marks=pytest.mark.on_demand),
     pytest.param(2, '_cas', 'epoch=2', 'before', marks=pytest.mark.on_demand),
-    (2, '_cas', 'epoch=2', 'after')])
+    pytest.param(2, '_cas', 'epoch=2', 'after', marks=pytest.mark.extended)])
 def test_a_watcher_is_killed(crashing_fleet, name, volume, side, call, word, when):
     fleet, victim = crashing_fleet, crashing_fleet[side]
     start(fleet, name, volume)
@@ -47,6 +47,7 @@ def test_a_watcher_is_killed(crashing_fleet, name, volume, side, call, word, whe
     assert_nothing_lost(fleet, name, written)
 
 
+@pytest.mark.extended
 def test_the_connection_is_cut(fleet, name, volume):
     start(fleet, name, volume)
     fleet[1].docker('exec', name, 'dd', 'if=/dev/urandom', 'of=/rows/large', 'bs=1M', 'count=%d' % SIZE_MB)
@@ -60,6 +61,7 @@ def test_the_connection_is_cut(fleet, name, volume):
     assert_nothing_lost(fleet, name, written)
 
 
+@pytest.mark.extended
 def test_the_disk_of_the_target_is_full(fleet, name, volume):
     folder = '/srv/%s' % volume
     fleet[2].sh('mount', '--mkdir', '-t', 'tmpfs', '-o', 'size=1m', 'tmpfs', folder)

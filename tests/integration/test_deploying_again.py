@@ -44,6 +44,7 @@ def test_redeploying_with_compose_on_the_owner_is_a_new_version(fleet, name, com
     fleet.assert_runs_once(name)
 
 
+@pytest.mark.extended
 def test_one_off_containers_of_compose_are_not_adopted(fleet, name, compose):
     compose(1, '1')
     fleet.wait_for_adoption(name)
@@ -69,6 +70,7 @@ def test_redeploying_a_moved_container_on_its_old_host_makes_a_reported_duplicat
     assert fleet[1].inspect(name)['Id'] == new
 
 
+@pytest.mark.extended
 def test_redeploying_a_moved_container_with_replace_takes_over(fleet, name, compose):
     compose(1, '1', **{'ringfleet.on_conflict': 'replace'})
     fleet.wait_for_adoption(name)
@@ -83,6 +85,7 @@ def test_redeploying_a_moved_container_with_replace_takes_over(fleet, name, comp
     assert fleet[1].inspect(name)['State']['Status'] == 'running'
 
 
+@pytest.mark.extended
 def test_an_exclusive_container_is_replaced_only_after_the_old_copy_stopped(fleet, name):
     exclusive = ('--label', 'ringfleet.exclusive=true', *REPLACE)
     old = fleet[1].run(name, *exclusive)
@@ -96,6 +99,7 @@ def test_an_exclusive_container_is_replaced_only_after_the_old_copy_stopped(flee
     assert before['FinishedAt'] < fleet[2].inspect(new)['State']['StartedAt']
 
 
+@pytest.mark.extended
 def test_docker_container_can_change_only_the_restart_policy(fleet, name):
     wanted = {'name': name, 'image': 'rflab-web:1', 'pull': 'never', 'labels': {'ringfleet.managed': 'true', 'rflab': 'it'}}
     assert fleet[1].ansible('community.docker.docker_container', **wanted)['changed']
@@ -111,6 +115,7 @@ def test_docker_container_can_change_only_the_restart_policy(fleet, name):
     fleet.assert_runs_once(name)
 
 
+@pytest.mark.extended
 def test_an_exclusive_container_loses_a_restart_policy_that_docker_container_sets(fleet, name):
     wanted = {'name': name, 'image': 'rflab-web:1', 'pull': 'never',
               'labels': {'ringfleet.managed': 'true', 'ringfleet.exclusive': 'true', 'rflab': 'it'}}
@@ -121,6 +126,7 @@ def test_an_exclusive_container_loses_a_restart_policy_that_docker_container_set
     fleet.assert_runs_once(name)
 
 
+@pytest.mark.extended
 def test_docker_stop_sets_the_desired_state_to_stopped(fleet, name):
     fleet[1].run(name, '--restart', 'unless-stopped')
     fleet.wait_for_adoption(name)
@@ -136,6 +142,7 @@ def test_docker_stop_sets_the_desired_state_to_stopped(fleet, name):
     fleet.until(lambda: fleet.row(name)['desired_state'] == 'running', 'the desired state to change')
 
 
+@pytest.mark.extended
 def test_docker_rm_releases_the_container(fleet, name):
     fleet[1].run(name)
     fleet.wait_for_adoption(name)

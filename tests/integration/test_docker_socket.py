@@ -5,9 +5,12 @@
 
 from __future__ import annotations
 
+import pytest
 from lab import hosts, proxies
 
 from integration.deployments import Deployments
+
+pytestmark = pytest.mark.extended
 
 
 def test_the_socket_may_be_mounted_below_a_symbolic_link(fleet, name):

@@ -10,6 +10,8 @@ import pytest
 
 from integration.fleet import sh
 
+pytestmark = pytest.mark.extended
+
 
 def is_alive(seen):
     """Whether a host is alive and not in maintenance."""

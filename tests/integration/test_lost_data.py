@@ -7,6 +7,8 @@ from __future__ import annotations
 import json
 import time
 
+import pytest
+
 # Writes a row into an empty volume, as the image of a database does, and ends when it is told to.
 DATABASE = ('-c', 'test -e /data/rows || echo empty > /data/rows; until test -e /end; do sleep 0.2; done')
 REPLACE = ('--label', 'ringfleet.on_conflict=replace')
@@ -40,6 +42,7 @@ def test_a_database_does_not_start_without_its_volume(fleet, name, volume):
     fleet.until(lambda: fleet.row(name)['instance'] == fleet[1].inspect(name)['Id'], 'its row to name it')
 
 
+@pytest.mark.extended
 def test_a_new_version_gets_the_data_of_the_one_that_it_replaces(fleet, name, volume):
     start(fleet[1], name, *REPLACE)
     fleet.wait_for_adoption(name)
@@ -60,6 +63,7 @@ def test_a_new_version_gets_the_data_of_the_one_that_it_replaces(fleet, name, vo
     assert fleet[1].docker('exec', name, 'cat', '/data/rows').split() == ['full', 'more']
 
 
+@pytest.mark.extended
 def test_what_a_move_leaves_is_deleted_by_a_person(fleet, name, volume):
     start(fleet[1], name)
     fleet.wait_for_adoption(name)

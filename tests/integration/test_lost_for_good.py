@@ -15,6 +15,8 @@ from lab import hosts
 from ansible_collections.ringfleet.core.plugins.plugin_utils import ring_reader
 from integration.fleet import Fleet, Host, sh
 
+pytestmark = pytest.mark.extended
+
 NODETOOL = "/opt/ringfleet/bin/ringfleet-nodetool"
 # Offers a key and certificate from the standard input to a ring node. With TLS 1.2, the handshake ends only after the server has checked them.
 HANDSHAKE = """

@@ -100,6 +100,7 @@ def test_migrate_is_idempotent_and_has_a_check_mode(fleet, web):
     assert kinds == ['adopted', 'moved', 'effective']
 
 
+@pytest.mark.extended
 def test_migrate_to_the_best_host_chooses_the_host_with_the_best_score(fleet, web):
     def best_target():
         answer = fleet[2].module('target_info', name=web)
@@ -134,6 +135,7 @@ def test_fleet_is_idempotent_and_has_a_check_mode(fleet):
         fleet[1].module('fleet', alpha=1, beta=1, tau=1)
 
 
+@pytest.mark.extended
 def test_container_lock_is_idempotent_has_a_check_mode_and_refuses_others(fleet, web):
     wanted = {'name': web, 'by': 'ada', 'reason': 'nightly backup', 'duration': 600}
     planned = fleet[2].module('workload_lock', True, **wanted)
@@ -195,6 +197,7 @@ def test_status_warns_of_a_pinned_container_that_would_stay_down(fleet, name):
     assert 'workload %s stays down: ' % name not in fleet[1].sh('ringfleet', 'status', '--accept', name, check=False)
 
 
+@pytest.mark.extended
 def test_cleanup_is_idempotent_and_has_a_check_mode(fleet, web):
     fleet[2].run(web, '--label', 'ringfleet.move=long-ago')
     fleet.until(lambda: fleet[2].call('workload.info', name=web)['workloads'][0]['local_status'] == 'copy of a move', 'the copy')
@@ -213,6 +216,7 @@ def test_cleanup_is_idempotent_and_has_a_check_mode(fleet, web):
     fleet.assert_runs_once(web)
 
 
+@pytest.mark.extended
 def test_container_is_idempotent_and_has_a_check_mode(fleet, web):
     before = fleet[1].inspect(web)
     for state, owner in (('released', ''), ('managed', fleet[1].name)):
@@ -232,6 +236,7 @@ def test_container_is_idempotent_and_has_a_check_mode(fleet, web):
         before['Id'], before['State']['StartedAt'], before['HostConfig']['RestartPolicy'])
 
 
+@pytest.mark.extended
 def test_a_released_container_stays_released_after_a_restart_of_the_watcher(fleet, web):
     fleet[3].module('workload', pattern=web, state='released')
     fleet[1].sh('systemctl', 'restart', 'ringfleet-watcher')

@@ -6,6 +6,8 @@ from __future__ import annotations
 
 import pytest
 
+pytestmark = pytest.mark.extended
+
 # The hosts of the lab are containers, which stay down after a reboot. This restarts them instead.
 RESTART = """
 - name: Restart the host

@@ -102,6 +102,7 @@ def workloads(fleet, name):
     fleet.remove(*made)
 
 
+@pytest.mark.extended
 def test_no_request_fails_while_workloads_move_and_a_host_is_drained(fleet, workloads):
     with contextlib.ExitStack() as stack:
         loads = {name: stack.enter_context(Load(fleet, port)) for name, port in workloads.items()}

@@ -5,9 +5,13 @@
 
 from __future__ import annotations
 
+import pytest
+
 from integration.clerk import owner_of
 from integration.fencing import power_fencing, wait_for_copies
 from integration.fleet import sh
+
+pytestmark = pytest.mark.extended
 
 
 def test_a_frozen_host_is_switched_off_and_on(fleet, name, volume):

@@ -7,7 +7,11 @@ from __future__ import annotations
 
 import json
 
+import pytest
+
 from integration.fleet import IMAGE, Fleet
+
+pytestmark = pytest.mark.extended
 
 PROJECT = {"services": {"web": {"image": IMAGE, "labels": {"ringfleet.managed": "true"}, "stop_grace_period": "1s"}}}
 FILES = "cd {folder} && find . -type f ! -name '*.ringfleet-*' -exec sha256sum {{}} + | sort"

@@ -6,6 +6,8 @@ from __future__ import annotations
 
 import pytest
 
+pytestmark = pytest.mark.extended
+
 
 def host_info(fleet, observer, host):
     """One host as another one sees it."""

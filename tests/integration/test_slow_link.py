@@ -9,6 +9,8 @@ import pathlib
 import pytest
 from lab import hosts
 
+pytestmark = pytest.mark.extended
+
 PROGRAM = pathlib.Path(hosts.__file__).parent / 'files' / 'slow_link.py'
 SLOWER_MS = 25
 

@@ -63,6 +63,7 @@ def test_the_application_sees_the_address_of_the_client(fleet: Fleet) -> None:
         assert (len(sessions), "0" in sessions) == (len(fleet.hosts) - 1, False)
 
 
+@pytest.mark.extended
 @pytest.mark.usefixtures("application", "firewall")
 def test_a_blocked_tunnel_is_reported_and_connections_work_without_it(fleet: Fleet) -> None:
     fleet.until(lambda: seen(fleet)[1] == hosts.address(2), "the address of the second host")

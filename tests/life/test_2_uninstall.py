@@ -6,14 +6,22 @@ from __future__ import annotations
 
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
+from integration.fleet import IMAGE
 from lab import inventory
+
+pytestmark = pytest.mark.extended
 
 FOLDERS = ('/var/lib/ringfleet', '/etc/ringfleet', '/opt/ringfleet')
 
 
 def test_a_container_keeps_running_while_its_fleet_is_uninstalled_and_replaced(fleet, name):
-    fleet[1].run(name, '--restart', 'always')
+    for host in fleet.hosts[:2]:
+        host.docker('network', 'create', name)
+    fleet[1].run(name, '--restart', 'always', '--network', name)
+    fleet[2].docker('run', '-d', '--name', '%s-guest' % name, '--label', 'rflab=it', '--network', name, IMAGE)
     fleet.wait_for_adoption(name)
+    fleet.until(lambda: fleet[2].inspect('ringfleet.%s.%s' % (name, name)), 'the ambassador')
     before = fleet[1].inspect(name)
     code, output = fleet.playbook('uninstall')
     assert (code != 0, 'ringfleet_uninstall_confirm=ringfleet' in output) == (True, True)
@@ -25,6 +33,7 @@ def test_a_container_keeps_running_while_its_fleet_is_uninstalled_and_replaced(f
         assert host.sh('sh', '-c', 'ls -d %s 2>/dev/null; ls /etc/systemd/system | grep ringfleet' % ' '.join(FOLDERS), check=False) == ''
         assert 'ringfleet' not in host.sh('systemctl', 'list-units', '--all', '--no-legend', 'ringfleet-*')
         assert 'ringfleet' not in host.sh('getent', 'passwd')
+        assert 'ringfleet' not in host.docker('ps', '-a', '--format', '{{.Names}}') + host.docker('images', '--format', '{{.Repository}}')
         assert '7253' not in host.sh('sh', '-c', 'ip rule; ip -6 rule')
         assert 'ringfleet' not in host.sh('sh', '-c', 'nft list tables; iptables-save; ip6tables-save; ip link; ip route show table all')
     after = fleet[1].inspect(name)

@@ -17,7 +17,7 @@ from typing import Any
 
 import pytest
 from integration.fleet import IMAGE, Fleet
-from lab import hosts, inventory
+from lab import engine, hosts, inventory
 
 from ansible_collections.ringfleet.core.plugins.module_utils.version import VERSION
 
@@ -36,6 +36,8 @@ KEPT = ("owner", "epoch", "instance", "desired_state", "move", "moved_at", "prev
 @pytest.fixture
 def old_fleet(tmp_path: Path) -> Iterator[Fleet]:
     """New hosts that have joined with the released version."""
+    engine.ensure()
+    hosts.down()
     names = hosts.up(3)
     inventory.write(names)
     fleet = Fleet(names)

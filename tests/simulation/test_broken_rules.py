@@ -295,6 +295,7 @@ RULES = (
     Rule(deletion_without_proof, ('data', 'loss', 'move'), 40, 'has deleted the newest data', first=24))
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize('rule', RULES, ids=str)
 def test_a_broken_rule_is_detected(rule, monkeypatch):
     seeds = range(rule.first, rule.first + rule.at_most)

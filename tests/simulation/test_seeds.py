@@ -29,17 +29,22 @@ FAULTS = (
     'user_removes user_recreates user_runs_again user_duplicates user_runs_unmanaged pause lock drain drain_for_good').split()
 
 
-@pytest.mark.parametrize('first', range(1, SEEDS, PER_TEST))
+@pytest.mark.parametrize('first', [pytest.param(each, marks=[pytest.mark.extended] * (each > 1)) for each in range(1, SEEDS, PER_TEST)])
 def test_the_invariants_hold_in_every_seed(first):
     outcomes = [simulate(seed) for seed in range(first, first + PER_TEST)]
     assert [(each.seed, each.problem) for each in outcomes if each.problem] == []
     assert sum(dict(each.counts)['moves'] for each in outcomes) > 0
 
 
-def test_data_is_never_lost_and_never_old():
-    outcomes = [simulate(seed, about=('data', *about)) for about in DATA for seed in range(1, PER_TEST)]
+@pytest.mark.parametrize('seeds', [range(1, 7), pytest.param(range(7, PER_TEST), marks=pytest.mark.extended)], ids=str)
+def test_data_is_never_lost_and_never_old(seeds):
+    outcomes = [simulate(seed, about=('data', *about)) for about in DATA for seed in seeds]
     assert [(each.seed, each.problem) for each in outcomes if each.problem] == []
-    assert sum(dict(each.counts)['moves'] for each in outcomes) > PER_TEST
+    assert sum(dict(each.counts)['moves'] for each in outcomes) > len(seeds) + 1
+
+
+def test_a_user_starts_a_container_that_is_paused():
+    assert simulate(77120594).problem == ''
 
 
 def test_a_seed_gives_the_same_run_in_every_process():

@@ -33,6 +33,8 @@ from simulator.fake_tunnel import FakeTunnel
 
 KEY = b'k' * 32
 TICK_S = 0.5
+# Long waits have one tick for each round of heartbeats, which halves their cost.
+_LONG_S, _LONG_TICK_S = 300, 1.0
 
 
 class InlineJobs:
@@ -242,8 +244,9 @@ class Fleet:
 
     def run(self, seconds):
         """Let virtual time pass; every host runs at each tick."""
-        for _tick in range(int(seconds / TICK_S)):
-            self.time.pass_(TICK_S)
+        tick_s = _LONG_TICK_S if seconds >= _LONG_S else TICK_S
+        for _tick in range(int(seconds / tick_s)):
+            self.time.pass_(tick_s)
             for number, host in enumerate(self.hosts.values(), 1):
                 if host.alive and host.gossips:
                     self.tables.endpoints[host.address] = Endpoint(host.address, 1, int(self.time.now), 'NORMAL', 'id-%d' % number,

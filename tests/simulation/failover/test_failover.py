@@ -95,8 +95,8 @@ def test_a_failover_waits_while_the_fleet_is_paused(fleet):
 
 
 def test_a_host_that_paused_after_its_judgement_marks_nobody_down(fleet):
-    # The judgement is used twice before the host is claimed. It changes in a pause between that and the claim.
-    watcher, answers = fleet['h2'].watcher, [{'h1': 'silent for 6 s'}, {'h1': 'silent for 6 s'}]
+    # The judgement is used once before the host is claimed. It changes in a pause between that and the claim.
+    watcher, answers = fleet['h2'].watcher, [{'h1': 'silent for 6 s'}]
     watcher.detector.losses = lambda: answers.pop() if answers else {}
     fleet.run(10)
     assert answers == []

@@ -253,7 +253,8 @@ def _crash_points():
         for host, calls in _writes_of_a_move(mode).items():
             for number, call in enumerate(calls):
                 for when in ('before', 'after'):
-                    yield pytest.param(mode, host, (number, when), id='%s-%s-%d-%s-%s' % (mode, host, number, when, call))
+                    yield pytest.param(mode, host, (number, when), id='%s-%s-%d-%s-%s' % (mode, host, number, when, call),
+                                       marks=[pytest.mark.extended] * (when == 'before' and number > 0))
 
 
 @pytest.mark.parametrize('mode, host, at', list(_crash_points()))

@@ -21,6 +21,7 @@ def test_the_rules_hold():
     assert list(problems(range(1, 13))) == []
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(("damage", "text"), [
     ((Lease, "cut_short", lambda self: None), "as expired while"),
     ((controller, "STOPPED_S", 0.0), "as expired while"),

@@ -96,7 +96,7 @@ def fleet_with_history(chance: random.Random) -> Fleet:
     return fleet
 
 
-@pytest.mark.parametrize('first', range(1, SEEDS, 8))
+@pytest.mark.parametrize('first', [pytest.param(each, marks=[pytest.mark.extended] * (each > 1)) for each in range(1, SEEDS, 8)])
 def test_what_is_called_safe_comes_back_and_the_rest_was_named(first: int) -> None:
     safe, named = 0, 0
     for seed in range(first, first + 8):

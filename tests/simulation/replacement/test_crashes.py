@@ -33,7 +33,7 @@ def replaced(host: str = '', at: Any = None) -> Fleet:
 
 def _crash_points() -> Iterator[Any]:
     found = crash_points(replaced(), ('h1', 'h2'))
-    return (each for each in found if each.values[1][1] == 'before')
+    return (pytest.param(*each.values, id=each.id) for each in found if each.values[1][1] == 'before')
 
 
 @pytest.mark.parametrize('host, at', list(_crash_points()))

@@ -38,6 +38,7 @@ def update_without_a_look_at_the_others(patch):
     patch.setattr(rollout, "is_spare", lambda *_arguments: True)
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(("damage", "text"), [
     (update_beside_the_old_replica, "has two replicas"), (lost_replicas_count, "not settled within 30 s: 2 replicas are wanted"),
     (update_without_a_look_at_the_others, "has stopped the last healthy replica")])

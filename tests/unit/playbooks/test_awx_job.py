@@ -14,6 +14,8 @@ from awx import job, survey
 from simulator.fixtures.host_down import fleet_of
 from simulator.live_fleet import SOCKET, LiveFleet
 
+pytestmark = pytest.mark.extended
+
 PROJECT = pathlib.Path(__file__).resolve().parents[3] / "examples" / "awx"
 NOWHERE = {"ansible_connection": "ansible.builtin.ssh", "ansible_host": "nowhere.invalid", "ansible_ssh_executable": "/bin/false"}
 VARS = {"ringfleet_secret": "unit-test-secret-0123456789-abcdefghij", "ringfleet_cassandra_archive": "/none", "ringfleet_cassandra_checksum": "sha256:0"}

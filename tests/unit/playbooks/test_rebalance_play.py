@@ -11,6 +11,8 @@ import pytest
 from simulator.fixtures.adoption import fleet_of_three
 from simulator.live_fleet import CARE, FLEET, LiveFleet
 
+pytestmark = pytest.mark.extended
+
 LABELS = {"ringfleet.managed": "true", "ringfleet.mode": "start-first", "simulator.cores": "0.06", "simulator.memory": "1000000"}
 HOSTS = ("h1", "h2", "h3")
 PLAYBOOK = CARE.format(playbook="rebalance")

@@ -18,6 +18,8 @@ from simulator.fleet import Fleet
 
 from gates.part import ROOT
 
+pytestmark = pytest.mark.extended
+
 COMMAND = f"env PYTHONPATH={ROOT / '.cache'} {sys.executable} -m ansible_collections.ringfleet.core.plugins.module_utils.cli.main"
 
 # The file requests a restart from the thread that runs the simulator.

@@ -11,6 +11,8 @@ import pytest
 from simulator.fixtures.adoption import MANAGED, fleet_of_three
 from simulator.live_fleet import LiveFleet
 
+pytestmark = pytest.mark.extended
+
 PLAYBOOK = """
 - hosts: ringfleet
   gather_facts: false

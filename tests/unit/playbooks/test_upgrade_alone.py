@@ -16,6 +16,8 @@ from simulator.live_fleet import CARE, FLEET, LiveFleet
 
 from gates.part import ROOT
 
+pytestmark = pytest.mark.extended
+
 COMMAND = (f"env PYTHONPATH={ROOT / '.cache'} {sys.executable} -m "
            "ansible_collections.ringfleet.core.plugins.module_utils.cli.main")
 # Announces the restart of h1 after the first check of this run.
