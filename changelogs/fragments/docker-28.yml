@@ -13,3 +13,4 @@ bugfixes:
   - Disk space - the disk of containerd counts too.
   - Images - of an image without a tag, only ``latest`` is copied.
   - Compose - projects on external networks can move, and so can services on the network of their host that also list ports.
+  - With containerd's image store on a disk of its own, the files of a leftover copy or a replica can be put aside.

@@ -25,7 +25,7 @@ def all_paths(known):
 
 def _root_of(layer):
     """The folder on the disk of a writable layer where it can be kept."""
-    return next((layer.partition(each)[0] for each in ('/overlay2/', '/containerd/') if each in layer), posixpath.dirname(layer))
+    return next((layer.partition(each)[0] for each in ('/overlay2/', '/io.containerd.snapshotter.') if each in layer), posixpath.dirname(layer))
 
 
 def _volume_name(known, path):

@@ -8,6 +8,7 @@ from __future__ import annotations
 import pytest
 from simulator.fixtures.host_down import recover
 from simulator.fixtures.standby import fail_over, fleet_with
+from simulator.fleet import Fleet
 
 LAYER = '/var/lib/docker/overlay2/1/diff'
 KEPT = 'writable layer of db'
@@ -55,3 +56,14 @@ def test_it_stays_if_docker_does_not_show_where_its_files_are(returned):
     assert [each.name for each in fleet['h1'].engine.containers()] == ['db']
     fleet['h1'].call('cleanup.run')
     assert fleet['h1'].engine.containers() == []
+
+
+@pytest.mark.parametrize(('layer', 'disk'), [
+    ('/var/lib/containerd/io.containerd.snapshotter.v1.overlayfs/snapshots/7/fs', '/var/lib/containerd'),
+    ('/srv/containerd/docker/overlay2/1/diff', '/srv/containerd/docker')])
+def test_a_layer_is_kept_on_its_own_disk(layer, disk):
+    """Hard links cannot lead to another one."""
+    host = Fleet(1)['h1']
+    host.host_files.write(layer + '/srv/rows', 'row 2')
+    host.watcher.workloads.data.aside.keep_layers('db', 'a' * 64, {'db': layer})
+    assert host.host_files.content['%s/ringfleet/%s/%s/srv/rows' % (disk, 'a' * 12, KEPT)] == 'row 2'
