@@ -110,7 +110,7 @@ class ReplicaApi:
             if renew or not host or now.replicas[host].state in OUT_OF_SERVICE or not (
                     is_alone or rollout.is_spare(now, host, alive)):
                 return now
-            return replace(now, held=host, held_by=by, renewals=now.renewals + 1)
+            return replace(now, held=host, held_by=by, renewals=now.renewals + 1, ended_by='')
 
         found = self._sets.change(check_workload_name(name), held)
         self._core.hurry('replicas')
@@ -119,20 +119,17 @@ class ReplicaApi:
 
     @method('replicas.unhold')
     def unhold(self, name: str, by: str, outcome: str = '') -> dict[str, Any]:
-        """End a hold. ``held``: whether it has lasted until now.
+        """End a hold. ``held``: whether it has lasted until its end. Can be repeated.
 
         :param outcome: ``deployed`` or ``restarted`` if the other replicas are to follow.
         """
-        lasted = []
-
         def ended(now: ReplicaSet) -> ReplicaSet:
             if not now.held or now.held_by != by:
                 return now
-            lasted.append(now.held)
             if outcome in (DEPLOYED, RESTARTED):
                 now = now.changed(now.held, state=outcome)
-            return replace(now, held='')
+            return replace(now, held='', ended_by=by)
 
-        self._sets.change(check_workload_name(name), ended)
+        found = self._sets.change(check_workload_name(name), ended)
         self._core.hurry('replicas')
-        return {'held': bool(lasted)}
+        return {'held': found.ended_by == by}

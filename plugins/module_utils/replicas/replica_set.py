@@ -60,7 +60,7 @@ class ReplicaSet(FromDict):
     ``replicas``: by host. ``refused``: {host: why it could not run one}. ``shortage``: why there
     are fewer than wanted. ``is_placed``: whether the coordinator has seen the last change of a
     user. ``held``: the host on whose replica the command ``held_by`` works, which counts
-    ``renewals`` while it lives.
+    ``renewals`` while it lives. ``ended_by``: the last such command, if it has ended its hold.
     """
 
     revision: int = 0
@@ -75,6 +75,7 @@ class ReplicaSet(FromDict):
     held: str = ''
     held_by: str = ''
     renewals: int = 0
+    ended_by: str = ''
 
     @classmethod
     def from_dict(cls, data: dict[str, Any]) -> ReplicaSet:

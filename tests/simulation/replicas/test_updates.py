@@ -120,3 +120,9 @@ def test_an_unhealthy_replica_gets_no_requests_even_without_the_ring(fleet):
     fleet["h2"].engine.hang("shop", 99)
     fleet.run(2)
     assert answering(fleet["h2"]) == ["h1", "h3"]
+
+
+def test_the_end_of_a_deployment_can_be_reported_again(fleet):
+    """The command repeats its request if the ring has not answered, although the write may have been applied."""
+    hold(fleet)
+    assert [fleet["h2"].call("replicas.unhold", name="shop", by="pipeline", outcome="deployed")["held"] for _each in range(2)] == [True, True]
