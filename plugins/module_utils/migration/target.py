@@ -220,6 +220,7 @@ class Target:
         # First: once the old host knows of the commit, it passes its connections on, and they must not come back.
         parts.mesh.update(after)
         if self._swap(row, after):
+            parts.shared_networks.announce_owner(plan.name)
             self._record.step(move, state_machine.COMMITTED)
         return ''
 

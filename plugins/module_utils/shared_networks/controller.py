@@ -16,6 +16,7 @@ from typing import Any
 
 from ..cluster.host_states import DOWN
 from ..errors import EngineError, NetworkError
+from ..hints.message import WORKLOADS
 from ..networking.traffic import Traffic
 from .arrangement import Arrangement
 from .bookkeeper import Bookkeeper
@@ -101,6 +102,12 @@ class SharedNetworks:
             with self._lock:
                 if self._change():
                     self._due = 0.0
+
+    def announce_owner(self, application: str) -> None:
+        """Ask all hosts to read the row of an application that now belongs to this one. Otherwise
+        its ambassadors would let the clients wait until the move has ended."""
+        if any(each.application == application for each in (self._books.mine or Book()).endpoints):
+            self._core.hints.broadcast(WORKLOADS)
 
     def leave(self, application: str) -> None:
         """Prepare the stop of an application that moves away from this host.

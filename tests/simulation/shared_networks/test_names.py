@@ -308,3 +308,14 @@ def test_caddy_docker_proxy_finds_the_labels_of_an_application(fleet):
     run(fleet, "h2", "wiki", labels={**MANAGED, **wanted})
     fleet.run(10)
     assert fleet["h1"].engine.inspect("ringfleet.wiki.proxy")["Config"]["Labels"].items() >= wanted.items()
+
+
+def test_clients_of_a_third_host_do_not_wait_for_the_end_of_a_move(fleet):
+    fleet["h2"].settings = {"settle_s": 20.0}
+    fleet["h2"].boot()
+    run(fleet, "h3", "wiki", labels=MANAGED)
+    fleet.run(10)
+    fleet["h3"].call("move.ask", name="wiki", target="h2")
+    fleet.run_until(lambda: ("h2", "running") in [each[:2] for each in fleet.copies("wiki")])
+    fleet.run(3)
+    assert (leads_to(fleet, "h1", "ringfleet.wiki.proxy"), bool(fleet.row("wiki").move)) == (("h2", "wiki"), True)
