@@ -66,10 +66,10 @@ def hosts() -> list[str]:
     return list(listed["ringfleet"]["hosts"])
 
 
-def join() -> list[str]:
-    """Start the lab and join its hosts with the default settings if necessary. Returns their names."""
+def join(**variables: Any) -> list[str]:
+    """Start the lab and join its hosts with the default settings and these variables if necessary. Returns their names."""
     for command in ([sys.executable, "-m", "lab", "up"],
-                    ["ansible-playbook", "-i", str(INVENTORY), "ringfleet.core.join", "-e", '{"ringfleet_settings": {}}']):
+                    ["ansible-playbook", "-i", str(INVENTORY), "ringfleet.core.join", "-e", json.dumps({"ringfleet_settings": {}, **variables})]):
         print(f"bench: {' '.join(command[:4])}", flush=True)
         run(*command)
     return hosts()

@@ -23,9 +23,17 @@ FACTORS = {"": 1e-6, "K": 1e-3, "M": 1.0, "G": 1e3}
 
 
 def run(hosts: list[str]) -> list[str]:
-    """The ratios compare medians of seven rounds."""
+    """Without encryption, and with it. The ratios compare medians of seven rounds."""
     if not shutil.which("wrk"):
         engine.install("wrk")
+    lines = []
+    for kind, variables in (("plain", {"ringfleet_tunnel_encryption_port": 0}), ("encrypted", {})):
+        fleet.join(**variables)
+        lines += [f"{kind:<11}{line}" for line in _compare(hosts)]
+    return lines
+
+
+def _compare(hosts: list[str]) -> list[str]:
     owner, other = addresses(hosts[:2])
     with fleet.containers(hosts[0], 1, "-p", f"{PORT}:80") as names:
         fleet.on(hosts[0], "docker", "exec", names[0], "dd", "if=/dev/zero", "of=/www/file", "bs=1M", f"count={FILE_MB}")
