@@ -12,7 +12,7 @@ from ..engine.interface import architecture_of
 from ..errors import NoSuchContainer
 from ..lib.notes import Notes
 from ..model import FAILOVER
-from ..names import UP
+from ..names import UP, container_of, has_leftover_name
 from ..scheduler.cooldown import ASKED, DOWN
 from ..scheduler.host_view import CALM_BELOW
 from ..scheduler.placement_labels import priority
@@ -124,6 +124,12 @@ def reasons_against(parts, reservations, plan, request, leftovers):
         if not image['digest'] and not ref_of(parts.engine, name, image['id'], image['layers']):
             found.append('image %s is not on %s, and no registry has it: load it there' % (name, parts.host))
     return found
+
+
+def renamed_leftovers(parts, plan):
+    """The stopped leftover copies of a workload that were renamed to make room for a move."""
+    return [each for each in parts.workloads.list()
+            if has_leftover_name(each.name, each.id) and container_of(each.name, each.id) == plan.name and each.state in DOWN_STATES]
 
 
 def leftover_copies(parts, name, instance):

@@ -13,12 +13,11 @@ from ..cluster.spec_store import kept
 from ..engine import images
 from ..errors import Conflict, EngineError, EngineUnavailable, NoSuchContainer, RingfleetError, StoreError
 from ..model import FAILOVER, WorkloadRow, Placement
-from ..names import container_of, has_leftover_name
 from ..scheduler.cooldown import automatic_moves_after
 from ..workloads import layers
 from ..workloads.data import data_in
 from . import state_machine
-from .admission import DOWN_STATES, Reservations, as_new_version, deployed_copy, leftover_copies, reasons_against, reasons_to_decline
+from .admission import Reservations, as_new_version, deployed_copy, leftover_copies, reasons_against, reasons_to_decline, renamed_leftovers
 from .context import Recorder, Watch
 from .copy_data import expect_project, replaceable_project
 from .request import as_target
@@ -248,21 +247,16 @@ class Target:
             if plan.running:
                 # Again, because a copy that was recreated after the health report has no restart policy yet.
                 self._give_restart_policy(plan, copy)
-            self._remove_leftovers(plan)
+            for each in renamed_leftovers(parts, plan):
+                # If the copy must stay, leave it to the garbage collector.
+                if not layers.keep(parts.workloads, each.id):
+                    parts.workloads.remove(each.id)
         if state_machine.claimed(plan, row) and not self._swap(row, as_new_version(parts, plan, replace(row, move='', move_to=''))):
             return
         parts.events.send(EFFECTIVE, plan.name, plan.id, 'on %s, epoch %d' % (parts.host, plan.epoch + 1))
         self._record.step(move, state_machine.DONE, move.target_note or restore_project(parts, plan))
         self._reservations.arrived(move.id)
         self._forget(move)
-
-    def _remove_leftovers(self, plan):
-        """Remove the leftover copies that were renamed for this move."""
-        for each in self._parts.workloads.list():
-            if has_leftover_name(each.name, each.id) and container_of(each.name, each.id) == plan.name and each.state in DOWN_STATES:
-                # If the copy must stay, leave it to the garbage collector.
-                if not layers.keep(self._parts.workloads, each.id):
-                    self._parts.workloads.remove(each.id)
 
     def _remove_copy(self, plan, row, move, copy, why):
         # If the copy may have been the workload, leave it and its placement to the garbage collector (reconcile/garbage_collector.py).

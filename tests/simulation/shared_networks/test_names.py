@@ -5,88 +5,17 @@
 
 from __future__ import annotations
 
-import re
-from argparse import Namespace
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.cli import show
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import ConfigError
 from ansible_collections.ringfleet.core.plugins.module_utils.settings import from_dict
-from simulator.fake_images import image_of
 from simulator.fixtures.exclusive import power_off
-from simulator.fleet import Fleet
-
-PROXY = {"Name": "proxy", "Driver": "bridge", "Labels": {}}
-MANAGED = {"ringfleet.managed": "true"}
+from simulator.fixtures.shared_networks import MANAGED, answering, fleet_with_proxies, helpers, leads_to, move, network_of, rules_of, run
 
 
 @pytest.fixture
 def fleet():
-    """Three hosts, of which two have an unmanaged reverse proxy."""
-    made = Fleet()
-    for host in made.hosts.values():
-        host.engine.add_image(image_of("web:1"))
-        host.engine.create_network(PROXY)
-    run(made, "h1", "traefik")
-    run(made, "h3", "traefik")
-    made.run(2)
-    return made
-
-
-def run(fleet, host, name, aliases=(), labels=None, address=""):
-    """``docker run --network proxy``. :param address: its fixed one."""
-    engine = fleet[host].engine
-    ident = engine.run(name, "web:1", labels or {}, NetworkMode="proxy")
-    endpoint = {"Aliases": list(aliases), "IPAMConfig": {"IPv4Address": address}}
-    engine.boxes[ident]["NetworkSettings"]["Networks"] = {"proxy": endpoint}
-    return ident
-
-
-def network_of(fleet, host, name):
-    """The endpoint of a container or helper on the shared network."""
-    return fleet[host].engine.inspect(name)["NetworkSettings"]["Networks"]["proxy"]
-
-
-def rules_of(fleet, host, name):
-    """The last Rules that the namespace of a container or helper has got, or None."""
-    pid = fleet[host].engine.inspect(name)["State"]["Pid"]
-    return fleet[host].namespaces.rules.get(pid)
-
-
-def answering(fleet, host, address):
-    """The containers and helpers that answer for an address on the shared network."""
-    engine, found = fleet[host].engine, []
-    for name in (each.name for each in [*engine.containers(), *engine.helpers()]):
-        rules = rules_of(fleet, host, name)
-        added = rules and f"address replace {address}/32 " in rules.ip
-        if added or network_of(fleet, host, name)["IPAddress"] == address:
-            found.append(name)
-    return found
-
-
-def leads_to(fleet, host, helper):
-    """(host, container) to which a helper sends new connections, or None if they wait."""
-    rules = rules_of(fleet, host, helper).nft
-    (target,) = re.findall(r"ip daddr {[^}]*} (?:dnat to )?(\S+);", rules)
-    if target == "drop":
-        return None
-    for other in fleet.hosts.values():
-        for box in other.engine.containers():
-            ends = rules_of(fleet, other.name, box.name)
-            local = other.name == host and network_of(fleet, host, box.name)["IPAddress"] == target
-            if local or ends is not None and target in ends.nft:
-                return other.name, box.name
-    return "nobody", target
-
-
-def move(fleet, name, target):
-    fleet["h3"].call("move.ask", name=name, target=target)
-    fleet.run_until(lambda: fleet.row(name).owner == target and not fleet.row(name).move)
-    fleet.run(20)
-
-
-def helpers(fleet, host):
-    return sorted(each.name for each in fleet[host].engine.helpers())
+    return fleet_with_proxies()
 
 
 def test_without_clients_there_are_no_helpers(fleet):
@@ -181,16 +110,6 @@ def test_connections_wait_while_an_application_fails_over(fleet):
     assert leads_to(fleet, "h1", "ringfleet.wiki.proxy") == (owner, "wiki")
 
 
-def test_an_application_does_not_move_where_its_name_is_taken(fleet):
-    run(fleet, "h1", "wiki", ["db"], MANAGED)
-    run(fleet, "h2", "shop", ["db"], MANAGED)
-    fleet.run(10)
-    fleet["h3"].call("move.ask", name="wiki", target="h2")
-    fleet.run(30)
-    assert fleet.row("wiki").owner == "h1"
-    assert fleet["h1"].engine.inspect("wiki")["State"]["Status"] == "running"
-
-
 @pytest.mark.parametrize("number", [3, 200])
 def test_an_application_keeps_its_fixed_address(fleet, number):
     fixed = f"172.18.0.{number}"
@@ -248,59 +167,6 @@ def test_an_application_finds_its_database_from_its_start(fleet, how, monkeypatc
     fleet.run(20)
     assert "ringfleet.db.proxy" in found[0]
     assert sum("blog" in each for each in helpers(fleet, "h2")) == 14
-
-
-def run_with_data(fleet, host, name, aliases=(), port=""):
-    """A container with a volume, which the fleet does not manage."""
-    box = fleet[host].engine.boxes[run(fleet, host, name, aliases)]
-    box["Mounts"] = [{"Type": "volume", "Name": name, "Source": f"/volumes/{name}", "Destination": "/data", "RW": True}]
-    box["HostConfig"]["PortBindings"] = {f"{port}/tcp": [{"HostIp": "", "HostPort": port}]} if port else {}
-
-
-def owner_after_request(fleet, name, target):
-    fleet["h3"].call("move.ask", name=name, target=target)
-    fleet.run(30)
-    return fleet.row(name).owner
-
-
-def test_an_application_never_meets_the_database_of_another_host_by_the_same_name(fleet):
-    for host, application in (("h1", "wiki"), ("h2", "blog")):
-        run_with_data(fleet, host, "postgres")
-        run(fleet, host, application, labels=MANAGED)
-    fleet.run(10)
-    assert owner_after_request(fleet, "wiki", "h2") == "h1"
-    move(fleet, "wiki", "h3")
-    assert leads_to(fleet, "h3", "ringfleet.postgres.proxy") == ("h1", "postgres")
-    assert (owner_after_request(fleet, "wiki", "h2"), owner_after_request(fleet, "blog", "h3")) == ("h3", "h2")
-    move(fleet, "wiki", "h1")
-
-
-def test_an_application_finds_its_database_although_another_host_has_one_with_the_same_alias(fleet):
-    run_with_data(fleet, "h1", "postgres", ["db"])
-    run_with_data(fleet, "h2", "mariadb", ["db"])
-    run(fleet, "h1", "wiki", labels=MANAGED)
-    fleet.run(10)
-    move(fleet, "wiki", "h3")
-    assert "db" in network_of(fleet, "h3", "ringfleet.postgres.proxy")["Aliases"]
-
-
-def test_each_host_may_have_a_proxy_with_certificates_of_its_own(fleet):
-    for host in ("h1", "h2"):
-        run_with_data(fleet, host, "caddy", port="443")
-    run(fleet, "h1", "wiki", labels=MANAGED)
-    fleet.run(10)
-    move(fleet, "wiki", "h2")
-
-
-def test_why_and_status_name_a_name_that_is_taken(fleet):
-    run(fleet, "h1", "wiki", ["db"], MANAGED)
-    for host in ("h2", "h3"):
-        run(fleet, host, f"db-of-{host}", ["db"])
-    fleet.run(90)
-    reason = "name db on network proxy belongs to container db-of-h2 there"
-    text = show.why(fleet["h1"], Namespace(name="wiki"))[1]
-    assert ("No other host can take it now." in text, reason in text) == (True, True), text
-    assert reason in " ".join(fleet["h3"].call("fleet.status")["problems"])
 
 
 def test_caddy_docker_proxy_finds_the_labels_of_an_application(fleet):
