@@ -5,9 +5,7 @@
 
 from __future__ import annotations
 
-import io
 import subprocess
-import tarfile
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -22,6 +20,5 @@ def unpack(commit: str, folder: Path) -> str:
         ["git", "archive", commit, *PARTS], cwd=ROOT, capture_output=True, check=False)
     assert archive.returncode == 0, (
         f"commit {commit} is missing, run git fetch --unshallow: {archive.stderr.decode()}")
-    with tarfile.open(fileobj=io.BytesIO(archive.stdout)) as tar:
-        tar.extractall(target, filter="data")
+    subprocess.run(["tar", "-x", "-C", str(target)], input=archive.stdout, check=True)
     return f"{folder}:{ROOT / '.cache' / 'vendor'}"
