@@ -23,13 +23,13 @@ EARLY = (
     Part("shell", "shellcheck", lint.shell),
     Part("changelog", "changelog fragments", lint.changelog),
 )
-# Take minutes of CPU time but need no lab. They run while the lab parts wait.
+# Take minutes of CPU time but need no lab. They run while the lab parts wait. Those with several workers come last, when more cores are free.
 BACKGROUND = (
+    Part("sanity", "ansible-test sanity", sanity.run),
+    Part("importer", "galaxy-importer", importer.run),
     Part("units", "single files and roles", pytest("tests/unit", "tests/lab", marker=_USUAL, minutes=IDLE_MINUTES, workers=CORES)),
     Part("simulator", "simulated fleets; contract tests on the fakes",
          pytest("tests/simulation", "tests/contract", marker=f"not lab and {_USUAL}", minutes=IDLE_MINUTES, workers=CORES)),
-    Part("sanity", "ansible-test sanity", sanity.run),
-    Part("importer", "galaxy-importer", importer.run),
 )
 # All later parts on the lab need these two. Without the second, the first of them joins the hosts.
 LAB_SETUP = (
