@@ -83,7 +83,8 @@ def join(module, client):
 
 
 def main():
-    module = with_durations(AnsibleModule)(argument_spec(host={'type': 'str', 'required': True}, timeout={'type': 'int', 'default': 90}), supports_check_mode=True)
+    module = with_durations(AnsibleModule)(argument_spec(host={'type': 'str', 'required': True}, timeout={'type': 'int', 'default': 90}),
+                                           supports_check_mode=True)
     run(module, lambda client: join(module, client))
 
 

@@ -23,7 +23,7 @@ _SECRET = re.compile('pass|secret|token|key|community')
 _EXAMPLE = 'Example: {agent: fence_ipmilan, ip: 192.0.2.7, username: admin, password: ...}.'
 
 # As lib.commands.execute.
-Execute = Callable[[Sequence[str], str, Mapping[str, str], float], tuple[int | None, str]]
+Execute = Callable[[Sequence[str], str, Mapping[str, str], float], 'tuple[int | None, str]']
 
 
 def options_of(config: Mapping[str, Any]) -> dict[str, str]:

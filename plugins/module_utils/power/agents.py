@@ -67,6 +67,10 @@ class Agents:
             if is_due and self._is_tested_here(host) and sealed.number == self._number_of(host):
                 self._jobs.start('test ' + host, partial(self._test, row, sealed))
 
+    def has(self, host: str) -> bool:
+        """Whether a host has an agent, tested or not."""
+        return bool(self._number_of(host))
+
     def works(self, host: str) -> bool:
         """Whether the present agent of a host has passed its last test on this host."""
         last = self._tests.get(host)
