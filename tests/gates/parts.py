@@ -26,7 +26,6 @@ EARLY = (
 # Take minutes of CPU time but need no lab. They run while the lab parts wait. Those with several workers come last, when more cores are free.
 BACKGROUND = (
     Part("sanity", "ansible-test sanity", sanity.run),
-    Part("importer", "galaxy-importer", importer.run),
     Part("units", "single files and roles", pytest("tests/unit", "tests/lab", marker=_USUAL, minutes=IDLE_MINUTES, workers=CORES)),
     Part("simulator", "simulated fleets; contract tests on the fakes",
          pytest("tests/simulation", "tests/contract", marker=f"not lab and {_USUAL}", minutes=IDLE_MINUTES, workers=CORES)),
@@ -46,6 +45,7 @@ ON_LAB = (
 )
 # "make test-extended", which CI runs after "make test".
 EXTENDED_BACKGROUND = (
+    Part("importer", "galaxy-importer", importer.run),
     Part("histories", "more seeds, crashes and roles; broken rules are found",
          pytest("tests/unit", "tests/simulation", marker=_EXTENDED, minutes=IDLE_MINUTES, workers=CORES)),
 )
