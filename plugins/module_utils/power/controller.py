@@ -92,8 +92,9 @@ class PowerFencing:
             attempt = self._attempts.get(row.host)
             if now >= attempt.due if attempt else self._is_due(row, now):
                 self._jobs.start('fence ' + row.host, partial(self._step, row.host))
-            is_mine = (row.state, row.coordinator) == (DOWN, core.host) and self._agents.has(row.host)
-            if is_mine and len(down) > 1 and now >= self._rescue_due.get(row.host, 0.0):
+            is_mine = (row.state, row.coordinator) == (DOWN, core.host)
+            may_be_off = is_mine and len(down) > 1 and self._agents.has(row.host)
+            if may_be_off and now >= self._rescue_due.get(row.host, 0.0):
                 self._rescue_due[row.host] = now + _AGAIN_S
                 self._jobs.start('rescue ' + row.host, partial(self._rescue, row.host, down))
 
