@@ -11,8 +11,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-from ansible_collections.ringfleet.core.plugins.module_utils.notation import in_seconds
-from ansible_collections.ringfleet.core.plugins.module_utils.rpc.durations import OPTIONS
+from ansible_collections.ringfleet.core.plugins.module_utils.rpc.durations import converted
 from ansible_collections.ringfleet.core.plugins.plugin_utils.progress import STATUS, line
 
 EVERY_S = 5.0
@@ -31,7 +30,7 @@ class ActionModule(ActionBase):
     def run(self, tmp=None, task_vars=None):
         """Called by Ansible."""
         result = super().run(tmp, task_vars)
-        args = {name: in_seconds(value) if name in OPTIONS else value for name, value in self._task.args.items()}
+        args = converted(self._task.args)
         waits = boolean(args.get("wait", True), strict=False) and not self._task.check_mode
         first = self._drain(dict(args, wait=False) if waits else args, task_vars)
         result.update(first)

@@ -35,8 +35,9 @@ def _wanted(found: ReplicaSet, normal: frozenset[str]) -> int:
 
 def _gauges(replicas: Replicas) -> Iterator[Gauge]:
     found = replicas.describe()
+    normal = replicas.hosts().normal if found else frozenset()
     counts = {name: {
-        'wanted': _wanted(replicas.sets.known[name], replicas.hosts().normal),
+        'wanted': _wanted(replicas.sets.known[name], normal),
         'healthy': each['healthy'], 'updated': sum(one['updated'] for one in each['replicas']),
     } for name, each in found.items()}
     yield Gauge('ringfleet_replicas', 'Replicas of an application: wanted, healthy and updated.',

@@ -5,11 +5,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Any
 
 from ..notation import in_seconds
 
-OPTIONS = ('deadline', 'duration', 'since', 'timeout')
+_OPTIONS = ('deadline', 'duration', 'since', 'timeout')
+
+
+def converted(arguments: Mapping[str, Any]) -> dict[str, Any]:
+    """The arguments of a module, with its durations in seconds."""
+    return {name: in_seconds(value) if name in _OPTIONS else value
+            for name, value in arguments.items()}
 
 
 def with_durations(module_class: Any) -> Any:
@@ -20,7 +27,6 @@ def with_durations(module_class: Any) -> Any:
     class Module(module_class):
         def _load_params(self) -> None:
             super()._load_params()
-            self.params.update({name: in_seconds(value) for name, value in self.params.items()
-                                if name in OPTIONS})
+            self.params.update(converted(self.params))
 
     return Module
