@@ -7,7 +7,8 @@ from __future__ import annotations
 from ..cluster.lookups import hosts_of, rows_of
 from ..errors import NoSuchContainer
 from ..lib.timestamps import time_of
-from ..names import check_workload_name
+from ..model import WorkloadRow
+from ..names import application_of, check_workload_name, replica_name, selects
 from ..rpc.registry import method
 
 _MOST_LINES = 10000
@@ -25,12 +26,19 @@ class Logs:
     @method('workload.logs')
     def logs(self, name: str, lines: int = 100):
         """The last lines of all containers of a workload, in the order of their times. :raises EngineError: its host does not answer."""
-        rows, lines = rows_of(self._core, name), min(max(lines, 1), _MOST_LINES)
+        rows, lines = self._replicas(name) or rows_of(self._core, name), min(max(lines, 1), _MOST_LINES)
         if rows[0].name == name:
             return {'name': name, 'host': rows[0].owner or self._core.host, 'text': self._text(rows[0], lines)}
         found = [(*line.split(' UTC ', 1), row.owner) for row in rows for line in self._text(row, lines).split('\n') if ' UTC ' in line]
         return {'name': name, 'host': ', '.join(row.owner for row in rows),
                 'text': ''.join('%s UTC %s | %s\n' % (at, host, text) for at, text, host in sorted(found, key=lambda line: line[0])[-lines:])}
+
+    def _replicas(self, name):
+        """Rows for the replicas that a name stands for. The ring gets those of new replicas only some seconds after their start."""
+        sets, application = self._core.replicas.sets, application_of(check_workload_name(name))
+        found = sets.read(application).replicas if application in sets.known else {}
+        rows = [WorkloadRow(replica_name(application, host), host) for host, each in sorted(found.items()) if each.containers]
+        return [row for row in rows if selects(name, row.name)]
 
     def _text(self, row, lines):
         if row.owner in ('', self._core.host):
@@ -40,7 +48,7 @@ class Logs:
     def read(self, name, lines):
         """The same for a managed workload of this host, as text. Each line begins with its time and, in a project, with the container."""
         check_workload_name(name)
-        workload = next((each for each in self._core.reconciler.view.managed if each.name == name), None)
+        workload = next((each for each in self._core.reconciler.view.managed if each.name in (name, application_of(name))), None)
         if workload is None:
             raise NoSuchContainer('Workload %s is not on %s' % (name, self._core.host))
         found = []

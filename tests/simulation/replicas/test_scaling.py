@@ -254,3 +254,15 @@ def test_with_all_the_metric_counts_hosts_that_refuse_a_replica():
     deploy(fleet["h1"], label="all")
     settle(fleet)
     assert [number(fleet, "h1", "replicas", workload="shop", kind=kind) for kind in ("wanted", "healthy")] == [3, 2]
+
+
+def test_the_logs_include_a_replica_that_is_not_adopted_yet(monkeypatch):
+    fleet = fleet_with_replicas(label="2")
+    (free,) = fleet.hosts.keys() - healthy(fleet)
+    monkeypatch.setattr(fleet[free].watcher.inspector, "of", lambda *_arguments: None)
+    fleet["h1"].call("replicas.scale", name="shop", replicas="3")
+    fleet.run_until(lambda: free in healthy(fleet) and set_of(fleet).replicas[free].containers)
+    assert f"shop@{free}" not in rows(fleet)
+    boxes(fleet[free])[0]["log"] = [(10 ** 18, "listening")]
+    assert fleet["h1"].call("workload.logs", name="shop")["text"].endswith(f" UTC {free} | listening\n")
+    assert fleet["h1"].call("workload.logs", name=f"shop@{free}")["text"].endswith(" UTC listening\n")
