@@ -114,6 +114,19 @@ def test_a_second_deployment_waits_until_the_first_has_ended_or_died(fleet):
     assert not fleet["h2"].call("replicas.unhold", name="shop", by="first", outcome="deployed")["held"]
 
 
+def test_a_deployment_keeps_its_replica_long_after_one_that_had_the_same_number():
+    """A new set counts its renewals from the start."""
+    fleet = fleet_with_replicas()
+    up(fleet, "web:2")
+    for count in ("1", "3"):
+        fleet["h1"].call("replicas.scale", name="shop", replicas=count)
+        settle(fleet)
+    fleet.run(90)
+    hold(fleet, "later")
+    fleet.run(10)
+    assert fleet["h2"].call("replicas.unhold", name="shop", by="later")["held"]
+
+
 def test_an_unhealthy_replica_gets_no_requests_even_without_the_ring(fleet):
     assert [answering(each) for each in fleet.hosts.values()] == [["h1", "h2", "h3"]] * 3
     cut_off(fleet["h2"], alone=False)

@@ -63,7 +63,8 @@ class Agent:
         self._containers = Containers(core, name)
         self._readiness = Readiness(core.clock, core.settings)
         self._preparation = Preparation(
-            self._containers.prepare, lambda call: jobs.start('prepare ' + name, call), core.clock)
+            self._containers.prepare, lambda call: jobs.start('prepare ' + name, call), core.clock,
+            lambda: core.hurry('replicas'))
         # {what is watched: (its last value, since when)}
         self._since: dict[str, tuple[object, float]] = {}
         self._again_at = 0.0
@@ -120,7 +121,8 @@ class Agent:
         state = self._readiness.state(core.workloads.inspect(workload.id),
                                       core.reconciler.view.rows.get(workload.name), before)
         is_early = state == HEALTHY and before == STARTING and not core.mesh.listens(workload.id)
-        if self._unchanged_s('closed', is_early) < core.settings.health_wait_s and is_early:
+        closed_s = self._unchanged_s('closed', is_early and workload.id)
+        if is_early and closed_s < core.settings.health_wait_s:
             return STARTING
         return state
 
@@ -194,7 +196,7 @@ class Agent:
             self._route()
             self._containers.wait_for_clients(workload)
             self._set(own, state=HELD, reason='')
-        if self._unchanged_s('hold', found.renewals) >= _HOLD_S:
+        if self._unchanged_s('hold', (found.held_by, found.renewals)) >= _HOLD_S:
             self._write(own, lambda now: replace(now, held='')
                         if now.renewals == found.renewals else now)
 

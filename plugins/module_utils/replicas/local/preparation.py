@@ -17,13 +17,16 @@ _VALID_S = 15.0
 class Preparation:
     """:param prepare: as containers.Containers.prepare. :param start: runs a call as a
     job, unless the last one still runs. :param clock: ``monotonic()`` seconds.
+    :param on_result: called when a job has found something out.
     """
 
     def __init__(self, prepare: Callable[[str, str], bool],
-                 start: Callable[[Callable[[], None]], object], clock: Any) -> None:
+                 start: Callable[[Callable[[], None]], object], clock: Any,
+                 on_result: Callable[[], object]) -> None:
         self._prepare = prepare
         self._start = start
         self._clock = clock
+        self._on_result = on_result
         # (version, until when, why it cannot run here or '')
         self._result = ('', 0.0, '')
 
@@ -48,3 +51,4 @@ class Preparation:
         except RingfleetError as exc:
             reason = str(exc)
         self._result = (version, self._clock.monotonic() + _VALID_S, reason)
+        self._on_result()
