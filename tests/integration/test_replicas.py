@@ -81,6 +81,8 @@ def test_no_request_fails_while_replicas_are_added_updated_and_drained(fleet, sh
     fleet.wait_for_adoption(name)
     with ExitStack() as stack:
         clients = clients_of(fleet, stack, (1, 2, 3))
+        checked = fleet[2].module("scale", True, name=name, replicas=3)
+        assert (checked["changed"], '+    "replicas": "3"' in checked["output"], len(fleet.copies(f"{name}-web-1"))) == (True, True, 1), checked
         scaled = fleet[2].module("scale", name=name, replicas=3)
         assert (scaled["failed"], scaled["changed"], scaled.get("healthy")) == (False, True, 3), scaled
         shop.wait_for("one", 3)
@@ -88,7 +90,8 @@ def test_no_request_fails_while_replicas_are_added_updated_and_drained(fleet, sh
         output = shop.deploy(fleet[2], "two")
         assert output.endswith("3 of 3 replicas are healthy.\nexit 0"), output
         pages = shop.wait_for("two", 3)
-        assert shop.compose(fleet[3], "up -d").endswith("exit 0")
+        again = fleet[3].module("compose", project_dir=f"/srv/{name}")
+        assert (again["failed"], again["changed"]) == (False, False), again
         assert shop.wait_for("two", 3) == pages
 
         output = shop.deploy(fleet[2], "two", IMAGE)

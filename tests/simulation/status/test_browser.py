@@ -15,6 +15,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.status.server impor
 from gates.part import ROOT
 from simulator.fake_images import image_of
 from simulator.fixtures.everything import fleet_with_everything
+from simulator.fixtures.replicas import fleet_with_replicas
 from simulator.fleet import Fleet
 
 BROWSER = ['chromium-headless-shell', '--no-sandbox', '--disable-gpu', '--hide-scrollbars']
@@ -73,6 +74,14 @@ def test_texts_of_users_are_shown_and_never_executed(full_page, tmp_path):
     # In the reasons of the pause and the lock, and in an invalid label.
     assert text.count('<script>alert(') >= 3
     assert '{{ 7 * 191 }}' in text
+
+
+def test_each_replica_has_a_line_that_says_how_many_are_healthy(tmp_path):
+    fleet = fleet_with_replicas()
+    fleet['h3'].engine.stop('shop', 1)
+    fleet.run(20)
+    lines = [each for each in measured(fleet['h2'].call('page.html'), tmp_path, SCREEN)['text'].split('\n') if each.startswith('shop@')]
+    assert [(each.split()[0], each.endswith('2 of 3 replicas are healthy')) for each in lines] == [('shop@h%d' % each, True) for each in (1, 2, 3)]
 
 
 def brightness(colour):
