@@ -18,6 +18,11 @@ class FakeNamespaces:
     def wait(seconds: float) -> None:
         """No program has to notice anything."""
 
+    @staticmethod
+    def end_unused(pid: int) -> None:
+        """Simulated containers have no connections."""
+        assert pid
+
     def apply(self, pid: int, rules: Rules, port: int, address: str) -> None:
         """Like shared_networks.namespaces.Namespaces."""
         assert pid and port and address

@@ -9,13 +9,14 @@ Then it arranges its own gateways and ambassadors (way.py, plan.py, layout.py).
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from functools import partial
 from ipaddress import IPv4Network
 from typing import Any
 
 from ..cluster.host_states import DOWN
-from ..errors import EngineError, NetworkError
+from ..errors import EngineError, NetworkError, NoSuchContainer
 from ..hints.message import WORKLOADS
 from ..networking.traffic import Traffic
 from .arrangement import Arrangement
@@ -130,6 +131,20 @@ class SharedNetworks:
             until = self._core.clock.monotonic() + _CLOSED_S
             self._closed.update((each.container, until) for each in leaving)
             self._change()
+        self.end_unused({each.container for each in leaving})
+
+    def end_unused(self, containers: Iterable[str]) -> None:
+        """End the connections that would only delay the stop of containers (unused.py).
+
+        :param containers: names or ids. Raises as the engine does.
+        """
+        for each in containers:
+            with suppress(NoSuchContainer, NetworkError):
+                found = self._core.engine.inspect(each)
+                mode = found['HostConfig'].get('NetworkMode') or ''
+                # With these modes, it would find the connections of other programs.
+                if found['State']['Pid'] and mode != 'host' and not mode.startswith('container:'):
+                    self._core.namespaces.end_unused(found['State']['Pid'])
 
     def left(self, application: str) -> None:
         """Keep the addresses of an application that has stopped, before a new version gets them.

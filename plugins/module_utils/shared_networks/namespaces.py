@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Changes the network namespaces of containers with ip, bridge, nft, conntrack and nsenter."""
+"""Changes the network namespaces of containers with ip, bridge, ss, nft, conntrack and nsenter."""
 
 from __future__ import annotations
 
@@ -12,9 +12,14 @@ from ipaddress import ip_address, ip_network
 
 from ..networking.commands import Commands
 from . import tickle
+from .unused import LIST, unused
 from .way import DEVICE, Rules
 
 _PROGRAMS = Commands('nftables, iproute2, conntrack and util-linux')
+# A client that has just connected gets this time to send its request.
+_REQUEST_S = 1.0
+# The kernel limits the size of a filter.
+_MOST_UNUSED = 500
 
 
 class Namespaces:
@@ -27,6 +32,23 @@ class Namespaces:
     def wait(seconds: float) -> None:
         """Give other programs time to notice a change."""
         time.sleep(seconds)
+
+    @staticmethod
+    def end_unused(pid: int) -> None:
+        """End the connections to a container that have never carried a byte. Takes up to a second.
+
+        They stay if the kernel lacks the option INET_DIAG_DESTROY.
+        """
+        found = unused(_PROGRAMS.execute(*_inside(pid, *LIST)).stdout)
+        if not found:
+            return
+        time.sleep(max(0.0, _REQUEST_S - min(found.values())))
+        still = found.keys() & unused(_PROGRAMS.execute(*_inside(pid, *LIST)).stdout).keys()
+        words = [word for own, client in sorted(still)[:_MOST_UNUSED]
+                 for word in ('or', '(', 'src', own, 'dst', client, ')')]
+        # Without a filter, ss would end all connections.
+        if words:
+            _PROGRAMS.execute(*_inside(pid, 'ss', '--kill', '--tcp', *words[1:]))
 
     def apply(self, pid: int, rules: Rules, port: int, address: str) -> None:
         """Apply the rules of a container.

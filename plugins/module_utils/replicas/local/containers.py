@@ -125,6 +125,7 @@ class Containers:
         """Let the requests to a withdrawn replica end."""
         if workload is not None:
             self._core.mesh.wait_for_clients(workload.id, _FINISH_S)
+            self._core.shared_networks.end_unused(each.id for each in workload.containers)
 
     def remove(self, workload: Any, for_good: bool) -> None:
         """Stop and remove a withdrawn replica, and release its row.
