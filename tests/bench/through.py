@@ -8,6 +8,8 @@ from __future__ import annotations
 import re
 import shutil
 import statistics
+from collections.abc import Iterator
+from contextlib import contextmanager
 
 from lab import engine
 
@@ -19,6 +21,8 @@ ROUNDS = 7
 SECONDS = 3
 CLIENTS = 8
 FILE_MB = 8
+# Without a limit, the ratio shows only the CPU time of all hosts together.
+LINK = "1gbit"
 FACTORS = {"": 1e-6, "K": 1e-3, "M": 1.0, "G": 1e3}
 
 
@@ -39,14 +43,27 @@ def _compare(hosts: list[str]) -> list[str]:
         fleet.on(hosts[0], "docker", "exec", names[0], "dd", "if=/dev/zero", "of=/www/file", "bs=1M", f"count={FILE_MB}")
         fleet.wait_for_ports(hosts[1], [PORT], fleet.PREFIX)
         lines = []
-        for what, path, place in (("requests/s", "", 0), ("MB/s", "file", 1)):
+        for what, path, place, rate in (("requests/s", "", 0, ""), ("MB/s", "file", 1, ""), (f"MB/s, {LINK}", "file", 1, LINK)):
             direct, through = [], []
-            for _round in range(ROUNDS):
-                direct.append(_measure(owner, path)[place])
-                through.append(_measure(other, path)[place])
+            with _links(hosts if rate else [], rate):
+                for _round in range(ROUNDS):
+                    direct.append(_measure(owner, path)[place])
+                    through.append(_measure(other, path)[place])
             mine, own = statistics.median(through), statistics.median(direct)
-            lines.append(f"{what:<12}through another host {mine:8.0f}   direct {own:8.0f}   ratio {mine / own:.2f}")
+            lines.append(f"{what:<13}through another host {mine:8.0f}   direct {own:8.0f}   ratio {mine / own:.2f}")
     return lines
+
+
+@contextmanager
+def _links(hosts: list[str], rate: str) -> Iterator[None]:
+    """Limit what each of these hosts sends, as its network card would."""
+    try:
+        for host in hosts:
+            fleet.on(host, "tc", "qdisc", "replace", "dev", "eth0", "root", "tbf", "rate", rate, "burst", "1mb", "latency", "50ms")
+        yield
+    finally:
+        for host in hosts:
+            fleet.on(host, "tc", "qdisc", "delete", "dev", "eth0", "root")
 
 
 def _measure(address: str, path: str) -> tuple[float, float]:

@@ -77,6 +77,9 @@ class Netfilter:
         for command in _COMMANDS:
             if not _succeeds(*_iptables(command, '-C', _ACCEPT)):
                 _run(*_iptables(command, '-A', _ACCEPT))
+                if self._held:
+                    # A reload of firewalld removes all rules.
+                    _add_queue_rules()
         _set_bridged([(side, fleet_range) for side in ('-s', '-d')])
 
     def release(self, held):
@@ -93,8 +96,7 @@ class Netfilter:
             queue = HeldPackets(HELD)
         except OSError:
             return False
-        added = (_succeeds(*_iptables(command, '-C', rule)) or _succeeds(*_iptables(command, '-A', rule)) for command in _COMMANDS for rule in _HOLD)
-        return queue if all(added) else False
+        return queue if _add_queue_rules() else False
 
     def remove(self):
         """Remove everything that the other methods have added."""
@@ -167,6 +169,11 @@ class Netfilter:
         until = time.monotonic() + limit_s
         while time.monotonic() < until and any(' ESTABLISHED ' in _run('conntrack', '-L', '-p', 'tcp', '--reply-src', each) for each in addresses):
             time.sleep(_PAUSE_S)
+
+
+def _add_queue_rules():
+    """Add the rules that put held packets into their queue, unless they are there. Returns whether the kernel has accepted them."""
+    return all(_succeeds(*_iptables(command, '-C', rule)) or _succeeds(*_iptables(command, '-A', rule)) for command in _COMMANDS for rule in _HOLD)
 
 
 def _set_bridged(wanted):
