@@ -106,8 +106,10 @@ class Database:
         return None
 
     def rows(self, host: Host) -> set[int]:
-        """The rows in the running database."""
-        return {int(each) for each in host.run_in(self.container, f"database {self.kind} read").split()}
+        """The rows in the running database. :raises AssertionError: it does not answer."""
+        *rows, last = host.run_in(self.container, f"database {self.kind} read && echo end").split() or [""]
+        assert last == "end", f"{self.name} does not answer: {' '.join((*rows, last))[-200:]}"
+        return set(map(int, rows))
 
     def check(self, copied_at: float | None = None) -> set[int]:
         """Compare the rows with the acknowledged ones. Returns those that only the lost host has.
