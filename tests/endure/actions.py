@@ -134,7 +134,8 @@ def delete_volumes(fleet: Fleet, found: list[Database], chance: random.Random) -
         database.compose(host, "stop")
         _empty(host, "/srv/brought")
         folder = f"{copy['folder']}/volume {database.name}_data"
-        sh("sh", "-c", 'docker exec "$0" tar -C "$1" -c . | docker exec -i "$2" tar -C /srv/brought -x', copy["host"], folder, host.name)
+        sh("sh", "-c", 'docker exec "$0" tar -C "$1" -c . | docker exec -i "$2" tar --numeric-owner -C /srv/brought -x',
+           copy["host"], folder, host.name)
         database.replace_data(host, "/srv/brought")
     missing = database.check(copied)
     return f"down -v of {database.kind} on {host.name}, back from {copy['host']} without {len(missing)} rows"
