@@ -20,6 +20,7 @@ def fleet():
 def test_a_returned_host_stops_its_leftover_copy_at_once_and_removes_it_after_the_grace_period(fleet):
     die(fleet, 'h1')
     fleet.run_until(lambda: fleet.row('web').owner != 'h1' and runs(fleet, 'web'))
+    fleet['h1'].settings = {'leftover_grace_s': 120.0}
     recover(fleet, 'h1')
     fleet.run_until(lambda: [each for each in fleet.copies('web') if each[0] == 'h1'][0][1] == 'exited')
     assert runs(fleet, 'web')
@@ -27,7 +28,9 @@ def test_a_returned_host_stops_its_leftover_copy_at_once_and_removes_it_after_th
     assert fleet.tables.rows[HostRow]['h1'].generation == 2
     assert fleet['h1'].engine.inspect('web')['HostConfig']['RestartPolicy']['Name'] == 'no'
     assert fleet['h1'].call('workload.info', name='web')['workloads'][0]['local_status'] == 'leftover copy'
-    fleet.run(3700)
+    fleet.run(100)
+    assert len(fleet.copies('web')) == 2
+    fleet.run(100)
     assert [each[0] for each in fleet.copies('web')] == [fleet.row('web').owner]
     assert fleet.row('web').epoch == 2
 
@@ -108,8 +111,10 @@ def test_an_unrelated_container_of_the_same_name_is_left_alone(fleet):
     die(fleet, 'h1')
     fleet.run_until(lambda: fleet.row('web').owner != 'h1' and runs(fleet, 'web'))
     third = next(name for name in ('h2', 'h3', 'h4') if name != fleet.row('web').owner)
+    fleet[third].settings = {'leftover_grace_s': 60.0}
+    fleet[third].boot()
     fleet[third].engine.run('web', 'web:1', {'ringfleet.managed': 'true'})
-    fleet.run(4000)
+    fleet.run(400)
     assert fleet[third].engine.inspect('web')['State']['Status'] == 'running'
 
 

@@ -37,6 +37,7 @@ def test_a_container_is_taken_over_only_after_the_lease_of_its_dead_host_has_exp
 def test_the_copy_on_a_returned_host_is_a_leftover_and_cannot_be_started(fleet):
     power_off(fleet['h1'])
     fleet.run_until(lambda: fleet.row('db').owner != 'h1' and fleet.settled())
+    fleet['h1'].settings = dict(fleet['h1'].settings, leftover_grace_s=200.0)
     power_on(fleet['h1'])
     fleet.run(60)
     assert fleet['h1'].call('workload.info', name='db')['workloads'][0]['local_status'] == 'leftover copy'
@@ -47,7 +48,7 @@ def test_the_copy_on_a_returned_host_is_a_leftover_and_cannot_be_started(fleet):
     fleet['h1'].engine.start(fleet.ident)
     fleet.fleet.run(1.0)
     assert fleet['h1'].engine.inspect(fleet.ident)['State']['Status'] == 'exited'
-    fleet.run(3700)
+    fleet.run(300)
     assert [each[0] for each in fleet.copies('db')] == [fleet.row('db').owner]
 
 

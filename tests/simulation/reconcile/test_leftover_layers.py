@@ -16,7 +16,7 @@ KEPT = 'writable layer of db'
 
 @pytest.fixture
 def returned():
-    """h1 has returned after a failover. Its old copy has been there for almost an hour."""
+    """h1 has returned after a failover. Its old copy has been there for almost its grace period."""
 
     def after(layer):
         fleet = fleet_with()
@@ -27,8 +27,9 @@ def returned():
         fleet['h1'].engine.write('db', '/srv/rows')
         fleet['h1'].alive = False
         fail_over(fleet)
+        fleet['h1'].settings = dict(fleet['h1'].settings, leftover_grace_s=200.0)
         recover(fleet, 'h1')
-        fleet.run(3500)
+        fleet.run(100)
         assert [each.name for each in fleet['h1'].engine.containers()] == ['db']
         return fleet
 
@@ -52,7 +53,7 @@ def test_its_files_are_put_aside_and_can_be_deleted(returned):
 
 def test_it_stays_if_docker_does_not_show_where_its_files_are(returned):
     fleet = returned(layer=False)
-    fleet.run(4000)
+    fleet.run(600)
     assert [each.name for each in fleet['h1'].engine.containers()] == ['db']
     fleet['h1'].call('cleanup.run')
     assert fleet['h1'].engine.containers() == []

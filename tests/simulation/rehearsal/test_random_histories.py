@@ -96,10 +96,10 @@ def fleet_with_history(chance: random.Random) -> Fleet:
     return fleet
 
 
-@pytest.mark.parametrize('first', [pytest.param(each, marks=[pytest.mark.extended] * (each > 1)) for each in range(1, SEEDS, 8)])
-def test_what_is_called_safe_comes_back_and_the_rest_was_named(first: int) -> None:
+@pytest.mark.parametrize('seeds', [range(1, 4), pytest.param(range(4, SEEDS + 1), marks=pytest.mark.extended)], ids=str)
+def test_what_is_called_safe_comes_back_and_the_rest_was_named(seeds: range) -> None:
     safe, named = 0, 0
-    for seed in range(first, first + 8):
+    for seed in seeds:
         chance = random.Random(seed)
         fleet = fleet_with_history(chance)
         witness = fleet[chance.choice([name for name in fleet.hosts if name != 'h1'])]

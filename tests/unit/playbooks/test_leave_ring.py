@@ -30,7 +30,7 @@ EACH = repaired(["h1", "h2", "h3", "h4"], False)
 
 
 @pytest.mark.parametrize(("size", "dead", "copies", "seen"), [
-    (2, False, 2, [*EVERYTHING, "1 copies", "h2: decommission"]),
+    pytest.param(2, False, 2, [*EVERYTHING, "1 copies", "h2: decommission"], marks=pytest.mark.extended),
     (3, False, 3, ["2 copies", "h3: decommission", *EVERYTHING]),
     pytest.param(4, True, 3, ["h1: removenode id-10.0.0.4", *EVERYTHING], marks=pytest.mark.on_demand),
     pytest.param(5, False, 5, ["4 copies", "h5: decommission", *EVERYTHING, "3 copies", *EACH], marks=pytest.mark.on_demand),

@@ -20,7 +20,8 @@ PLAYBOOK = CARE.format(playbook="upgrade").replace("tasks_from: upgrade", "tasks
 
 
 @pytest.mark.parametrize(("version", "message"), [
-    ("0.9.9", ""), ("9.0.0", f"Nothing was changed. This collection has version {VERSION}, but h2 already runs 9.0.0")])
+    pytest.param("0.9.9", "", marks=pytest.mark.extended),
+    ("9.0.0", f"Nothing was changed. This collection has version {VERSION}, but h2 already runs 9.0.0")])
 def test_a_downgrade_is_refused(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch, version: str, message: str) -> None:
     fleet = fleet_of_three()
     with monkeypatch.context() as other:
@@ -50,8 +51,8 @@ MESSAGE = "Nothing was changed. h1 cannot be reached. Repair it, or name the oth
 @pytest.mark.parametrize(("options", "fails", "message"), [
     ([], True, MESSAGE),
     (["-e", "ringfleet_target=h2"], False, "ok: [h3]"),
-    (["-e", "ringfleet_target=h2", "--limit", "h1,h3"], True, "Nothing was changed. h2 is not part of this run"),
-    (["-e", "ringfleet_target=h2,h4"], True, "Nothing was changed. h4 has left the fleet"),
+    pytest.param(["-e", "ringfleet_target=h2", "--limit", "h1,h3"], True, "Nothing was changed. h2 is not part of this run", marks=pytest.mark.extended),
+    pytest.param(["-e", "ringfleet_target=h2,h4"], True, "Nothing was changed. h4 has left the fleet", marks=pytest.mark.extended),
 ])
 def test_the_upgrade_starts_only_if_every_named_host_is_a_reachable_member(tmp_path: pathlib.Path, options: list, fails: bool, message: str) -> None:
     fleet = fleet_of(4)
