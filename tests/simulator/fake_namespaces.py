@@ -13,15 +13,15 @@ class FakeNamespaces:
 
     def __init__(self) -> None:
         self.rules: dict[int, Rules] = {}
+        self.ended: list[int] = []
 
     @staticmethod
     def wait(seconds: float) -> None:
         """No program has to notice anything."""
 
-    @staticmethod
-    def end_unused(pid: int) -> None:
-        """Simulated containers have no connections."""
-        assert pid
+    def end_unused(self, pid: int) -> None:
+        """Simulated containers have no connections, so this only notes the process."""
+        self.ended.append(pid)
 
     def apply(self, pid: int, rules: Rules, port: int, address: str) -> None:
         """Like shared_networks.namespaces.Namespaces."""

@@ -48,6 +48,7 @@ class Netfilter:
 
     def __init__(self):
         self._held = None
+        self._is_flushed = False
         # The last rules of block_nodes.
         self._nodes = None
 
@@ -77,9 +78,10 @@ class Netfilter:
         for command in _COMMANDS:
             if not _succeeds(*_iptables(command, '-C', _ACCEPT)):
                 _run(*_iptables(command, '-A', _ACCEPT))
-                if self._held:
-                    # A reload of firewalld removes all rules.
-                    _add_queue_rules()
+                # A reload of firewalld removes all rules.
+                self._is_flushed = True
+        if self._held and self._is_flushed:
+            self._is_flushed = not _add_queue_rules()
         _set_bridged([(side, fleet_range) for side in ('-s', '-d')])
 
     def release(self, held):

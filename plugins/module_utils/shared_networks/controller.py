@@ -138,13 +138,16 @@ class SharedNetworks:
 
         :param containers: names or ids. Raises as the engine does.
         """
-        for each in containers:
+        def end(container: str) -> None:
+            # Without this, the stop only takes longer.
             with suppress(NoSuchContainer, NetworkError):
-                found = self._core.engine.inspect(each)
+                found = self._core.engine.inspect(container)
                 mode = found['HostConfig'].get('NetworkMode') or ''
                 # With these modes, it would find the connections of other programs.
                 if found['State']['Pid'] and mode != 'host' and not mode.startswith('container:'):
                     self._core.namespaces.end_unused(found['State']['Pid'])
+
+        self._core.for_each(end, sorted(containers))
 
     def left(self, application: str) -> None:
         """Keep the addresses of an application that has stopped, before a new version gets them.

@@ -11,8 +11,7 @@ import time
 from ipaddress import ip_address, ip_network
 
 from ..networking.commands import Commands
-from . import tickle
-from .unused import LIST, unused
+from . import tickle, unused
 from .way import DEVICE, Rules
 
 _PROGRAMS = Commands('nftables, iproute2, conntrack and util-linux')
@@ -39,16 +38,19 @@ class Namespaces:
 
         They stay if the kernel lacks the option INET_DIAG_DESTROY.
         """
-        found = unused(_PROGRAMS.execute(*_inside(pid, *LIST)).stdout)
+        found = _unused(pid)
         if not found:
             return
         time.sleep(max(0.0, _REQUEST_S - min(found.values())))
-        still = found.keys() & unused(_PROGRAMS.execute(*_inside(pid, *LIST)).stdout).keys()
-        words = [word for own, client in sorted(still)[:_MOST_UNUSED]
-                 for word in ('or', '(', 'src', own, 'dst', client, ')')]
-        # Without a filter, ss would end all connections.
-        if words:
-            _PROGRAMS.execute(*_inside(pid, 'ss', '--kill', '--tcp', *words[1:]))
+        chosen = sorted(found)[:_MOST_UNUSED]
+        # Otherwise the application could receive a request, and then be unable to answer it.
+        _run(*_inside(pid, 'nft', '-f', '-'), text=unused.block(chosen))
+        try:
+            still = sorted(_unused(pid).keys() & chosen)
+            if still:
+                _PROGRAMS.execute(*_inside(pid, *unused.kill(*still)))
+        finally:
+            _run(*_inside(pid, 'nft', '-f', '-'), text=unused.UNBLOCK)
 
     def apply(self, pid: int, rules: Rules, port: int, address: str) -> None:
         """Apply the rules of a container.
@@ -76,6 +78,10 @@ class Namespaces:
                 _PROGRAMS.execute(*_inside(pid, 'conntrack', '-D', *flows))
         if rules.ended:
             _wake_clients(pid, rules.ended)
+
+
+def _unused(pid: int) -> dict[unused.Connection, float]:
+    return unused.unused(_PROGRAMS.execute(*_inside(pid, *unused.LIST)).stdout)
 
 
 def _wake_clients(pid: int, networks: tuple[str, ...]) -> None:

@@ -44,6 +44,7 @@ def up(fleet, image="", label="3", **options):
 def test_one_replica_after_the_other_gets_the_new_version(fleet):
     assert up(fleet, "web:2")["message"] == "3 of 3 replicas are healthy"
     assert healthy(fleet) == dict.fromkeys(fleet.hosts, "web:2")
+    assert [len(host.namespaces.ended) for host in fleet.hosts.values()] == [1, 1, 1]
     before = fleet.copies("shop")
     assert (up(fleet)["healthy"], fleet.copies("shop")) == (3, before)
 

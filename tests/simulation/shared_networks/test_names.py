@@ -185,3 +185,13 @@ def test_clients_of_a_third_host_do_not_wait_for_the_end_of_a_move(fleet):
     fleet.run_until(lambda: ("h2", "running") in [each[:2] for each in fleet.copies("wiki")])
     fleet.run(3)
     assert (leads_to(fleet, "h1", "ringfleet.wiki.proxy"), bool(fleet.row("wiki").move)) == (("h2", "wiki"), True)
+
+
+def test_unused_connections_end_before_a_move_but_never_those_of_the_host(fleet):
+    run(fleet, "h1", "wiki", labels=MANAGED)
+    fleet["h1"].engine.run("agent", fleet["h1"].engine.inspect("wiki")["Config"]["Image"], NetworkMode="host")
+    fleet.run(10)
+    process = fleet["h1"].engine.inspect("wiki")["State"]["Pid"]
+    fleet["h1"].watcher.shared_networks.end_unused(["agent", "gone"])
+    move(fleet, "wiki", "h2")
+    assert fleet["h1"].namespaces.ended == [process]

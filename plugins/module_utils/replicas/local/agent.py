@@ -195,6 +195,7 @@ class Agent:
         if own.state != HELD:
             self._route()
             self._containers.wait_for_clients(workload)
+            self._containers.end_unused(workload)
             self._set(own, state=HELD, reason='')
         if self._unchanged_s('hold', (found.held_by, found.renewals)) >= _HOLD_S:
             self._write(own, lambda now: replace(now, held='')

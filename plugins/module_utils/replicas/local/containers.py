@@ -125,6 +125,10 @@ class Containers:
         """Let the requests to a withdrawn replica end."""
         if workload is not None:
             self._core.mesh.wait_for_clients(workload.id, _FINISH_S)
+
+    def end_unused(self, workload: Any) -> None:
+        """End the connections that would only delay the stop of a withdrawn replica."""
+        if workload is not None:
             self._core.shared_networks.end_unused(each.id for each in workload.containers)
 
     def remove(self, workload: Any, for_good: bool) -> None:
@@ -137,6 +141,7 @@ class Containers:
             self.check_removable(workload)
             self.wait_for_clients(workload)
             core.shared_networks.leave(self._name)
+            self.end_unused(workload)
             core.workloads.stop(workload.id)
             core.shared_networks.left(self._name)
             if for_good and not workload.labels.get(LABEL_MOVE, '').startswith(_MADE):
