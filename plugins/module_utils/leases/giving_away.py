@@ -62,7 +62,7 @@ class GivingAway:
         """
         paths, lineage = self._find(row)
         size = sum(map(self._core.records.disk_usage, paths.values()))
-        seals = self._core.workloads.data.ancestry.of(row.name, lineage)
+        seals = self._core.workloads.data.seals(row.name, lineage)
         return {'lineage': lineage, 'data_size': size, 'seals': seals}
 
     def why_data_stays(self, row: WorkloadRow) -> str:

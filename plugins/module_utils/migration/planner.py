@@ -105,7 +105,7 @@ class Planner:
                          idle=idle_of(row, containers) if running else (), changed_files=tuple(parts.workloads.uncopied_files(workload, containers)),
                          planned_at=parts.clock.wall(), containers={name_of(each): each['Id'] for each in containers},
                          data=tuple(map(str, data_in(spec.request))), lineage=lineage,
-                         seals=parts.workloads.data.ancestry.of(name, lineage))
+                         seals=parts.workloads.data.seals(name, lineage))
         if is_replica(name):
             plan = replace(plan, mode=START_FIRST)
         elif plan.mode == STOP_FIRST:

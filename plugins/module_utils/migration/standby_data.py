@@ -24,6 +24,8 @@ from .request import readable_plan
 # A file that is new whenever data arrives.
 _ARRIVED = 'arrived'
 _LONGEST_NAME = 255
+# Other hosts look for this text, so it must not change.
+_NO_ORIGINAL = 'what was copied stays on the target, where "ringfleet data" shows it'
 # They come last, so that nobody builds an image from half of its source.
 BUILD_FILES = ('*[dD]ockerfile*', '*[cC]ontainerfile*')
 
@@ -207,7 +209,15 @@ def has_original(parts, ident):
         return False
     if not is_copied(plan):
         return plan.name in copies_here(parts)
-    return move.source_step == state_machine.ABORTED
+    return move.source_step == state_machine.ABORTED and _NO_ORIGINAL not in move.source_note
+
+
+def doubt(parts, plan):
+    """For the note with which the source gives a move up: a text that keeps the target from deleting what it has got, or ''."""
+    data = parts.workloads.data
+    is_lost = plan.data and is_copied(plan) and (
+        data.places.damaged(plan.name, plan.instance) or data.contents.emptied(plan.name, data.places.paths_of(plan.name).values()))
+    return _NO_ORIGINAL if is_lost else ''
 
 
 def copies_here(parts):

@@ -247,6 +247,8 @@ class Target:
             if plan.running:
                 # Again, because a copy that was recreated after the health report has no restart policy yet.
                 self._give_restart_policy(plan, copy)
+            if plan.data:
+                parts.workloads.data.note_arrival(plan.name)
             for each in renamed_leftovers(parts, plan):
                 # If the copy must stay, leave it to the garbage collector.
                 if not layers.keep(parts.workloads, each.id):

@@ -90,8 +90,8 @@ class DataApi:
         """Take the data that an application of this host has now as the right one, although it is
         not in the same place as before.
 
-        Its copies on other hosts will follow. :raises UnknownWorkload: there is none. :raises
-        MoveRefused: it belongs to another host.
+        Its copies on other hosts follow at once. :raises UnknownWorkload: there is none.
+        :raises MoveRefused: it belongs to another host.
         """
         core, row = self._core, row_of(self._core, name)
         if row.owner != core.host:
@@ -105,6 +105,7 @@ class DataApi:
             core.workloads.inspect(here[0]) if here else [],
             copies_of(core.store, name).lineage,
         )
+        core.standby.outdate(name)
         core.inspector.forget(row.instance)
         core.look_again()
         core.log.warning('workload %s: a person has accepted its present data', name)

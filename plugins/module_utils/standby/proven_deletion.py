@@ -140,7 +140,7 @@ class ProvenDeletion:
             raise MoveRefused('Workload %s does not run well on %s' % (name, core.host))
         data = data_in(kept(core.store, core.key, name, row.spec_hash).request)
         lineage = workloads.data.lineage(name, data, containers)
-        if move not in workloads.data.ancestry.of(name, lineage):
+        if move not in workloads.data.seals(name, lineage):
             raise MoveRefused('Workload %s has other data on %s' % (name, core.host))
         return int(workloads.data.size(data, containers))
 

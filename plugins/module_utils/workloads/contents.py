@@ -9,8 +9,10 @@ the last good one on another host.
 
 from __future__ import annotations
 
+import posixpath
+import re
 from collections.abc import Iterable
-from typing import Protocol
+from typing import Any, Protocol
 
 from ..files.record import Record, RecordFiles
 
@@ -21,6 +23,9 @@ _SMALL = 1 << 20
 _PARTS = 10
 # This many folders are enough to recognise the data.
 _MOST_FOLDERS = 20
+# Files that PostgreSQL, MariaDB, MongoDB and Redis always have, and the usual names of SQLite's.
+_MARKERS = frozenset(('PG_VERSION', 'ibdata1', 'WiredTiger', 'dump.rdb'))
+_SQLITE = re.compile(r'(db|sqlite)\d?$')
 
 
 class Files(RecordFiles, Protocol):
@@ -35,12 +40,20 @@ class Files(RecordFiles, Protocol):
     def identity(self, path: str) -> str:
         """Tells a folder from a later one at the same path."""
 
+    def has_database(self, path: str) -> bool:
+        """Whether a file is a database of SQLite."""
+
+    def disk_usage(self, path: str) -> int:
+        """Bytes that a file occupies."""
+
 
 class Contents:
-    """What the data of each workload of one host had when it was last copied.
+    """What the data of each workload of one host had when it arrived, or was last copied.
 
     The record of a workload has the identities of the folders with its data ("data") and of those
-    directly in them ("inside"), or None after a person has accepted whatever is there.
+    directly in them ("inside"). "volumes" has more about each one: {path: {identity, folders:
+    {name: identity}, databases: {name: bytes}}}. The record is None after a person has accepted
+    whatever is there.
     """
 
     def __init__(self, files: Files) -> None:
@@ -66,21 +79,61 @@ class Contents:
         if copied and isinstance(before, dict) and before['data'] == now['data']:
             if before['inside'] and not set(before['inside']) & set(now['inside']):
                 return 'all folders in its data are new'
-        return ''
+        return _emptied(before, now) if copied else ''
+
+    def emptied(self, name: str, paths: Iterable[str]) -> str:
+        """What shows that a folder with data of a workload was emptied since the record, or ''."""
+        before = self._record.entries().get(name)
+        return _emptied(before, self._seen(paths)) if before else ''
 
     def record(self, name: str, paths: Iterable[str]) -> None:
-        """Note what has been copied."""
+        """Note what has arrived, or has been copied."""
         self._record.put(name, self._seen(paths))
 
     def accept(self, name: str) -> None:
         """Take whatever is there as right until the next copy."""
         self._record.put(name, None)
 
-    def _seen(self, paths: Iterable[str]) -> dict[str, list[str]]:
-        paths = list(paths)
-        found = [each for path in paths for each in self._files.children(path)]
-        folders = [each for each in found if self._files.kind(each) == 'folder']
-        return {'data': self._identities(paths), 'inside': self._identities(folders)}
+    def _seen(self, paths: Iterable[str]) -> dict[str, Any]:
+        volumes = {path: self._volume(path) for path in sorted(paths)}
+        return {
+            'data': ['%s %s' % (path, each['identity']) for path, each in volumes.items()],
+            'inside': ['%s %s' % (posixpath.join(path, name), identity)
+                       for path, each in volumes.items()
+                       for name, identity in each['folders'].items()],
+            'volumes': volumes}
 
-    def _identities(self, folders: list[str]) -> list[str]:
-        return ['%s %s' % (each, self._files.identity(each)) for each in folders[:_MOST_FOLDERS]]
+    def _volume(self, path: str) -> dict[str, Any]:
+        files, folders, databases = self._files, dict[str, str](), {}
+        for each in files.children(path):
+            name = posixpath.basename(each)
+            if files.kind(each) == 'folder':
+                if len(folders) < _MOST_FOLDERS:
+                    folders[name] = files.identity(each)
+            elif name in _MARKERS:
+                # Their size says nothing.
+                databases[name] = 0
+            elif _SQLITE.search(name) and files.has_database(each):
+                databases[name] = files.disk_usage(each)
+        return {'identity': files.identity(path), 'folders': folders, 'databases': databases}
+
+
+def _emptied(before: Any, now: dict[str, Any]) -> str:
+    """Looks at each volume alone, so that a large one does not hide the loss of a database. Its
+    size does not count: volumes for downloads or caches are often empty.
+    """
+    for path, old in (before or {}).get('volumes', {}).items():
+        new = now['volumes'].get(path)
+        if new is None or new['identity'] != old['identity']:
+            continue
+        again = old['folders'].keys() & new['folders'].keys()
+        # Programs often create a single folder again, such as one for temporary files.
+        if len(again) > 1 and all(old['folders'][each] != new['folders'][each] for each in again):
+            return 'all folders in %s are new' % path
+        if old['databases'] and not new['databases']:
+            return '%s is gone' % posixpath.join(path, min(old['databases']))
+        for name, size in old['databases'].items():
+            # A new database already has its tables.
+            if new['databases'].get(name, size) < size // (_PARTS if size > _SMALL else 2):
+                return '%s has lost most of its content' % posixpath.join(path, name)
+    return ''

@@ -4,12 +4,13 @@
 """The data of workloads on this host: whether it can be copied, where it is, and what is left when a workload has moved away."""
 from __future__ import annotations
 
+import contextlib
 import posixpath
 import re
 import threading
 
 from ..engine.layer import ns_of
-from ..errors import EngineError, NoSuchVolume
+from ..errors import EngineError, FilesError, NoSuchVolume
 from ..files.record import Record
 from ..names import UP, is_one_off
 from ..old_data.ancestry import Ancestry
@@ -137,6 +138,17 @@ class LocalData:
     def lineage(self, name, data, containers):
         """Which data a move of a workload copies; '' if it is not known."""
         return self.places.lineage(name, self._places_of(data, containers)) if data else ''
+
+    def seals(self, name, lineage):
+        """From which sealed states the data of a workload descends (old_data/ancestry.py). From none, if somebody has emptied it."""
+        found = self.ancestry.of(name, lineage)
+        return () if found and self.contents.emptied(name, self.places.paths_of(name).values()) else found
+
+    def note_arrival(self, name):
+        """Note what the data of a workload has after its move."""
+        # A full disk must not keep the move from ending. The old host still compares the sizes.
+        with contextlib.suppress(FilesError):
+            self.contents.record(name, self.places.paths_of(name).values())
 
     def _places_of(self, data, containers):
         """The places of Data, without volumes that are mounted only while a container uses them: those have another folder in between."""
