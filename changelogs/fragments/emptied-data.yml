@@ -5,3 +5,4 @@ bugfixes:
   - A move that is given up because its data has vanished leaves what it has copied on the target.
   - After ``ringfleet accept-data``, the data is copied at once, and no failover starts the former data unasked.
   - A standby copy that somebody has changed is made again.
+  - A move is given up if somebody starts the new copy while its data arrives. It went on with the data that this copy had changed.

@@ -74,6 +74,24 @@ def test_a_start_during_the_last_copy_is_noticed(fleet):
     assert started
 
 
+@pytest.mark.parametrize('keeps_running', [True, False])
+def test_a_start_on_the_target_ends_the_move(fleet, keeps_running):
+    """A pipeline runs "docker compose up" there. The database would repair its half of the files, and the last copy would not undo that."""
+    h2 = fleet['h2']
+
+    def start():
+        if states(h2).get('shop-db-1') == 'created':
+            h2.engine.start('shop-db-1')
+            h2.host_files.write(ROWS, 'repaired')
+            if not keeps_running:
+                h2.engine.stop('shop-db-1', 1)
+
+    assert move_while(fleet, start) == 'row 1'
+    assert (fleet.row('shop').owner, set(states(fleet['h1']).values()), states(h2)) == ('h1', {'running'}, {})
+    fleet.run(130)
+    assert 'repaired' in h2.host_files.content.values()
+
+
 def test_a_one_off_container_that_writes_during_the_move_is_noticed(fleet):
     """A scheduled "docker compose run --rm app import"."""
     h1, copies = fleet['h1'], []
