@@ -86,3 +86,14 @@ def test_a_copy_that_vanished_is_recreated_as_soon_as_its_image_is_available(sou
     fleet.run_until(lambda: runs(fleet, 'web', 'h2'))
     fleet.run(5)
     assert_no_open_moves(fleet)
+
+
+def test_of_two_moves_to_a_host_with_room_for_one_the_second_is_declined():
+    fleet = fleet_of(3)
+    for host in ('h1', 'h2'):
+        fleet[host].engine.run('large-' + host, 'web:1', {'ringfleet.managed': 'true', 'simulator.memory': str(250 << 20)})
+    fleet.run(15)
+    idents = [fleet[host].call('move.ask', name='large-' + host, target='h3')['id'] for host in ('h1', 'h2')]
+    fleet.run_until(lambda: not fleet.open_moves())
+    assert sorted('free and not reserved' in fleet.tables.moves[each].source_note for each in idents) == [False, True]
+    assert [each.name[:5] for each in fleet['h3'].engine.containers()] == ['large']

@@ -145,3 +145,15 @@ def test_a_clock_that_jumps_neither_stops_the_copies_nor_confuses_their_order(fl
     fleet.run(310)
     power_off(fleet['h1'])
     assert read(fail_over(fleet)) == 'row 3'
+
+
+def test_the_cleanup_forgets_only_the_copies_of_a_workload_without_the_label():
+    fleet = fleet_with()
+    for host in fleet.hosts.values():
+        host.watcher.standby.clean()
+    assert len(copies(fleet)) == 2
+    fleet['h1'].engine.remove_running('db')
+    fleet['h1'].engine.run('db', 'db:1', {'ringfleet.managed': 'true'}, Binds=['rows:/var/lib/db'])
+    fleet.run(10)
+    fleet['h1'].watcher.standby.clean()
+    assert copies(fleet) == []

@@ -266,3 +266,13 @@ def test_only_a_label_lets_a_container_use_the_engine_of_another_host(fleet: Fle
     run(fleet["h1"], SOCKET, ":ro", docker="any")
     fleet.run(10)
     assert move(fleet, "h1", "h2") == ""
+
+
+@pytest.mark.parametrize(("folder", "reason"), [("/srv", "holds more than this project"), ("/srv/gone", "no longer exists on its host")])
+def test_a_mount_that_cannot_be_copied_keeps_a_container_on_its_host(fleet: Fleet, folder: str, reason: str) -> None:
+    fleet["h1"].host_files.edit(NOTES, "")
+    run(fleet["h1"], folder)
+    fleet["h1"].host_files.delete("/srv/gone")
+    fleet.run_until(lambda: fleet.row("vault") is not None)
+    with pytest.raises(MoveRefused, match=f"bind mount {folder} {reason}"):
+        move(fleet, "h1", "h2")

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import os
+import struct
 import subprocess
 import threading
 import time
@@ -109,3 +110,21 @@ def test_the_time_limit_includes_the_search_for_modified_files(
     replace_find("exec sleep 60")
     with pytest.raises(EngineError, match="it took too long"):
         transfer.copy(TARGET, MOVE, 0, str(source), 1, limit_s=0.5)
+
+
+def test_access_lists_and_names_in_any_encoding_arrive_and_follow_changes(
+    transfer: SshTransfer, source: Path, tmp_path: Path
+) -> None:
+    # The kernel's format: a version, then (kind, permissions, id). User 1234 may read.
+    entries = ((1, 6, -1), (2, 4, 1234), (4, 4, -1), (16, 4, -1), (32, 0, -1))
+    access = struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *each) for each in entries)
+    name = os.fsdecode("Gr\xfc\xdfe\n".encode("latin-1"))
+    (source / name).write_text("first", encoding="utf-8")
+    transfer.copy(TARGET, MOVE, 0, str(source))
+    before = (source / name).stat()
+    (source / name).write_text("later", encoding="utf-8")
+    os.utime(source / name, ns=(before.st_atime_ns, before.st_mtime_ns))
+    os.setxattr(source / "rows", "system.posix_acl_access", access)
+    transfer.copy(TARGET, MOVE, 0, str(source), 1)
+    assert (tmp_path / "target" / name).read_text(encoding="utf-8") == "later"
+    assert os.getxattr(tmp_path / "target" / "rows", "system.posix_acl_access") == access
