@@ -6,3 +6,4 @@ bugfixes:
   - After ``ringfleet accept-data``, the data is copied at once, and no failover starts the former data unasked.
   - A standby copy that somebody has changed is made again.
   - A move is given up if somebody starts the new copy while its data arrives. It went on with the data that this copy had changed.
+  - An application that started before its disk was mounted does not move. The move would copy the disk, which the application does not use.

@@ -80,6 +80,10 @@ class Files:
         return set()
 
     @staticmethod
+    def has_other_folder(*_mount: object) -> bool:
+        return False
+
+    @staticmethod
     def watch_writes(*_mount: object) -> bool:
         return False
 

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 import sys
 from pathlib import Path
 
@@ -109,6 +110,14 @@ def test_pure_files_use_no_clock_randomness_or_io() -> None:
     assert [pattern for pattern in PURE if not list(UTILS.glob(pattern))] == []
     assert [f"{path.relative_to(UTILS)}: {item.name}" for path in sorted(files) for item in imports.imports(path, PLUGINS)
             if not item.relative and item.name.split(".")[0] in IMPURE] == []
+
+
+def test_only_these_files_delete_or_replace_what_may_be_data() -> None:
+    """Before you add one, read docs/data.md, and ask what it could destroy."""
+    call = re.compile(r"(files|records)\.(delete|rename|unpack)\(|\.copy_back\(|remove_volume")
+    assert [str(path.relative_to(UTILS)) for path in FILES if call.search(path.read_text(encoding="utf-8"))] == [
+        "compose/files.py", "engine/docker.py", "engine/interface.py", "host_state/placeholders.py", "migration/standby_data.py", "old_data/placeholders.py",
+        "standby/data_api.py", "standby/quiesce.py", "workloads/aside.py", "workloads/local_data.py", "workloads/workloads.py"]
 
 
 def test_files_are_short() -> None:

@@ -32,6 +32,8 @@ class FakeHostFiles:
         self._folders = 0
         # {owner: (process, path)} of the mounts that are watched, and the owners of those that were written to
         self._watched, self._written = {}, set()
+        # Processes that have started before a disk was mounted over their folders.
+        self.covered = set()
 
     def write(self, path, text):
         """A container writes a file if it can, otherwise a user does."""
@@ -49,6 +51,9 @@ class FakeHostFiles:
     def forget_watches(self):
         """The watcher of the host has ended."""
         self._watched, self._written = {}, set()
+
+    def has_other_folder(self, pid, _mounted_at, _path):
+        return pid in self.covered
 
     def has_database(self, path):
         return any(self.content[each].startswith(SQLITE.decode()) for each in self._below(path))

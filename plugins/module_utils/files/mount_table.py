@@ -9,6 +9,7 @@ import re
 from dataclasses import dataclass
 
 _ESCAPED = re.compile(r'\\([0-7]{3})')
+_MOUNT_ID = re.compile(r'^mnt_id:\s*(\d+)$', re.MULTILINE)
 # Several hosts can mount them, although their source names no server.
 _SHARED = ('beegfs', 'ceph', 'fuse.ceph-fuse', 'fuse.s3fs', 'gfs2', 'ocfs2')
 # Their source may have any text, and mergerfs separates its folders by colons.
@@ -44,6 +45,13 @@ def mounts(process: str = 'self') -> list[Mount]:
             fields, (kind, source) = left.split(' '), right.split(' ')[:2]
             found.append(Mount(int(fields[0]), _unescaped(fields[4]), kind, _unescaped(source)))
     return found
+
+
+def mount_of(file: int) -> int:
+    """Id of the mount of an open file."""
+    with open('/proc/self/fdinfo/%d' % file, encoding='ascii') as stream:
+        match = _MOUNT_ID.search(stream.read())
+    return int(match.group(1)) if match else -1
 
 
 def network_storage(path: str) -> str:

@@ -10,11 +10,10 @@ changes that a person or another program makes to the same files are not reporte
 from __future__ import annotations
 
 import os
-import re
 import struct
 
 from ..errors import FilesError
-from .mount_table import mounts
+from .mount_table import mount_of, mounts
 
 # Constants of linux/fanotify.h.
 _CLOEXEC, _NONBLOCK, _UNLIMITED_QUEUE = 0x1, 0x2, 0x10
@@ -22,7 +21,6 @@ _ADD, _REMOVE, _MOUNT = 0x1, 0x2, 0x10
 _MODIFY = 0x2
 # Length, version, length of these fields, mask, file descriptor, process.
 _EVENT = struct.Struct('=IBxHQii')
-_MOUNT_ID = re.compile(r'^mnt_id:\s*(\d+)$', re.MULTILINE)
 
 
 class WriteWatch:
@@ -57,7 +55,7 @@ class WriteWatch:
         except OSError:
             return False
         try:
-            mount = _mount_of(found)
+            mount = mount_of(found)
             # A symbolic link in the path may have led out of the container.
             is_theirs = any(each.number == mount for each in mounts(str(pid)))
             if not is_theirs or not os.path.samestat(os.fstat(found), os.stat(path)):
@@ -94,7 +92,7 @@ class WriteWatch:
 
     def _owner_of(self, file: int) -> list[str]:
         """The owner of the mount of an open file, which is closed and not watched any more."""
-        mount = _mount_of(file)
+        mount = mount_of(file)
         os.close(file)
         known = self._watched.pop(mount, None)
         if known is None:
@@ -105,7 +103,7 @@ class WriteWatch:
         except OSError:
             # The container has ended, and its mounts with it.
             return [owner]
-        if _mount_of(there) == mount:
+        if mount_of(there) == mount:
             self._mark(_REMOVE, there)
         os.close(there)
         return [owner]
@@ -113,10 +111,3 @@ class WriteWatch:
     def _mark(self, change: int, file: int) -> bool:
         path = b'/proc/self/fd/%d' % file
         return not self._libc.fanotify_mark(self._group, change | _MOUNT, self._mask, -1, path)
-
-
-def _mount_of(file: int) -> int:
-    """Id of the mount of an open file."""
-    with open('/proc/self/fdinfo/%d' % file, encoding='ascii') as stream:
-        match = _MOUNT_ID.search(stream.read())
-    return int(match.group(1)) if match else -1

@@ -20,6 +20,7 @@ from ..names import NOT_DATA
 from ..files import archive as archives
 from ..files.archive import digest_of
 from ..files.changes import has_changes
+from ..files.container_view import has_other_folder
 from ..files.databases import has_database
 from ..files.data_files import DataFiles
 from ..files.disk import room
@@ -237,6 +238,7 @@ class HostFiles(DataFiles):
 
     snapshot = staticmethod(snapshot)
     identity = staticmethod(identity)
+    has_other_folder = staticmethod(has_other_folder)
     room = staticmethod(room)
     network_storage = staticmethod(network_storage)
 

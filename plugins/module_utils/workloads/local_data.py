@@ -18,7 +18,7 @@ from ..old_data.placeholders import Placeholders, is_placeholder
 from .aside import Aside
 from .contents import Contents
 from .data import LOG, VOLUME
-from .host_files import FILE, MISSING, is_below
+from .host_files import FILE, FOLDER, MISSING, is_below
 from .mounts import WIDE, sort_mounts
 from .places import Places
 from .written import Written
@@ -69,11 +69,18 @@ class LocalData:
             path = self._real(each.on_host(containers))
             yield from ('%s is shared with container %s, which stays on %s' % (each, other.name, self._host)
                         for other in others if not is_one_off(other.labels) and self._mounts(other, path))
+            if each.kind == FOLDER and self._is_covered(each.path, containers):
+                yield ('%s was mounted or replaced after its container had started, which still uses the former folder: '
+                       'save what it has written since ("docker cp"), and restart it' % each)
             volume = self._engine.volume(each.volume) if each.volume else {'Driver': 'local', 'DriverOpts': {}}
             if volume['Driver'] != 'local':
                 yield '%s has driver %s: only local volumes are copied' % (each, volume['Driver'])
             elif volume['DriverOpts']:
                 yield '%s is a mount of %s, which only its host has' % (each, volume['DriverOpts'].get('device') or 'another type')
+
+    def _is_covered(self, path, containers):
+        return any(self._files.has_other_folder(each['State']['Pid'], mount['Destination'], path) for each in containers if each['State'].get('Pid')
+                   for mount in each.get('Mounts') or () if mount.get('Source') == path and mount.get('RW'))
 
     def conflicts(self, data):
         """Reasons why Data cannot be copied to this host: there is some already, which would be lost. Configuration that left with a workload does not count:

@@ -184,3 +184,14 @@ def test_a_volume_that_is_mounted_only_while_it_is_used_is_not_taken_for_other_d
     power_on(fleet['h1'])
     fleet.run(60)
     assert state(fleet['h1']) == 'running'
+
+
+def test_a_database_that_started_before_its_disk_was_mounted_does_not_move():
+    """The move would copy the disk, and not what the database uses."""
+    fleet = run_database(Binds=[FOLDER + ':/var/lib/db'])
+    fleet['h1'].host_files.write(FOLDER + '/rows', 'row 2')
+    fleet.run(5)
+    fleet['h1'].host_files.covered.add(fleet['h1'].engine.inspect('db')['State']['Pid'])
+    ident = fleet['h1'].call('move.ask', name='db', target='h2')['id']
+    fleet.run_until(lambda: not fleet.open_moves())
+    assert (fleet.row('db').owner, 'still uses the former folder' in fleet.tables.moves[ident].source_note) == ('h1', True)

@@ -1,0 +1,34 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Looks at a mounted folder through the eyes of its container.
+
+If a disk is mounted late, its path looks right on the host, while the container still uses the
+folder below the mount point.
+"""
+
+from __future__ import annotations
+
+import os
+
+from .mount_table import mount_of, mounts
+
+
+def has_other_folder(pid: int, mounted_at: str, path: str) -> bool:
+    """Whether a container has another folder than the host has at this path now. False in doubt.
+
+    :param pid: a process of the container. :param mounted_at: its path for the folder.
+    """
+    try:
+        found = os.open('/proc/%d/root%s' % (pid, mounted_at), os.O_PATH | os.O_CLOEXEC)
+    except OSError:
+        return False
+    try:
+        # A symbolic link in the path may have led elsewhere.
+        mount = (mount_of(found), mounted_at.rstrip('/'))
+        is_theirs = any((each.number, each.point) == mount for each in mounts(str(pid)))
+        return is_theirs and not os.path.samestat(os.fstat(found), os.stat(path))
+    except OSError:
+        return False
+    finally:
+        os.close(found)
