@@ -5,11 +5,23 @@
 
 from __future__ import annotations
 
+import os
+
 from bench import fleet
 from bench.clients import addresses
 from bench.move import wait_adopted
 
 SIZE_MB = 500
+# So many small files are added to the data, here and in standby.py: make bench BENCH="downtime standby" FILES=1000000
+SMALL_FILES = int(os.environ.get("FILES") or 0)
+ADD_FILES = """
+import os, sys
+for number in range(int(sys.argv[2])):
+    if not number % 1000:
+        folder = f"{sys.argv[1]}/small/{number // 1000}"
+        os.makedirs(folder)
+    open(f"{folder}/{number}", "x").close()
+"""
 NAME = f"{fleet.PREFIX}-data"
 FOLDER = f"/srv/{NAME}"
 VOLUME = f"{NAME}_rows"
@@ -50,6 +62,7 @@ def run(hosts: list[str]) -> list[str]:
         try:
             fleet.on(home, "docker", "compose", "--project-directory", FOLDER, "up", "-d")
             fleet.on(home, "docker", "exec", f"{NAME}-clerk-1", "dd", "if=/dev/urandom", "of=/rows/large", "bs=1M", f"count={SIZE_MB}")
+            add_files(home, VOLUME)
             move(home, away)
             fleet.until("the service to run", lambda: len(times(away)) > 20)
             found.append((way, max(after - before for before, after in zip(times(away), times(away)[1:]))))
@@ -57,7 +70,12 @@ def run(hosts: list[str]) -> list[str]:
             for host in (home, away):
                 fleet.on(host, "sh", "-c", CLEAN)
     ratio = found[1][1] / found[0][1]
-    return [f"{way:<12}{seconds:>6.1f} s down, with {SIZE_MB} MB of data" for way, seconds in found] + [f"{'ratio':<12}{ratio:>6.1f}"]
+    return [f"{way:<12}{seconds:>6.1f} s down, with {SIZE_MB} MB and {SMALL_FILES} more files" for way, seconds in found] + [f"{'ratio':<12}{ratio:>6.1f}"]
+
+
+def add_files(host: str, volume: str) -> None:
+    """Add SMALL_FILES empty files to a volume, a thousand in each folder."""
+    fleet.on(host, fleet.PYTHON, "-c", ADD_FILES, f"/var/lib/docker/volumes/{volume}/_data", str(SMALL_FILES))
 
 
 def times(host: str) -> list[float]:

@@ -78,6 +78,7 @@ def measured(hosts: list[str], size: int) -> str:
         labels = ("--label", "ringfleet.managed=true", "--label", "ringfleet.standby=1m")
         fleet.on(home, "docker", "run", "-d", "--name", NAME, *labels, "-v", f"{VOLUME}:/rows", fleet.IMAGE, "sleep", "3600")
         fleet.on(home, "docker", "exec", NAME, "sh", "-c", FILL.replace("COUNT", str(FILES)).replace("MB", str(size // FILES)))
+        downtime.add_files(home, VOLUME)
         wait_adopted(home, NAME)
         fleet.until("complete copies", lambda: len(copies(home, size)) == 2, 600)
         fleet.on(home, "docker", "exec", NAME, "sh", "-c", change)

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Published ports, names on shared networks and moves beside ufw and firewalld, which let only the ports of the fleet pass."""
+"""Published ports, names on shared networks and moves beside Docker Swarm, and beside ufw and firewalld with only the ports of the fleet open."""
 
 from __future__ import annotations
 
@@ -10,11 +10,12 @@ from contextlib import ExitStack
 from functools import partial
 
 import pytest
+from bench import swarm
 from lab import hosts
 
 from integration.client import Requests, get
 from integration.fleet import IMAGE, Fleet
-from integration.test_shared_networks import ask
+from integration.test_shared_networks import ask, inside
 from integration.test_tunnel import ANSWER, CLIENT, PORT, seen
 
 TCP, UDP = (22, 7000, 9042, 9043), (9043, 9045, 9046)
@@ -81,3 +82,17 @@ def test_the_fleet_works_beside_a_firewall_and_after_its_reload(fleet: Fleet, na
     wait_until_reached(fleet, name, client)
     fleet.until(lambda: all("NFQUEUE" in host.sh("iptables", "-t", "mangle", "-S") for host in fleet.hosts), "the rules that let connections wait", 70)
     assert [host.call("watcher.status")["own_problems"] for host in fleet.hosts] == [[]] * 3
+
+
+@pytest.mark.on_demand
+def test_the_fleet_and_an_overlay_network_of_swarm_work_at_the_same_time(fleet: Fleet, name: str, client: str) -> None:
+    overlay, ends = f"{name}-overlay", (fleet[1], fleet[3])
+    with swarm.formed([host.name for host in fleet.hosts]), ExitStack() as stack:
+        fleet[1].docker("network", "create", "--driver", "overlay", "--attachable", overlay)
+        for host in ends:
+            host.docker("run", "-d", "--name", f"{overlay}-{host.name}", "--network", overlay, "--label", "rflab=it", IMAGE)
+            stack.callback(fleet.remove, f"{overlay}-{host.name}")
+        move_under_load(fleet, name, client)
+        server = ends[1].inspect(f"{overlay}-{ends[1].name}")
+        url = f"http://{server['NetworkSettings']['Networks'][overlay]['IPAddress']}/cgi-bin/where"
+        assert inside(ends[0], f"{overlay}-{ends[0].name}", "curl", "-sS", "-m", "9", url) == server["Id"][:12]
