@@ -13,6 +13,8 @@ from ..store.values import change_value, value_at, value_in
 from .host_states import DOWN, LEFT
 
 _KEY = 'copies of '
+# The last report of a workload, by which the age of a copy counts, may be this much older than the copy.
+_MARGIN_S = 60
 
 
 @dataclass(frozen=True)
@@ -22,6 +24,7 @@ class StandbyCopy(FromDict):
     ``number``: newer copies have higher numbers. ``slot``: 0 or 1, the folder with the copy. ``instance`` and ``spec_hash``: of the workload when it was
     copied, at the wall-clock millisecond ``taken_at`` of its host. ``size``: bytes. ``pause_ms``: how long the workload was paused for it. ``lineage``:
     which data was copied (workloads/places.py), '' if an older version made the copy. ``seals``: from which states it descends (old_data/ancestry.py).
+    ``is_superseded``: a person has accepted other data since.
     """
     number: int = 0
     slot: int = 0
@@ -32,6 +35,12 @@ class StandbyCopy(FromDict):
     pause_ms: int = 0
     lineage: str = ''
     seals: tuple = ()
+    is_superseded: bool = False
+
+    @property
+    def good_size(self):
+        """Bytes with which the present data is compared; 0 if a person has said that it may differ."""
+        return 0 if self.is_superseded else self.size
 
 
 @dataclass(frozen=True)
@@ -62,6 +71,11 @@ class StandbyCopies(FromDict):
     def aged(self, seconds):
         """The same copies, taken so many seconds earlier."""
         return replace(self, hosts={host: replace(each, taken_at=each.taken_at - round(seconds * 1000)) for host, each in self.hosts.items()})
+
+    def superseded(self):
+        """The same copies after a person has accepted other data. They also count as too old, which hosts with older versions understand."""
+        aged = self.aged(self.max_age_s + _MARGIN_S).hosts
+        return replace(self, hosts={host: each if each.is_superseded else replace(aged[host], is_superseded=True) for host, each in self.hosts.items()})
 
     def usable(self, rows, report):
         """{host: StandbyCopy} of the copies with which a failover can start, newest first.

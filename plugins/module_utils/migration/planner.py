@@ -34,6 +34,7 @@ from ..workloads.workloads import stop_timeout_s
 from . import state_machine
 from .context import Recorder, idle_of
 from .request import open_move_of
+from .standby_data import refusal
 
 RECEIVE = 'workload.receive'
 _CLAIM_TRIES = 3
@@ -88,7 +89,7 @@ class Planner:
         if workload.state == 'paused':
             # A move would start the workload, although its user paused it for a reason, such as a snapshot.
             raise MoveRefused('Workload %s is paused' % name, 'Unpause its containers on %s first.' % parts.host)
-        reasons = pinned(parts.workloads, workload, containers) or list(filter(None, [parts.workloads.data.refusal(name, workload.id)]))
+        reasons = pinned(parts.workloads, workload, containers) or list(filter(None, [refusal(parts, name, workload.id)]))
         if reasons:
             raise NotMovable('Workload %s cannot move: %s' % (name, '; '.join(reasons)), 'It stays on %s.' % parts.host)
         spec = spec_of(parts.workloads, parts.key, workload, containers)

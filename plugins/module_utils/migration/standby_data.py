@@ -182,6 +182,19 @@ def replaced(store, workloads, name, instance, containers):
     return found and '%s. Copies on other hosts stay as they are. If the data here is right: ringfleet accept-data %s' % (found, name)
 
 
+def refusal(parts, name, instance):
+    """Why the data of a workload of this host must not move, or ''. Emptied data would look right on another host, and replace its copies."""
+    data = parts.workloads.data
+    found, paths = data.refusal(name, instance), data.places.paths_of(name).values()
+    # Sizes are compared on every host. Measuring them takes long.
+    try:
+        lost = '' if found else data.contents.loss(name, paths, 1, 1)
+    except OSError as exc:
+        return 'its data cannot be read: %s' % exc
+    newest = copies_of(parts.store, name).newest if lost else None
+    return '%s. If that is right: ringfleet accept-data %s' % (lost, name) if newest is not None and newest.good_size else found
+
+
 def vanished(parts, row):
     """What is wrong with the data of a workload of this host that is down because of that, or ''.
 

@@ -19,15 +19,14 @@ from ..errors import EngineError, MoveRefused, RingfleetError
 from ..lib.clock import STEP_MS, offset_ms
 from ..lib.notes import Notes
 from ..migration.copy_data import LARGEST_PROJECT
-from ..migration.standby_data import BUILD_FILES, arrived_since, copied_data, folder_of, next_slot, project_data, replaced
+from ..migration.standby_data import BUILD_FILES, copied_data, folder_of, next_slot, project_data, replaced
 from ..model import RUNNING, WorkloadRow
 from ..workloads.data import data_in
 from ..workloads.host_files import FOLDER, MISSING
+from .changed_copies import ChangedCopies
 from .quiesce import Quiescer
 
 _AGAIN_S = 60.0
-# Time between two searches for changes in a copy on this host.
-_CHECK_S = 600
 # Data is copied while the workload runs until one round sends fewer bytes, but not more often than that.
 _LITTLE, _ROUNDS = 8 << 20, 4
 # The first version whose copies have large project folders.
@@ -52,8 +51,7 @@ class StandbyCopier:
         self._offsets = Notes()
         # {workload whose data is being copied: True}
         self.copying = Notes()
-        # {workload of another host: (slot of its copy here, when it was last found unchanged, in nanoseconds since the epoch)}
-        self._checked = {}
+        self.changed = ChangedCopies(self._parts)
         self._quiescer = Quiescer(self._parts)
         self._ending = False
 
@@ -63,7 +61,7 @@ class StandbyCopier:
 
     def outdate(self, name):
         """A person has chosen other data for a workload. Copy it now. Until then, no failover starts the former data unasked."""
-        change_copies(self._core.store, name, lambda copies: copies.aged(copies.max_age_s + _AGAIN_S))
+        change_copies(self._core.store, name, StandbyCopies.superseded)
         self._due.retain(())
 
     def run(self):
@@ -112,7 +110,7 @@ class StandbyCopier:
         offset, before = offset_ms(parts.clock), self._offsets.get((row.name, backup.host))
         # After somebody has set the clock, the times of files do not tell what has changed.
         same_clock = before is not None and abs(offset - before) < STEP_MS
-        if last is not None and (last.instance, last.spec_hash) == (row.instance, row.spec_hash) and last.taken_at <= began:
+        if last is not None and (last.instance, last.spec_hash) == (row.instance, row.spec_hash) and last.taken_at <= began and not last.is_superseded:
             age_s = (began - last.taken_at) / 1000.0
             if age_s < period_s:
                 # Made before this watcher started.
@@ -161,13 +159,13 @@ class StandbyCopier:
         size, lineage = parts.workloads.data.size(data, containers), parts.workloads.data.lineage(row.name, data_in(request), containers)
         # It may also have been emptied. Until it is recorded, the new copy does not replace the last one.
         self._check_content(row.name, folders, size, newest)
-        parts.workloads.data.contents.record(row.name, folders)
         self._record(workload, row, backup.host, last, StandbyCopy(0, next_slot(last), row.instance, row.spec_hash, taken_at, size, pause_ms, lineage,
                                                                    parts.workloads.data.ancestry.of(row.name, lineage)))
+        parts.workloads.data.contents.record(row.name, folders)
 
     def _check_content(self, name, folders, size, newest):
         """:param newest: the last StandbyCopy, or None. :raises MoveRefused: the data has lost its content since."""
-        lost = self._parts.workloads.data.contents.loss(name, folders, size, newest.size if newest is not None else 0)
+        lost = self._parts.workloads.data.contents.loss(name, folders, size, newest.good_size if newest is not None else 0)
         if lost:
             raise MoveRefused('%s. If that is right: ringfleet accept-data %s' % (lost, name))
 
@@ -243,34 +241,17 @@ class StandbyCopier:
     def clean(self):
         """Forget the copies of workloads without the label. Their folders stay until a person deletes them (standby/data_api.py).
 
-        Forget the copies on this host that are gone, for example with its disk, or that somebody has changed, so that they are made again.
+        Forget the copies on this host that are gone, for example with its disk, so that they are made again.
         """
         view, known, me = self._core.reconciler.view, all_copies(self._core.store), self._core.host
         for name, copies in known.items():
-            if me in copies.hosts and self._is_damaged(name, copies.hosts[me].slot):
-                self._core.log.warning('workload %s: the copy of its data on this host is gone or was changed', name)
+            if me in copies.hosts and self._parts.records.kind(folder_of(self._parts.engine, name, copies.hosts[me].slot)) == MISSING:
+                self._core.log.warning('workload %s: the copy of its data on this host is gone', name)
                 change_copies(self._core.store, name, lambda found, gone=copies.hosts[me]: found.without(me) if found.hosts.get(me) == gone else found)
         for workload in view.managed:
             if workload.name in known and view.statuses.get(workload.name) == OURS and not standby_s(workload.labels):
                 change_copies(self._core.store, workload.name, lambda _copies: StandbyCopies())
-
-    def _is_damaged(self, name, slot):
-        parts, folder = self._parts, folder_of(self._parts.engine, name, slot)
-        if parts.records.kind(folder) == MISSING:
-            return True
-        (before, at_ns), now_ns = self._checked.get(name, (None, 0)), parts.clock.wall() * 10 ** 6
-        if before == slot and 0 <= now_ns - at_ns < _CHECK_S * 10 ** 9:
-            return False
-        row = self._core.reconciler.view.rows.get(name)
-        # Without its owner, a changed copy is better than none.
-        if row is None or not row.owner or self._core.heartbeats.stalled(row.owner):
-            return False
-        self._checked[name] = (slot, now_ns)
-        # New data repairs a copy.
-        if before != slot or arrived_since(parts, name, at_ns) or not parts.records.changed_since(folder, at_ns):
-            return False
-        # A file with a time in the future always looks changed. And data may have begun to arrive meanwhile.
-        return not parts.records.changed_since(folder, parts.clock.wall() * 10 ** 6) and not arrived_since(parts, name, at_ns)
+        self.changed.check(known)
 
 
 def _key(row, backup):

@@ -21,6 +21,7 @@ def install(core):
     core.standby = StandbyCopier(core, jobs)
     core.loop.every(_RUN_S, 'standby copies', core.members.only(core.standby.run))
     core.loop.every(_CLEAN_S, 'old standby copies', core.members.only(core.standby.clean), jobs)
+    core.own_problems.watch(core.standby.changed.problems)
     core.loop.status(lambda: sorted(core.standby.problems().values()))
     core.busy.append(lambda: ('a standby copy',) if core.standby.copying.all() else ())
     core.metrics.watch(lambda: _gauges(core))

@@ -43,8 +43,8 @@ class Files(RecordFiles, Protocol):
     def has_database(self, path: str) -> bool:
         """Whether a file is a database of SQLite."""
 
-    def disk_usage(self, path: str) -> int:
-        """Bytes that a file occupies."""
+    def size(self, path: str) -> int:
+        """Bytes of a file."""
 
 
 class Contents:
@@ -79,12 +79,17 @@ class Contents:
         if copied and isinstance(before, dict) and before['data'] == now['data']:
             if before['inside'] and not set(before['inside']) & set(now['inside']):
                 return 'all folders in its data are new'
-        return _emptied(before, now) if copied else ''
+        return _emptied(before, now, False) if copied else ''
 
     def emptied(self, name: str, paths: Iterable[str]) -> str:
-        """What shows that a folder with data of a workload was emptied since the record, or ''."""
+        """Why the data of a workload may have been emptied since the record, or ''. More
+        suspicious than ``loss``, for decisions in which a false alarm only keeps old data.
+        """
         before = self._record.entries().get(name)
-        return _emptied(before, self._seen(paths)) if before else ''
+        try:
+            return _emptied(before, self._seen(paths), True) if before else ''
+        except OSError as exc:
+            return 'it cannot be read: %s' % exc
 
     def record(self, name: str, paths: Iterable[str]) -> None:
         """Note what has arrived, or has been copied."""
@@ -114,13 +119,16 @@ class Contents:
                 # Their size says nothing.
                 databases[name] = 0
             elif _SQLITE.search(name) and files.has_database(each):
-                databases[name] = files.disk_usage(each)
+                databases[name] = files.size(each)
         return {'identity': files.identity(path), 'folders': folders, 'databases': databases}
 
 
-def _emptied(before: Any, now: dict[str, Any]) -> str:
+def _emptied(before: Any, now: dict[str, Any], in_any_volume: bool) -> str:
     """Looks at each volume alone, so that a large one does not hide the loss of a database. Its
     size does not count: volumes for downloads or caches are often empty.
+
+    :param in_any_volume: whether new folders also count without a database. Builds create theirs
+        again.
     """
     for path, old in (before or {}).get('volumes', {}).items():
         new = now['volumes'].get(path)
@@ -128,12 +136,13 @@ def _emptied(before: Any, now: dict[str, Any]) -> str:
             continue
         again = old['folders'].keys() & new['folders'].keys()
         # Programs often create a single folder again, such as one for temporary files.
-        if len(again) > 1 and all(old['folders'][each] != new['folders'][each] for each in again):
+        if len(again) > 1 and (in_any_volume or _MARKERS.intersection(old['databases'])) and all(
+                old['folders'][each] != new['folders'][each] for each in again):
             return 'all folders in %s are new' % path
         if old['databases'] and not new['databases']:
             return '%s is gone' % posixpath.join(path, min(old['databases']))
-        for name, size in old['databases'].items():
-            # A new database already has its tables.
-            if new['databases'].get(name, size) < size // (_PARTS if size > _SMALL else 2):
-                return '%s has lost most of its content' % posixpath.join(path, name)
+        size, name = max(((size, name) for name, size in old['databases'].items()), default=(0, ''))
+        # A new database already has its tables.
+        if new['databases'].get(name, size) < size // (_PARTS if size > _SMALL else 2):
+            return '%s has lost most of its content' % posixpath.join(path, name)
     return ''

@@ -153,8 +153,8 @@ class LocalData:
 
     def note_arrival(self, name):
         """Note what the data of a workload has after its move."""
-        # A full disk must not keep the move from ending. The old host still compares the sizes.
-        with contextlib.suppress(FilesError):
+        # A full or failing disk must not keep the move from ending. The old host still compares the sizes.
+        with contextlib.suppress(FilesError, OSError):
             self.contents.record(name, self.places.paths_of(name).values())
 
     def _places_of(self, data, containers):

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import errno
 from collections.abc import Callable
 
 import pytest
@@ -13,10 +14,9 @@ from simulator.fixtures.standby import copies, fail_over, fleet_with, new_fleet,
 from simulator.fleet import Fleet, SimulatedHost
 
 VOLUME, UPLOADS = "/var/lib/docker/volumes/rows/_data", "/var/lib/docker/volumes/uploads/_data"
-EVERY_MINUTE = {"ringfleet.standby": "1m"}
 # {kind: (its files with data, those of a new database)}
 DATABASES = {
-    "folders": ({"base/table": "GOOD", "global/control": "1"}, {"base/table": "none", "global/control": "2"}),
+    "folders": ({"PG_VERSION": "17", "base/table": "GOOD", "global/control": "1"}, {"PG_VERSION": "17", "base/table": "none", "global/control": "2"}),
     "marker": ({"PG_VERSION": "17", "base/table": "GOOD"}, {}),
     "sqlite": ({"shop.db": SQLITE.decode() + "GOOD" * 100}, {"shop.db": SQLITE.decode()}),
 }
@@ -50,15 +50,16 @@ def after_first_copy(host: SimulatedHost, call: Callable[[], object]) -> None:
     host.transfer.copy = once
 
 
-def with_database(kind: str) -> Fleet:
+def with_database(kind: str, standby: str = "1m") -> Fleet:
     """Beside a volume that is much larger."""
-    fleet = new_fleet("uploads:/uploads", **EVERY_MINUTE)
+    fleet = new_fleet("uploads:/uploads", **{"ringfleet.standby": standby})
     fill(fleet["h1"], DATABASES[kind][0])
     fill(fleet["h1"], {"2026/photo": "x" * 10000}, UPLOADS)
     for host in fleet.hosts.values():
         host.settings = {"data_grace_s": 200}
         host.boot()
-    fleet.run_until(lambda: len(copies(fleet)) == 2)
+    fleet.run(20)
+    assert len(copies(fleet)) == (0 if standby == "false" else 2)
     return fleet
 
 
@@ -83,11 +84,13 @@ def test_the_good_copies_stay(kind: str, during_a_copy: bool) -> None:
         fleet.run(62)
     assert good(fleet) == {"h2", "h3"}
     assert "ringfleet accept-data db" in fleet["h1"].watcher.loop.message
+    move(fleet, "h2")
+    assert fleet.row("db").owner == "h1"
 
 
 def test_a_volume_for_passing_files_may_change_as_it_likes() -> None:
     fleet = with_database("folders")
-    for files in ({"tmp/a": "1", "film/b": "2"}, {"tmp/c": "3", "song/d": "4"}, {"monday.db": SQLITE.decode()}, {"tuesday.db": SQLITE.decode()}):
+    for files in ({"tmp/a": "1", "film/b": "2"}, {"tmp/c": "3", "film/d": "4"}, {"monday.db": SQLITE.decode()}, {"tuesday.db": SQLITE.decode()}):
         fill(fleet["h1"], files, UPLOADS)
         fleet.run(62)
         assert fleet["h1"].watcher.standby.problems() == {}
@@ -95,11 +98,12 @@ def test_a_volume_for_passing_files_may_change_as_it_likes() -> None:
 
 @pytest.mark.parametrize("moves_on", [False, True])
 def test_the_data_on_the_old_host_stays(moves_on: bool) -> None:
-    fleet = with_database("folders")
+    fleet = with_database("folders", "false")
     move(fleet, "h2")
     fill(fleet["h2"], DATABASES["folders"][1])
     if moves_on:
         move(fleet, "h3")
+        assert fleet.row("db").owner == "h3"
     fleet.run(300)
     assert left_behind(fleet["h1"]) == ["db"]
 
@@ -138,15 +142,38 @@ def test_no_failover_starts_the_data_that_a_person_has_replaced() -> None:
     assert (fleet.row("db").owner, [each["usable"] for each in copies(fleet)]) == ("h1", [False, False])
 
 
-@pytest.mark.parametrize("owner_lives", [True, False])
-def test_a_changed_copy_is_made_again_and_kept_without_its_owner(owner_lives: bool) -> None:
-    fleet = fleet_with(**{"ringfleet.standby": "1m", "ringfleet.standby.max_age": "1d"})
+def test_accepted_data_is_copied_also_after_a_move() -> None:
+    fleet = new_fleet()
+    write(fleet["h1"], "x" * 3000000)
+    fleet.run_until(lambda: len(copies(fleet)) == 2)
+    write(fleet["h1"], "small")
+    fleet["h1"].replace_task("standby copies", lambda: None)
+    fleet["h1"].call("data.accept", name="db")
+    move(fleet, "h2")
+    fleet.run(30)
+    assert [(each["size"], each["usable"]) for each in copies(fleet)] == [(5, True)] * 2
+
+
+def test_a_failing_disk_does_not_keep_a_move_from_ending(monkeypatch: pytest.MonkeyPatch) -> None:
+    def fail(*_arguments: object) -> None:
+        raise OSError(errno.EIO, "Input/output error")
+
+    fleet = with_database("sqlite")
+    for name in ("h1", "h2"):
+        fleet[name].replace_task("standby copies", lambda: None)
+    fleet["h2"].engine.refuses_start.add("db")
+    after_first_copy(fleet["h1"], lambda: monkeypatch.setattr(fleet["h1"].watcher.workloads.data.contents, "_volume", fail))
+    move(fleet, "h2")
+    assert fleet.row("db").owner == "h1"
+
+
+def test_a_changed_copy_is_reported_and_stays_until_a_person_deletes_it() -> None:
+    """The person may have opened it because it is the last good data."""
+    fleet = with_database("sqlite")
     fleet.run(300)
-    (path,) = (each for each in fleet["h2"].host_files.content if each.endswith("/rows"))
-    fleet["h2"].host_files.edit(path, "damaged")
-    for host in fleet.hosts.values():
-        host.watcher.failover.not_armed_reason = lambda: "not now"
-    fleet["h1"].alive = owner_lives
-    fleet.run(1000)
-    (copy,) = (each for each in copies(fleet) if each["host"] == "h2")
-    assert fleet["h2"].host_files.content[copy["folder"] + "/volume rows/rows"] == ("row 1" if owner_lives else "damaged")
+    fill(fleet["h1"], DATABASES["sqlite"][1])
+    for each in copies(fleet):
+        fleet[each["host"]].host_files.edit(each["folder"] + "/volume rows/shop.db-shm", "")
+    fleet.run(400)
+    assert (good(fleet), len(copies(fleet))) == ({"h2", "h3"}, 2)
+    assert sum("ringfleet delete-data standby/db" in each for each in fleet["h1"].call("fleet.status")["problems"]) == 2
