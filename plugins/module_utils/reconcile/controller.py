@@ -69,7 +69,9 @@ class Reconciler:
     def event(self, event):
         """Take note of an engine's event."""
         name = workload_of(event.name, event.labels)
-        known = event.labels.get(LABEL_MANAGED) or LABEL_MOVE in event.labels or name in self.view.statuses or name in self._workloads.replicated
+        # The last pass may have missed the containers already, or have waited for their inspection.
+        is_seen = name in self.view.statuses or name in self.view.missing or name in self.view.arriving
+        known = event.labels.get(LABEL_MANAGED) or LABEL_MOVE in event.labels or is_seen or name in self._workloads.replicated
         # A workload without a label is known by its name only, and a rename event has the new name: let all of them through.
         if event.action in STATE or not (known or event.action in ('rename', 'prune')):
             return

@@ -8,6 +8,7 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import Conflict, StoreUnavailable
 from ansible_collections.ringfleet.core.plugins.module_utils.model import WorkloadRow, HostRow
 from simulator.fixtures.redeploy import MANAGED, REPLACE, deploy, states
+from simulator.fixtures import project
 from simulator.fake_images import image_of
 from simulator.fixtures.host_down import die, fleet_of, runs
 
@@ -146,3 +147,15 @@ def test_a_stop_that_could_not_be_recorded_is_recorded_later(fleet, monkeypatch,
     fleet.run(60)
     assert refused
     assert (fleet.row('db').desired_state, fleet['h1'].engine.inspect('db')['State']['Status']) == ('stopped', 'exited')
+
+
+def test_a_project_is_released_if_a_pass_misses_its_containers_before_their_events_arrive():
+    """The container that identifies the project has no label."""
+    fleet = project.fleet_with_project()
+    host = fleet['h1']
+    assert 'ringfleet.managed' not in host.engine.inspect(fleet.row('shop').instance)['Config']['Labels']
+    for name in project.states(host):
+        host.engine.remove_running(name)
+    host.watcher.reconciler.run()
+    fleet.run(60)
+    assert (fleet.row('shop').owner, project.states(host)) == ('', {})
