@@ -22,7 +22,7 @@ from .context import Recorder, Watch
 from .copy_data import DataCopier
 from .planner import Planner
 from .request import as_target, move_request, plan_of, send_next_best
-from .standby_data import doubt
+from .standby_data import keep_note
 from .unreported_stops import UnreportedStops, restart
 
 _ADMISSION_S, _CREATION_S, _COMMIT_S, _MARGIN_S = 20.0, 60.0, 30.0, 10.0
@@ -253,7 +253,7 @@ class Source:
                 return failure
         else:
             failure = ''
-        note = '; '.join(each for each in (move.source_note if why == 'aborted' and move.source_note else why, failure, doubt(parts, plan)) if each)
+        note = '; '.join(each for each in (move.source_note if why == 'aborted' and move.source_note else why, failure, keep_note(parts, plan)) if each)
         following = send_next_best(self._parts.store, move, plan, self._parts.host)
         self._record.step(move, state_machine.ABORTED, '%s; continued as move %s' % (note, following) if following else note)
         self._parts.ended(plan, state_machine.ABORTED)

@@ -185,14 +185,16 @@ def replaced(store, workloads, name, instance, containers):
 def refusal(parts, name, instance):
     """Why the data of a workload of this host must not move, or ''. Emptied data would look right on another host, and replace its copies."""
     data = parts.workloads.data
-    found, paths = data.refusal(name, instance), data.places.paths_of(name).values()
-    # Sizes are compared on every host. Measuring them takes long.
+    damaged = data.refusal(name, instance)
+    if damaged:
+        return damaged
     try:
-        lost = '' if found else data.contents.loss(name, paths, 1, 1)
+        # Equal sizes skip the size check, which is slow and which the target makes before its own copies.
+        lost = data.contents.loss(name, data.places.paths_of(name).values(), size=1, copied=1)
     except OSError as exc:
         return 'its data cannot be read: %s' % exc
     newest = copies_of(parts.store, name).newest if lost else None
-    return '%s. If that is right: ringfleet accept-data %s' % (lost, name) if newest is not None and newest.good_size else found
+    return '%s. If that is right: ringfleet accept-data %s' % (lost, name) if newest is not None and newest.good_size else ''
 
 
 def vanished(parts, row):
@@ -225,11 +227,10 @@ def has_original(parts, ident):
     return move.source_step == state_machine.ABORTED and _NO_ORIGINAL not in move.source_note
 
 
-def doubt(parts, plan):
-    """For the note with which the source gives a move up: a text that keeps the target from deleting what it has got, or ''."""
+def keep_note(parts, plan):
+    """The text for the source's abort note that stops the target from deleting the data it has received, or ''."""
     data = parts.workloads.data
-    is_lost = plan.data and is_copied(plan) and (
-        data.places.damaged(plan.name, plan.instance) or data.contents.emptied(plan.name, data.places.paths_of(plan.name).values()))
+    is_lost = plan.data and is_copied(plan) and (data.places.damaged(plan.name, plan.instance) or data.emptied(plan.name))
     return _NO_ORIGINAL if is_lost else ''
 
 

@@ -146,10 +146,14 @@ class LocalData:
         """Which data a move of a workload copies; '' if it is not known."""
         return self.places.lineage(name, self._places_of(data, containers)) if data else ''
 
+    def emptied(self, name):
+        """Why the data of a workload may have been emptied, or ''."""
+        return self.contents.emptied(name, self.places.paths_of(name).values())
+
     def seals(self, name, lineage):
         """From which sealed states the data of a workload descends (old_data/ancestry.py). From none, if somebody has emptied it."""
         found = self.ancestry.of(name, lineage)
-        return () if found and self.contents.emptied(name, self.places.paths_of(name).values()) else found
+        return () if found and self.emptied(name) else found
 
     def note_arrival(self, name):
         """Note what the data of a workload has after its move."""
