@@ -1,9 +1,10 @@
 ---
 bugfixes:
-  - A database that is emptied during a standby copy, beside a larger volume, or while it is small no longer replaces the good copies.
-  - The data that a move left behind is not deleted if the database was emptied and initialised again on its new host.
-  - A move that is given up because its data has vanished leaves what it has copied on the target.
-  - After ``ringfleet accept-data``, the data is copied at once, and no failover starts the former data unasked.
-  - The status reports a standby copy that somebody has changed.
-  - A move is given up if somebody starts the new copy while its data arrives. It went on with the data that this copy had changed.
-  - An application that started before its disk was mounted does not move. The move would copy the disk, which the application does not use.
+  - An emptied database no longer overwrites good standby copies. This happened with small databases, with a larger second volume,
+    and when the database was emptied during a copy.
+  - The old host keeps its data after a move if the database was emptied and reinitialised on the new host.
+  - If a move is aborted because the source data is gone, the target keeps the data that it has received.
+  - The command ``ringfleet accept-data`` now triggers a standby copy, and automatic failover no longer uses the older copies.
+  - The command ``ringfleet status`` reports standby copies that were modified.
+  - A move is aborted if the new containers are started while data is still being copied.
+  - An application that started before its disk was mounted can no longer be moved, because the move would copy the wrong data.

@@ -1,3 +1,3 @@
 ---
 bugfixes:
-  - A removed project is always released. If only some of its services had the label, it could count as missing and be created again.
+  - Fixed a race that could recreate a removed project if only some of its services had the label ``ringfleet.managed``.

@@ -1,4 +1,4 @@
 ---
 bugfixes:
-  - nginx behind a reverse proxy stops at once in a move or an update. It waited ten seconds for connections that the proxy had opened in advance.
-  - After a reload of firewalld, connections wait during a move again, instead of being dropped and repeated.
+  - Moves and rolling updates no longer wait ten seconds for nginx to stop. Unused connections from a reverse proxy delayed its shutdown.
+  - The rules that queue connections during a move are now restored after a firewalld reload.

@@ -39,7 +39,7 @@ class StandbyCopy(FromDict):
 
     @property
     def good_size(self):
-        """Bytes with which the present data is compared; 0 if a person has said that it may differ."""
+        """The size in bytes to compare the present data with; 0 after accept-data."""
         return 0 if self.is_superseded else self.size
 
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Looks at a mounted folder through the eyes of its container.
+"""Compares the folder that a container has mounted with the folder at that path on the host.
 
 If a disk is mounted late, its path looks right on the host, while the container still uses the
 folder below the mount point.
@@ -15,7 +15,7 @@ from .mount_table import mount_of, mounts
 
 
 def has_other_folder(pid: int, mounted_at: str, path: str) -> bool:
-    """Whether a container has another folder than the host has at this path now. False in doubt.
+    """Whether the container's folder differs from the host's at this path. False if unknown.
 
     :param pid: a process of the container. :param mounted_at: its path for the folder.
     """

@@ -139,7 +139,7 @@ class SharedNetworks:
         :param containers: names or ids. Raises as the engine does.
         """
         def end(container: str) -> None:
-            # Without this, the stop only takes longer.
+            # A failure here only delays the stop.
             with suppress(NoSuchContainer, NetworkError):
                 found = self._core.engine.inspect(container)
                 mode = found['HostConfig'].get('NetworkMode') or ''

@@ -116,7 +116,7 @@ class Contents:
                 if len(folders) < _MOST_FOLDERS:
                     folders[name] = files.identity(each)
             elif name in _MARKERS:
-                # Their size says nothing.
+                # A marker file's size is unrelated to the amount of data.
                 databases[name] = 0
             elif _SQLITE.search(name) and files.has_database(each):
                 databases[name] = files.size(each)
@@ -127,8 +127,8 @@ def _emptied(before: Any, now: dict[str, Any], in_any_volume: bool) -> str:
     """Looks at each volume alone, so that a large one does not hide the loss of a database. Its
     size does not count: volumes for downloads or caches are often empty.
 
-    :param in_any_volume: whether new folders also count without a database. Builds create theirs
-        again.
+    :param in_any_volume: whether new folders also count without a database. Builds often recreate
+        their folders.
     """
     for path, old in (before or {}).get('volumes', {}).items():
         new = now['volumes'].get(path)

@@ -17,7 +17,7 @@ _VALID_S = 15.0
 class Preparation:
     """:param prepare: as containers.Containers.prepare. :param start: runs a call as a
     job, unless the last one still runs. :param clock: ``monotonic()`` seconds.
-    :param on_result: called when a job has found something out.
+    :param on_result: called when a job has a result.
     """
 
     def __init__(self, prepare: Callable[[str, str], bool],
