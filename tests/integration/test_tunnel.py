@@ -11,7 +11,7 @@ import typing
 import pytest
 from lab import hosts
 
-from integration.fleet import Fleet
+from integration.fleet import Fleet, Host
 
 PORT = 18970
 # The lab's network has the address of this machine.
@@ -61,6 +61,13 @@ def test_the_application_sees_the_address_of_the_client(fleet: Fleet) -> None:
         # "key time" for each other host, 0 if nothing was ever encrypted.
         sessions = host.sh("wg", "show", "ringfleet-wg", "latest-handshakes").split()[1::2]
         assert (len(sessions), "0" in sessions) == (len(fleet.hosts) - 1, False)
+
+
+def test_all_cpus_receive_from_the_tunnel(fleet: Fleet) -> None:
+    def cpus(host: Host) -> int:
+        return int(host.sh("cat", "/sys/class/net/ringfleet/queues/rx-0/rps_cpus").replace(",", ""), 16).bit_count()
+
+    fleet.until(lambda: all(cpus(host) == int(host.sh("nproc")) for host in fleet.hosts), "receive packet steering")
 
 
 @pytest.mark.extended

@@ -16,6 +16,7 @@ from .encryption import Encryption
 from .peers import DEVICE, MASK, Peer, mac, number_of
 from .pings import Pings
 from .ruleset import REMOVE, Plan, ruleset
+from .steering import steer
 
 _ID = 7253
 _ADDRESS = '127.72.53.1/32'
@@ -87,6 +88,7 @@ class Device:
         """Let the tunnel lead to the hosts in the plan and no others. Changes only what differs."""
         self._encryption.connect(plan.port, plan.keys)
         _create(plan.addresses[0], plan.port, plan.mtu)
+        steer(DEVICE)
         change(('bridge',), 'fdb', 'replace', _FORWARDING,
                ({'mac': mac(each.address), 'dst': each.address} for each in plan.peers),
                listed('bridge', 'fdb', 'show', 'dev', DEVICE))
