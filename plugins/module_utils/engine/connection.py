@@ -6,6 +6,8 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from typing import Any
 
 from ..errors import EngineUnavailable
@@ -63,3 +65,34 @@ def connect(url: str, timeout_s: float | None) -> Any:
     # Otherwise each request looks for a password in ~/.netrc.
     client.trust_env = False
     return client
+
+
+class DaemonInfo:
+    """Remembers the answers of "docker version" and "docker info" until Docker restarts. Docker
+    runs several programs for each of them.
+
+    :param ask: returns both answers.
+    """
+
+    def __init__(self, ask: Callable[[], tuple[Any, Any]]) -> None:
+        self._ask = ask
+        # A new list for each connection, so that a late answer of an old daemon is not kept.
+        self._known: list[tuple[Any, Any]] | None = None
+
+    def read(self) -> tuple[Any, Any]:
+        """(version, info). Raises as ``ask`` does."""
+        known = self._known
+        if known is None:
+            return self._ask()
+        if not known:
+            known.append(self._ask())
+        return known[0]
+
+    @contextmanager
+    def same_process(self) -> Iterator[None]:
+        """Surrounds a connection that ends with the daemon. Answers are remembered only in it."""
+        self._known = []
+        try:
+            yield
+        finally:
+            self._known = None

@@ -14,7 +14,7 @@ from ..devices.shared import present
 from ..errors import EngineError, EngineUnavailable, NoSuchContainer, NoSuchImage, NoSuchNetwork, NoSuchVolume
 from ..lib.shared_call import SharedCall
 from ..names import LABEL_HELPER, LABEL_MOVE
-from .connection import check_not_stopped, connect
+from .connection import DaemonInfo, check_not_stopped, connect
 from .containerd import Containerd, disk_of
 from .create_request import with_endpoints
 from .interface import LIFE, STATE, Engine, Event, summary_of
@@ -81,7 +81,7 @@ class DockerEngine(Engine):
         self._url = url
         self._api = self._loop_api = None
         self._listed = SharedCall(self._list)  # With containerd's image store, a listing takes 2 ms per container.
-        self._root = ''
+        self._daemon = DaemonInfo(lambda: (self._loop_client.version(), self._loop_client.info()))
         self._containerd = Containerd()
         self._pauses = Pauses(self._unpause, lambda ref: any(each.id == ref and each.state == 'paused' for each in self.containers()))
 
@@ -125,8 +125,7 @@ class DockerEngine(Engine):
             found = self._loop_client.inspect_container(ref)
             if not found.get('LogPath') and found['HostConfig'].get('LogConfig', {}).get('Type') == 'json-file':
                 # Docker tells the path only after the first start.
-                self._root = self._root or self._loop_client.info()['DockerRootDir']
-                found['LogPath'] = '%s/containers/%s/%s-json.log' % (self._root, found['Id'], found['Id'])
+                found['LogPath'] = '%s/containers/%s/%s-json.log' % (self._daemon.read()[1]['DockerRootDir'], found['Id'], found['Id'])
         return self._containerd.with_layer(found)
 
     def layer_size(self, ref):
@@ -303,7 +302,7 @@ class DockerEngine(Engine):
         return [(at, text) for at, text in log_of(raw) if at > since_ns]
 
     def events(self, since_s):
-        with _translated():
+        with _translated(), self._daemon.same_process():
             # A separate client without a timeout: this connection blocks until an event arrives.
             client = self._open(None)
             stream = client.events(since=since_s, filters={'type': 'container', 'event': list(LIFE + STATE)}, decode=True)
@@ -314,7 +313,7 @@ class DockerEngine(Engine):
 
     def about(self):
         with _translated():
-            version, info = self._loop_client.version(), self._loop_client.info()
+            version, info = self._daemon.read()
         return {'architecture': version.get('Arch', ''), 'api_version': version.get('ApiVersion', ''),
                 'version': version.get('Version', ''), 'root': info.get('DockerRootDir', '/var/lib/docker'), 'images': disk_of(info),
                 'devices': present()}

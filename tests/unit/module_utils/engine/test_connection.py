@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.connection import (
+    DaemonInfo,
     check_not_stopped,
     connect,
 )
@@ -67,3 +68,14 @@ def test_a_docker_that_a_person_has_stopped_is_not_started(tmp_path: Path) -> No
 )
 def test_any_other_engine_is_asked(tmp_path: Path, url: str, files: list[str]) -> None:
     assert check_not_stopped(url, host(tmp_path, *files)) is None
+
+
+def test_docker_info_is_remembered_only_until_the_daemon_ends():
+    answers = iter(range(9))
+    daemon = DaemonInfo(lambda: (next(answers), None))
+    with pytest.raises(EngineUnavailable), daemon.same_process():
+        assert [daemon.read()[0], daemon.read()[0]] == [0, 0]
+        raise EngineUnavailable("Docker has ended")
+    assert [daemon.read()[0], daemon.read()[0]] == [1, 2]
+    with daemon.same_process():
+        assert daemon.read()[0] == 3
