@@ -126,8 +126,8 @@ def test_an_application_moves_and_fails_over_behind_a_proxy_on_each_host(fleet, 
             fleet.until(lambda: fleet.row(wiki)["owner"] != fleet[3].name, "the failover")
             all_see_the_present_copy(clients)
             stack.close()
-    # The proxy answers every request, at worst with an error.
-    assert [error for each in clients for error in each.failed if "status 50" not in error] == []
+    # A request that the lost host had received fails with 502. A 504 would mean that it hung until the time-out of the proxy.
+    assert [error for each in clients for error in each.failed if "status 502" not in error] == []
 
 
 @pytest.fixture
