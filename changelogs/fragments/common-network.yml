@@ -1,3 +1,7 @@
 ---
 bugfixes:
   - Moves - two applications with a common network that arrive on a host at the same time no longer keep each other from being created there.
+minor_changes:
+  - Tunnel - received packets are spread over all CPUs, which raises the throughput of connections through another host.
+  - Replicas - a new replica behind a reverse proxy starts while its host connects the shared network.
+  - Watcher - the answers of ``docker version`` and ``docker info`` are remembered until Docker restarts, which saves CPU time.

@@ -75,13 +75,13 @@ def join(**variables: Any) -> list[str]:
     return hosts()
 
 
-def until(what: str, question: Callable[[], Any], seconds: float = 60) -> Any:
+def until(what: str, question: Callable[[], Any], seconds: float = 60, every_s: float = 0.3) -> Any:
     """Call *question* until its answer is true and return that answer. Raises BenchError after the deadline."""
     end = time.monotonic() + seconds
     while not (answer := question()):
         if time.monotonic() > end:
             raise BenchError(f"waited {seconds:g} s in vain for {what}")
-        time.sleep(0.3)
+        time.sleep(every_s)
     return answer
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
-from time import monotonic
+from time import monotonic, sleep
 
 from integration.deployments import Deployments
 from integration.fleet import Fleet, Host
@@ -18,14 +18,16 @@ from lab import hosts as lab_hosts, proxies
 from bench import fleet, proxy, swarm
 from bench.clients import Clients
 
-ROUNDS, CLIENTS = 3, 4
+ROUNDS, CLIENTS = 5, 4
+# Both systems clean up after the last round.
+REST_S = 5
 PORT, NAME = proxy.PORTS[0], f"{fleet.PREFIX}-replicas"
 CHECK = "cat /run/nginx.pid"
 FIGURES = [f"{event}: {what}" for event in ("scale", "update") for what in ("seconds", "failed requests", "failed or slow requests")]
 
 
 def run(hosts: list[str]) -> list[str]:
-    """Medians of three rounds."""
+    """Medians of five rounds."""
     image = proxies.ensure("nginx")
     lab_hosts.load(hosts[0], proxies.ensure("traefik"))
     for host in hosts:
@@ -40,7 +42,7 @@ def _measure(hosts: list[str], version: int, command: Callable[[int], object], a
     with Clients([PORT] * CLIENTS, hosts[:1]) as clients, ThreadPoolExecutor() as pool:
         began, ended = monotonic(), pool.submit(command, argument)
         fleet.until("three healthy replicas", lambda: ended.done() and ended.exception() or all(
-            Host(host).engine("containers", filters=wanted) for host in hosts), proxy.LIMIT_S)
+            Host(host).engine("containers", filters=wanted) for host in hosts), proxy.LIMIT_S, 0.1)
         seconds = monotonic() - began
         ended.result()
     return [seconds, clients.failed(), clients.bad()]
@@ -51,6 +53,7 @@ def _rounds(hosts: list[str], scale: Callable[[int], object], update: Callable[[
     for version in range(ROUNDS):
         scale(1)
         fleet.until("one replica", lambda: sum(len(Host(host).engine("containers", filters={"label": "bench.version"})) for host in hosts) == 1)
+        sleep(REST_S)
         found.append(_measure(hosts, version, scale, 3) + _measure(hosts, version + 1, update, version + 1))
     return found
 

@@ -40,7 +40,7 @@ def store(core: Any, workload: Any, revision: int) -> str:
     :raises ScaleRefused: other hosts cannot run it. Also raises as store and engine do.
     """
     row = core.reconciler.view.rows.get(workload.name)
-    containers = core.workloads.inspect(workload.id)
+    containers = workload.inspected(core.engine)
     reasons = pinned(core.workloads, workload, containers)
     if reasons:
         raise ScaleRefused('cannot run on other hosts: %s' % '; '.join(reasons))

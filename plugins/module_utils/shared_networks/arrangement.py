@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import io
 from collections.abc import Callable, Collection, Container, Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from ipaddress import IPv4Address
 from typing import Any
 
@@ -90,8 +90,11 @@ class Arrangement:
     def _update(self, container: Any, rules: Rules) -> tuple[str, int]:
         """Apply rules unless the container has them. Returns its id and its process."""
         key = container['Id'], container['State']['Pid']
-        if self._applied.get(key) != rules:
-            self._apply(key[1], rules)
+        before = self._applied.get(key)
+        if before != rules:
+            # Finding the flows is slow, because the kernel searches those of all namespaces.
+            is_same = before is not None and before.redirects == rules.redirects
+            self._apply(key[1], replace(rules, redirects='') if is_same else rules)
             self._applied[key] = rules
         return key
 

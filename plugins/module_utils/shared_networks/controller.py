@@ -9,8 +9,8 @@ Then it arranges its own gateways and ambassadors (way.py, plan.py, layout.py).
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
-from contextlib import suppress
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import contextmanager, suppress
 from functools import partial
 from ipaddress import IPv4Network
 from typing import Any
@@ -23,7 +23,7 @@ from .arrangement import Arrangement
 from .bookkeeper import Bookkeeper
 from .layout import Layout
 from .memory import Known, Memory
-from .plan import Ambassador, Book, ambassadors, conflicts
+from .plan import Ambassador, Book, ambassadors, calls_nobody, conflicts
 from .way import most_hosts
 
 # Everything is compared again after this time, in case somebody has removed a helper. Earlier while
@@ -58,6 +58,7 @@ class SharedNetworks:
         self.traffic: Mapping[str, Traffic] = {}
         # {container that is about to stop: until when it takes no new connections}
         self._closed: dict[str, float] = {}
+        self._starting: set[str] = set()
         self._view: Any = None
         self._seen: tuple[Any, ...] = ()
         self._due = 0.0
@@ -83,7 +84,7 @@ class SharedNetworks:
     def run(self) -> None:
         """Do what has to be done after a change. Raises as the store and the engine do."""
         core, now = self._core, self._core.clock.monotonic()
-        if core.reconciler.last_run_at is None or core.engine_watch.silent_s():
+        if core.reconciler.last_run_at is None or core.engine_watch.silent_s() or self._starting:
             return
         # The view is a new one whenever workloads or containers have changed.
         view, seen = core.reconciler.view, ([row.address for row in core.members.hosts()], {
@@ -93,6 +94,25 @@ class SharedNetworks:
             with self._lock:
                 self._due = now + (_SOON_S if self._change() else _AGAIN_S)
             self._view, self._seen = view, seen
+
+    @contextmanager
+    def starting(self, application: str, may_be_first: bool) -> Iterator[Callable[[], None]]:
+        """Surrounds the creation and start of a replica. Call the result between the two.
+
+        Helpers take seconds to create. If the replica does not need them for its start, they are
+        created afterwards, while it becomes healthy. Raises as ``run`` does.
+
+        :param may_be_first: whether that order is allowed.
+        """
+        if not may_be_first or not calls_nobody(application, self._books.others().values()):
+            yield partial(self.arrive, application)
+            return
+        self._starting.add(application)
+        try:
+            yield lambda: None
+        finally:
+            self._starting.discard(application)
+        self.arrive(application)
 
     def arrive(self, application: str) -> None:
         """Let the new containers of an application find those of other hosts from their start.

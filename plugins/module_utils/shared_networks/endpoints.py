@@ -37,7 +37,8 @@ class Endpoint(FromDict):
     it exposes, such as ``80/tcp``. ``number``: its address among those of its host, 0 if there was
     none left. ``fixed``: the address on this network that its user has chosen, or ''.
     ``is_unique``: the fleet does not manage it, and it has data, like a database. A container of
-    the same name on another host is no substitute.
+    the same name on another host is no substitute. ``is_proxy``: it is a reverse proxy with
+    published ports.
     """
 
     network: str = ''
@@ -52,6 +53,7 @@ class Endpoint(FromDict):
     number: int = 0
     fixed: str = ''
     is_unique: bool = False
+    is_proxy: bool = False
 
     @property
     def key(self) -> tuple[str, str]:
@@ -68,6 +70,12 @@ class Endpoint(FromDict):
         """Whether it has labels or variables for a reverse proxy."""
         return bool(self.variables) or any(
             not each.startswith('com.docker.') for each in self.labels)
+
+    @property
+    def is_only_client(self) -> bool:
+        """Whether it is a reverse proxy without aliases. Applications call a proxy by an alias,
+        usually a public domain name."""
+        return self.is_proxy and set(self.names) <= {self.container, self.labels.get(LABEL_SERVICE)}
 
     def may_be_called(self, name: str) -> bool:
         """Whether programs may use this name of it.
@@ -107,16 +115,21 @@ def _endpoint(container: Mapping[str, Any], network: str, attached: Mapping[str,
         tuple(each for each in config.get('Env') or () if each.startswith(_VARIABLES)),
         tuple(sorted(config.get('ExposedPorts') or ())),
         fixed=chosen.get('IPv4Address') or '',
-        is_unique=application not in managed and _has_own_data(container))
+        is_unique=application not in managed and _has_own_data(container),
+        is_proxy=_is_proxy(container) and bool(container['HostConfig'].get('PortBindings')))
+
+
+def _is_proxy(container: Mapping[str, Any]) -> bool:
+    mounts, published = container.get('Mounts') or (), container['HostConfig'].get('PortBindings')
+    return any(each['Destination'].endswith('docker.sock') for each in mounts) or any(
+        each.get('HostPort') in ('80', '443') for port in (published or {}).values()
+        for each in port or ())
 
 
 def _has_own_data(container: Mapping[str, Any]) -> bool:
     """Reverse proxies do not count: people run one on each host, with its own certificates."""
-    mounts, published = container.get('Mounts') or (), container['HostConfig'].get('PortBindings')
-    is_proxy = any(each['Destination'].endswith('docker.sock') for each in mounts) or any(
-        each.get('HostPort') in ('80', '443') for port in (published or {}).values()
-        for each in port or ())
-    return not is_proxy and any(each.get('RW') and each['Type'] != 'tmpfs' for each in mounts)
+    return not _is_proxy(container) and any(
+        each.get('RW') and each['Type'] != 'tmpfs' for each in container.get('Mounts') or ())
 
 
 def address_of(container: Mapping[str, Any], network: str) -> str:

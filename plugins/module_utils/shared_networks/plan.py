@@ -160,6 +160,16 @@ def ambassadors(host: str, books: Mapping[str, Book], owner_of: Callable[[str], 
     return list(found.values())
 
 
+def calls_nobody(application: str, books: Iterable[Book]) -> bool:
+    """Whether an application shares its networks only with the reverse proxies that route to it."""
+    endpoints = [each for book in books for each in book.endpoints]
+    own = [each for each in endpoints if each.application == application]
+    networks = {each.network for each in own}
+    return any(each.is_routed for each in own) and all(
+        each.is_only_client for each in endpoints
+        if each.network in networks and each.application != application)
+
+
 def conflicts(application: str, source: str, target: str, books: Mapping[str, Book]) -> list[str]:
     """Why an application cannot use its shared networks on another host: there, a name or its fixed
     address would lead to another container than now.

@@ -66,15 +66,15 @@ class Rules:
 
     ``tunnel``: the number of the tunnel that ends in it, 0 for none. ``ip``, ``bridge``, ``nft``:
     input for ``ip -batch``, ``bridge -batch`` and ``nft -f``. Each can be applied again.
-    ``redirects``: whether flows of datagrams and unanswered connections follow them to another
-    destination. ``ended``: networks to which they end open connections.
+    ``redirects``: the rule that flows of datagrams and unanswered connections have to follow, or
+    ''. ``ended``: networks to which they end open connections.
     """
 
     tunnel: int = 0
     ip: str = ''
     bridge: str = ''
     nft: str = ''
-    redirects: bool = False
+    redirects: str = ''
     ended: tuple[str, ...] = ()
 
 
@@ -142,10 +142,11 @@ def ambassador(fleet_range: IPv4Network, targets: Sequence[str], fixed: str, own
     ip = 'route replace %s dev eth0\n%s\n' % (fleet_range, _NO_FIXED)
     if fixed:
         ip += 'address replace %s/32 dev eth0 label %s\n' % (fixed, _FIXED)
-    return Rules(ip=ip, redirects=True, ended=ended, nft=_NFT % '''%schain send_on {
+    rule = 'ip daddr { %s } %s' % (', '.join(filter(None, (own, fixed))), verdict)
+    return Rules(ip=ip, redirects=rule, ended=ended, nft=_NFT % '''%schain send_on {
     type nat hook prerouting priority -100;
-    ip daddr { %s } %s;
-  }''' % (chains, ', '.join(filter(None, (own, fixed))), verdict))
+    %s;
+  }''' % (chains, rule))
 
 
 _CLOSE = '''

@@ -53,6 +53,10 @@ class Workload:
     containers: tuple = ()
     conflicts: tuple = ()
 
+    def inspected(self, engine):
+        """The engine's inspects of its containers. Unlike Workloads.inspect, this does not list all containers again."""
+        return [engine.inspect(each.id) for each in self.containers]
+
     @property
     def is_changing(self):
         """Whether Compose is replacing a container."""

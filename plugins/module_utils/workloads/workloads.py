@@ -82,7 +82,7 @@ class Workloads:
 
     def inspect(self, ref):
         """The engine's inspects of the containers of a workload."""
-        return [self._engine.inspect(each.id) for each in self.find(ref).containers]
+        return self.find(ref).inspected(self._engine)
 
     def uncopied_files(self, workload, containers):
         """Paths of changed files in the writable layers that a move does not copy. If there are more than 100, the last entry counts the others.

@@ -169,6 +169,21 @@ def test_an_application_finds_its_database_from_its_start(fleet, how, monkeypatc
     assert sum("blog" in each for each in helpers(fleet, "h2")) == 14
 
 
+@pytest.mark.parametrize(("aliases", "ports", "waits"), [((), "443", False), (("login.example.com",), "443", True), ((), "5432", True)])
+def test_a_replica_starts_before_its_helpers_only_if_it_cannot_need_them(fleet, aliases, ports, waits, monkeypatch):
+    for host in ("h1", "h3"):
+        fleet[host].engine.remove_running("traefik")
+    run(fleet, "h1", "other", aliases, PortBindings={f"{ports}/tcp": [{"HostIp": "", "HostPort": ports}]})
+    run(fleet, "h1", "wiki", labels={**MANAGED, "traefik.enable": "true", "ringfleet.require": "host!=h3"})
+    fleet.run(25)
+    engine, start, started = fleet["h2"].engine, fleet["h2"].engine.start, []
+    monkeypatch.setattr(engine, "start", lambda ident: (started.append(engine.inspect(ident)["Name"]), start(ident)))
+    fleet["h3"].call("replicas.scale", name="wiki", replicas="2")
+    fleet.run(20)
+    made = ["/ringfleet-gateway.proxy", "/ringfleet.other.proxy"]
+    assert started == ([*made, "/wiki"] if waits else ["/wiki", *made])
+
+
 def test_caddy_docker_proxy_finds_the_labels_of_an_application(fleet):
     wanted = {"caddy": "wiki.example.com", "caddy.reverse_proxy": "{{upstreams 80}}", "caddy_1.redir": "/new"}
     run(fleet, "h2", "wiki", labels={**MANAGED, **wanted})

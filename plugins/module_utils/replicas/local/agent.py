@@ -118,7 +118,7 @@ class Agent:
         core = self._core
         if workload is None:
             return UNHEALTHY
-        state = self._readiness.state(core.workloads.inspect(workload.id),
+        state = self._readiness.state(workload.inspected(core.engine),
                                       core.reconciler.view.rows.get(workload.name), before)
         is_early = state == HEALTHY and before == STARTING and not core.mesh.listens(workload.id)
         closed_s = self._unchanged_s('closed', is_early and workload.id)

@@ -20,7 +20,7 @@ from ...migration.planner import plan_from
 from ...model import GIVEN_UP, RUNNING, Placement, WorkloadRow
 from ...names import LABEL_MOVE, application_of, replica_name
 from ...workloads import layers
-from ..replica_set import Replica
+from ..replica_set import PLANNED, Replica
 from ..versions import OWN_PROJECT
 
 _MADE = 'replica-'
@@ -59,7 +59,7 @@ class Containers:
 
     def ports(self, workload: Any) -> tuple[str, ...]:
         """Replica.ports."""
-        containers = self._core.workloads.inspect(workload.id) if workload else ()
+        containers = workload.inspected(self._core.engine) if workload else ()
         return tuple(sorted({port for each in containers for port in published(each)}))
 
     def prepare(self, version: str, source: str) -> bool:
@@ -101,14 +101,16 @@ class Containers:
                 if not images.is_here(core.engine, name, image.id, image.layers):
                     raise EngineError('The image %s is gone' % name)
             core.workloads.replicated.add(self._name)
-            ident = core.workloads.create(spec.request, _MADE + str(replica.revision))
-            core.shared_networks.arrive(self._name)
+            # A replica that is created again may have failed for lack of a name.
+            with core.shared_networks.starting(self._name, replica.state == PLANNED) as created:
+                ident = core.workloads.create(spec.request, _MADE + str(replica.revision))
+                created()
+                waits = core.workloads.start_new(ident)
         else:
-            ident = workload.id
-        if core.workloads.start_new(ident):
-            return False
-        core.workloads.hand_to_docker(ident, spec.request)
-        return True
+            ident, waits = workload.id, core.workloads.start_new(workload.id)
+        if not waits:
+            core.workloads.hand_to_docker(ident, spec.request)
+        return not waits
 
     def check_removable(self, workload: Any) -> None:
         """:raises ScaleRefused: the replica is locked, or has data."""
