@@ -15,6 +15,8 @@ from .host_states import DOWN, LEFT
 _KEY = 'copies of '
 # The last report of a workload, by which the age of a copy counts, may be this much older than the copy.
 _MARGIN_S = 60
+# StandbyCopies.max_age_s after "ringfleet use-copy", with which every copy counts.
+ANY_AGE_S = 100 * 365 * 86400
 
 
 @dataclass(frozen=True)
@@ -24,7 +26,7 @@ class StandbyCopy(FromDict):
     ``number``: newer copies have higher numbers. ``slot``: 0 or 1, the folder with the copy. ``instance`` and ``spec_hash``: of the workload when it was
     copied, at the wall-clock millisecond ``taken_at`` of its host. ``size``: bytes. ``pause_ms``: how long the workload was paused for it. ``lineage``:
     which data was copied (workloads/places.py), '' if an older version made the copy. ``seals``: from which states it descends (old_data/ancestry.py).
-    ``is_superseded``: a person has accepted other data since.
+    ``is_superseded``: a person has accepted other data since. ``is_changed``: somebody has changed the copy itself.
     """
     number: int = 0
     slot: int = 0
@@ -36,6 +38,7 @@ class StandbyCopy(FromDict):
     lineage: str = ''
     seals: tuple = ()
     is_superseded: bool = False
+    is_changed: bool = False
 
     @property
     def good_size(self):
@@ -45,10 +48,14 @@ class StandbyCopy(FromDict):
 
 @dataclass(frozen=True)
 class StandbyCopies(FromDict):
-    """``hosts``: {host: StandbyCopy}. ``max_age_s``: a failover does not use older copies. ``size``: bytes that the next copy will need."""
+    """``hosts``: {host: StandbyCopy}. ``max_age_s``: a failover does not use older copies. ``size``: bytes that the next copy will need.
+
+    ``spec_hash``: the only specification whose copies count, '' for all. Only ``of_spec`` sets it.
+    """
     hosts: dict = field(default_factory=dict)
     max_age_s: int = 0
     size: int = 0
+    spec_hash: str = ''
 
     @classmethod
     def from_dict(cls, data):
@@ -68,6 +75,23 @@ class StandbyCopies(FromDict):
         """The same without the copy on a host."""
         return replace(self, hosts={name: each for name, each in self.hosts.items() if name != host})
 
+    def of_spec(self, spec_hash):
+        """The same copies for a failover of this specification. A copy starts with its own one, which would undo a deployment."""
+        return replace(self, spec_hash=spec_hash)
+
+    def marked_changed(self, host, copy):
+        """The same after somebody has changed a StandbyCopy on a host. The record stays, because it protects the other copies from emptied data."""
+        now = self.hosts.get(host)
+        return replace(self, hosts={**self.hosts, host: replace(now, is_changed=True)}) if now is not None and now.slot == copy.slot else self
+
+    def flaw(self, copy):
+        """Why a StandbyCopy of any age needs "ringfleet use-copy", or ''."""
+        if self.max_age_s == ANY_AGE_S:
+            return ''
+        if copy.is_changed:
+            return 'somebody has changed it'
+        return 'it was made before the last change of its containers or configuration' if self.spec_hash not in ('', copy.spec_hash) else ''
+
     def aged(self, seconds):
         """The same copies, taken so many seconds earlier."""
         return replace(self, hosts={host: replace(each, taken_at=each.taken_at - round(seconds * 1000)) for host, each in self.hosts.items()})
@@ -83,8 +107,8 @@ class StandbyCopies(FromDict):
         :param rows: the HostRows of the fleet. :param report: the last LoadReport of the workload, or None.
         """
         up = {row.host for row in rows if row.state not in (DOWN, LEFT)}
-        return {host: each for host, each in sorted(self.hosts.items(), key=lambda item: -item[1].number)
-                if host in up and _age_s(each, report) <= self.max_age_s}
+        return {host: each for host, each in sorted(self.hosts.items(), key=lambda item: (item[1].is_changed, -item[1].number))
+                if host in up and _age_s(each, report) <= self.max_age_s and not self.flaw(each)}
 
     def why_unusable(self, rows, data, report):
         """Why a failover of the workload has to wait for its host, or ''. Arguments as in ``usable``.
@@ -96,6 +120,8 @@ class StandbyCopies(FromDict):
         if not self.hosts:
             return '; '.join(data)
         newest = self.newest
+        if self.flaw(newest):
+            return 'the newest copy of its data does not count: %s (to start it anyway: ringfleet use-copy)' % self.flaw(newest)
         if _age_s(newest, report) <= self.max_age_s:
             return 'the hosts with copies of its data are down: %s' % ', '.join(sorted(self.hosts))
         return 'the newest copy of its data is %d min old, and ringfleet.standby.max_age allows %d min (to start it anyway: ringfleet use-copy)' % (

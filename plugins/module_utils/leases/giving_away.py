@@ -168,7 +168,7 @@ class GivingAway:
             raise MoveRefused(_UNKNOWN)
         size = sum(map(core.records.disk_usage, found.values()))
         lost = core.workloads.data.contents.loss(
-            plan.name, found.values(), size, copies.hosts[plan.target].size)
+            plan.name, found.values(), size, copies.hosts[plan.target].good_size)
         if lost:
             raise MoveRefused(lost)
         return found, copies.hosts[plan.target].taken_at * 10 ** 6

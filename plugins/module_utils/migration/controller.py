@@ -9,7 +9,7 @@ from functools import partial
 
 from ..errors import ProtocolError, RingfleetError, StoreError
 from ..lib.notes import Notes
-from ..names import is_replica
+from ..names import LABEL_MOVE, is_replica
 from ..rpc.peers import is_request
 from . import state_machine
 from .copy_data import path_of_data
@@ -60,6 +60,11 @@ class MigrationController:
     def active(self):
         """Ids of the open moves that took a step on this host within the last three minutes."""
         return tuple(ident for ident in self._open if not self.stuck(ident))
+
+    def event(self, event):
+        """Take note of an engine's event."""
+        if event.action == 'start' and LABEL_MOVE not in event.labels and self._target.arriving.is_waiting():
+            self._jobs.start('start of ' + event.id, lambda: self._target.arriving.started(event.labels))
 
     def stuck(self, ident):
         """Whether an open move has taken no step on this host for three minutes."""

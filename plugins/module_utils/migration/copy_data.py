@@ -8,13 +8,17 @@ The note of the source in the record of the move shows the progress on every mem
 from __future__ import annotations
 
 import contextlib
+from dataclasses import replace
 
 from ..cluster.spec_store import kept
-from ..errors import EngineError, MoveRefused, RingfleetError, StoreError
+from ..errors import EngineError, MoveRefused, NotMovable, RingfleetError, StoreError
+from ..lib.notes import Notes
 from ..model import WorkloadRow
+from ..names import LABEL_PROJECT
 from ..workloads import layers
 from ..workloads.data import LAYER, LOG, data_in, moved_with, project_in
 from ..workloads.host_files import FILE, MISSING
+from ..workloads.local_data import NEVER
 from . import state_machine
 from .request import plan_of
 from .standby_data import BUILD_FILES, arriving_path, is_copied, project_data
@@ -103,6 +107,68 @@ def _project_path(parts, plan, request, number):
         raise MoveRefused('the disk of %s is nearly full' % parts.host)
     parts.records.create_empty(found[number].path, found[number].kind)
     return found[number].path
+
+
+def check_project(parts, request, containers):
+    """:param containers: the inspected containers of a workload. :raises NotMovable: it needs its folder, and a move would leave that behind."""
+    def is_built(container):
+        # Compose gives the images that it builds the label of their project.
+        labels = (parts.workloads.used_images.known(container).get('Config') or {}).get('Labels') or {}
+        return labels.get(LABEL_PROJECT) == request['name']
+
+    folders = project_in(request)
+    if folders and any(map(is_built, containers)) and sum(parts.records.disk_usage(each.path) for each in folders) > LARGEST_PROJECT:
+        raise NotMovable('Workload %s cannot move: its images are built from its folder, which has more than %s' % (
+            request['name'], size_text(LARGEST_PROJECT)), 'Take what the build does not need out of the folder.')
+
+
+class ArrivingData:
+    """Notices other containers that start with data while it arrives on this host, such as those of "docker compose run".
+
+    The last copy would not undo their changes, because it skips what has not changed on the source.
+
+    :param parts: migration.context.Context.
+    """
+
+    def __init__(self, parts):
+        self._parts = parts
+        # {id of a move: (name of its workload, a call that returns LocalData.runs, its first answer)}, and {the same: True} after a start
+        self._watched, self._used = Notes(), Notes()
+
+    def checked(self, plan, row, move, copy):
+        """The Copy of a move. It counts as having run if another container has started with its data."""
+        if state_machine.committed(plan, row) or not plan.data or move.target_step != state_machine.CREATED or copy.state != 'created':
+            self._watched.drop(move.id)
+        elif self._watched.get(move.id) is None and (is_copied(plan) or plan.source_lives):
+            parts = self._parts
+            data, containers = data_in(kept(parts.store, parts.key, plan.name, plan.spec_hash).request), parts.workloads.inspect(copy.id)
+            self._watched.put(move.id, (plan.name, lambda: parts.workloads.data.runs(data, containers), parts.workloads.data.runs(data, containers)))
+        elif move.source_step == state_machine.STOPPED:
+            self._compare(move.id)
+        return replace(copy, ran=True) if self._used.get(move.id) and not state_machine.committed(plan, row) else copy
+
+    def is_waiting(self):
+        """Whether data is arriving."""
+        return bool(self._watched.all())
+
+    def started(self, labels):
+        """Look at once at a container that has started, because "docker run --rm" removes it soon."""
+        for ident, (name, _runs, _before) in self._watched.all().items():
+            if labels.get(LABEL_PROJECT) == name:
+                self._used.put(ident, True)
+            # The check before the commit reports errors.
+            with contextlib.suppress(RingfleetError):
+                self._compare(ident)
+
+    def _compare(self, ident):
+        _name, runs, before = self._watched.get(ident, ('', dict, {}))
+        if any(started != before.get(name, (False, NEVER))[1] for name, (_is_up, started) in runs().items()):
+            self._used.put(ident, True)
+
+    def forget(self, ident):
+        """A move has ended."""
+        self._watched.drop(ident)
+        self._used.drop(ident)
 
 
 class DataCopier:

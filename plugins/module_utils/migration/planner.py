@@ -33,6 +33,7 @@ from ..workloads.data import bound_to_host, data_in, mode_of, moved_with
 from ..workloads.workloads import stop_timeout_s
 from . import state_machine
 from .context import Recorder, idle_of
+from .copy_data import check_project
 from .request import open_move_of
 from .standby_data import refusal
 
@@ -93,6 +94,7 @@ class Planner:
         if reasons:
             raise NotMovable('Workload %s cannot move: %s' % (name, '; '.join(reasons)), 'It stays on %s.' % parts.host)
         spec = spec_of(parts.workloads, parts.key, workload, containers)
+        check_project(parts, spec.request, containers)
         version = kept(parts.store, parts.key, name, request.version) if request.version else None
         reason = misfit(spec.request, version.request) if version is not None else ''
         if reason:
@@ -135,8 +137,9 @@ class Planner:
         if lock is not None:
             # A lock keeps a workload on its host, but this host is down. The lock stays and applies to the new host.
             request = replace(request, reasons=request.reasons + ('it is %s, but failover ignores locks' % lock,))
-        # The coordinator names the target if only some hosts have copies of the data. The workload starts as it was when it was copied.
+        # The coordinator names the target if only some hosts have copies. A copy starts with its own image, but the newest data of a living host must not.
         copy = copies_of(parts.store, name).hosts.get(request.target) if request.target else None
+        copy = None if lives and copy and copy.spec_hash != row.spec_hash and not parts.giving_away.why_data_stays(row) else copy
         spec = kept(parts.store, parts.key, name, copy.spec_hash if copy is not None else row.spec_hash)
         # Without a copy, a living host sends its data.
         sent = parts.giving_away.own_data(row) if lives and copy is None and data_in(spec.request) else {}

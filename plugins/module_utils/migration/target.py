@@ -19,7 +19,7 @@ from ..workloads.data import data_in
 from . import state_machine
 from .admission import Reservations, as_new_version, deployed_copy, leftover_copies, reasons_against, reasons_to_decline, renamed_leftovers
 from .context import Recorder, Watch
-from .copy_data import expect_project, replaceable_project
+from .copy_data import ArrivingData, expect_project, replaceable_project
 from .request import as_target
 from .standby_data import is_copied, lineage_of, restore, restore_project, seals_of
 from .target_backoff import StuckMoves
@@ -28,7 +28,7 @@ _CLAIM_S = 60.0
 
 
 class Target:
-    """Advances the moves to this host."""
+    """Advances the moves to this host. ``arriving``: their ArrivingData."""
 
     def __init__(self, parts):
         self._parts = parts
@@ -36,6 +36,7 @@ class Target:
         self._watch = Watch(parts)
         self._reservations = Reservations(parts)
         self._stuck = StuckMoves(parts.clock)
+        self.arriving = ArrivingData(parts)
         # {id of a move: why its copy could not be started}
         self._refused = {}
         self._act = {
@@ -56,7 +57,7 @@ class Target:
         parts, plan = self._parts, as_target(plan)
         row = parts.store.recent_workload(plan)
         parts.mesh.update(row)
-        copy = self._watch.copy_of_move(plan)
+        copy = self.arriving.checked(plan, row, move, self._watch.copy_of_move(plan))
         needs_image = copy.state == 'absent' and move.target_step in (state_machine.ADMITTED, state_machine.IMAGE_WANTED, state_machine.IMAGE_READY)
         there = needs_image and not images.missing(self._parts.engine, plan.images)
         action = state_machine.target_action(plan, row, move, copy, there, move.source_step == state_machine.IMAGE_SENT, self._stuck.may_retry(move),
@@ -306,6 +307,7 @@ class Target:
         self._reservations.release(move.id)
         self._refused.pop(move.id, None)
         self._stuck.forget(move)
+        self.arriving.forget(move.id)
         self._parts.transfer.discard(move.id)
         self._parts.store.unindex_move(self._parts.host, move.id)
 

@@ -104,6 +104,7 @@ class _Passes:
             if event is not None:
                 core.load.event(event)
                 core.replicas.event(event)
+                core.migrations.event(event)
                 self._duplicates.event(event)
         with contextlib.suppress(FilesError):
             # The task "failed starts" reports this error. It does not run while the ring is out of reach.

@@ -9,12 +9,11 @@ from dataclasses import replace
 
 from ..cluster.host_states import DOWN
 from ..cluster.lookups import row_of
-from ..cluster.standby_copies import all_copies, change_copies, copies_of
+from ..cluster.standby_copies import ANY_AGE_S, all_copies, change_copies, copies_of
 from ..errors import MoveRefused
 from ..migration.standby_data import folder_of
+from ..model import WorkloadRow
 from ..rpc.registry import method, query
-
-_ANY_AGE_S = 100 * 365 * 86400
 
 
 class StandbyApi:
@@ -28,19 +27,22 @@ class StandbyApi:
 
     @query('standby.info')
     def standby_info(self):
-        """All complete copies of data on other hosts. ``age_s``: how old the data is. ``usable``: whether it is new enough for a failover."""
-        found, now, rows, known = [], self._core.clock.wall(), self._core.reconciler.view.rows, all_copies(self._core.store)
+        """All complete copies of data on other hosts. ``age_s``: how old the data is. ``usable``: whether a failover would start it."""
+        found, now, known = [], self._core.clock.wall(), all_copies(self._core.store)
+        rows = {row.name: row for row in self._core.store.scan(WorkloadRow)} if known else {}
         root = folder_of(self._core.engine) if known else ''
         for name, copies in sorted(known.items()):
             owner = rows[name].owner if name in rows else ''
+            copies = copies.of_spec(rows[name].spec_hash if owner else '')
             found.extend({'name': name, 'host': host, 'age_s': max(0, now - each.taken_at) // 1000, 'size': each.size, 'pause_ms': each.pause_ms,
                           'folder': posixpath.join(root, name, str(each.slot)),
-                          'usable': now - each.taken_at <= copies.max_age_s * 1000} for host, each in sorted(copies.hosts.items()) if owner not in ('', host))
+                          'usable': now - each.taken_at <= copies.max_age_s * 1000 and not copies.flaw(each)}
+                         for host, each in sorted(copies.hosts.items()) if owner not in ('', host))
         return {'observer': self._core.host, 'copies': found, 'problems': sorted(self._core.standby.problems().values())}
 
     @method('standby.use')
     def standby_use(self, name: str):
-        """Let a workload of a lost host start with its newest copy, however old that is. The next copy ends this.
+        """Let a workload of a lost host start with its newest copy, however old or changed that is. The next copy ends this.
 
         :raises MoveRefused: its host is not lost, or there is no copy.
         """
@@ -51,5 +53,5 @@ class StandbyApi:
         copies = copies_of(self._core.store, name)
         if not copies.hosts:
             raise MoveRefused('There is no copy of the data of workload %s' % name, 'It continues when %s returns.' % row.owner)
-        change_copies(self._core.store, name, lambda found: replace(found, max_age_s=_ANY_AGE_S))
+        change_copies(self._core.store, name, lambda found: replace(found, max_age_s=ANY_AGE_S))
         return {'name': name, 'host': row.owner}

@@ -1,23 +1,23 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reports standby copies on this host that somebody has changed.
+"""Marks standby copies on this host that somebody has changed, so that no failover starts them.
 
-It only reports them. A changed copy may still be the last good data, for example if a person has
-opened it because the original is damaged.
+A changed copy stays until the next one is complete. It may be the last good data, for example if a
+person has opened it because the original is damaged.
 """
 
 from __future__ import annotations
 
 from collections.abc import Mapping
+from functools import partial
 from typing import Any
 
-from ..cluster.standby_copies import StandbyCopies
+from ..cluster.standby_copies import StandbyCopies, change_copies
 from ..migration.standby_data import arrived_since, folder_of
 
-_PROBLEM = ('somebody has changed the copy of the data of {0} in {1}, and a failover would start '
-            'it as it is. If {0} runs well, have it copied again: '
-            'ringfleet delete-data standby/{0}')
+_PROBLEM = ('somebody has changed the copy of the data of %s in %s. A failover does not use it '
+            'until it has been replaced')
 
 
 class ChangedCopies:
@@ -34,18 +34,24 @@ class ChangedCopies:
         return self._problems
 
     def check(self, known: Mapping[str, StandbyCopies]) -> None:
-        """Slow with many files. Raises as the engine does. :param known: by workload."""
+        """Slow with many files. Raises as store and engine do. :param known: by workload."""
         parts, since, problems = self._parts, {}, []
         for name, copies in sorted(known.items()):
             if parts.host not in copies.hosts:
                 continue
-            folder = folder_of(parts.engine, name, copies.hosts[parts.host].slot)
-            at_ns = self._since.get(folder)
+            copy = copies.hosts[parts.host]
+            folder = folder_of(parts.engine, name, copy.slot)
+            at_ns, is_changed = self._since.get(folder), copy.is_changed
             # New data repairs a copy.
             if at_ns is None or arrived_since(parts, name, at_ns):
                 at_ns = self._now_ns()
-            elif self._is_changed(folder, at_ns) and not arrived_since(parts, name, at_ns):
-                problems.append(_PROBLEM.format(name, folder))
+            elif not is_changed and self._is_changed(folder, at_ns):
+                is_changed = not arrived_since(parts, name, at_ns)
+                if is_changed:
+                    change_copies(parts.store, name,
+                                  partial(StandbyCopies.marked_changed, host=parts.host, copy=copy))
+            if is_changed:
+                problems.append(_PROBLEM % (name, folder))
             since[folder] = at_ns
         self._since, self._problems = since, problems
 

@@ -110,7 +110,8 @@ class StandbyCopier:
         offset, before = offset_ms(parts.clock), self._offsets.get((row.name, backup.host))
         # After somebody has set the clock, the times of files do not tell what has changed.
         same_clock = before is not None and abs(offset - before) < STEP_MS
-        if last is not None and (last.instance, last.spec_hash) == (row.instance, row.spec_hash) and last.taken_at <= began and not last.is_superseded:
+        is_good = last is not None and not last.is_superseded and not last.is_changed
+        if is_good and (last.instance, last.spec_hash) == (row.instance, row.spec_hash) and last.taken_at <= began:
             age_s = (began - last.taken_at) / 1000.0
             if age_s < period_s:
                 # Made before this watcher started.

@@ -31,7 +31,7 @@ _LEFT = 'left'
 # Name of the record of large project folders: {path: {move: the one that brings it here, at_ns: when its content was last that of another host}}.
 _PROJECTS = 'projects'
 # When containers that have never run ended.
-_NEVER = '0001-01-01T00:00:00Z'
+NEVER = '0001-01-01T00:00:00Z'
 _VOLUME = re.compile('/volumes/([^/]+)/_data')
 
 
@@ -240,7 +240,7 @@ class LocalData:
 
     def _that_stays(self, data, containers):
         """{path: last time at which its content was certainly that of the last copy, in nanoseconds} of the data that containers only read."""
-        ended = [ns_of(each['State']['FinishedAt']) for each in containers if each['State'].get('FinishedAt', _NEVER) != _NEVER]
+        ended = [ns_of(each['State']['FinishedAt']) for each in containers if each['State'].get('FinishedAt', NEVER) != NEVER]
         left, paths = self._files.read_record(_LEFT), [each.path for each in data if each.read_only]
         if not ended:
             # A failed move has brought it.

@@ -167,7 +167,7 @@ def test_a_failing_disk_does_not_keep_a_move_from_ending(monkeypatch: pytest.Mon
     assert fleet.row("db").owner == "h1"
 
 
-def test_a_changed_copy_is_reported_and_stays_until_a_person_deletes_it() -> None:
+def test_a_changed_copy_is_reported_and_not_replaced_by_emptied_data() -> None:
     """The person may have opened it because it is the last good data."""
     fleet = with_database("sqlite")
     fleet.run(300)
@@ -176,4 +176,4 @@ def test_a_changed_copy_is_reported_and_stays_until_a_person_deletes_it() -> Non
         fleet[each["host"]].host_files.edit(each["folder"] + "/volume rows/shop.db-shm", "")
     fleet.run(400)
     assert (good(fleet), len(copies(fleet))) == ({"h2", "h3"}, 2)
-    assert sum("ringfleet delete-data standby/db" in each for each in fleet["h1"].call("fleet.status")["problems"]) == 2
+    assert sum("somebody has changed the copy" in each for each in fleet["h1"].call("fleet.status")["problems"]) == 2

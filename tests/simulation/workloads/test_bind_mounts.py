@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.files.databases import SQLITE
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, MoveRefused
+from ansible_collections.ringfleet.core.plugins.module_utils.migration import copy_data
 from simulator.fake_images import image_of
 from simulator.fixtures.exclusive import power_off
 from simulator.fixtures.project import FOLDER, up
@@ -192,6 +193,17 @@ def test_an_image_can_be_built_on_the_new_host(fleet: Fleet, size: int) -> None:
     assert set(_source_moved(fleet, "h2")) == {"compose.yaml", "Dockerfile", "assets/film"}
     fleet["h2"].host_files.edit(FOLDER + "/Dockerfile", "COPY assets /app")
     assert _source_moved(fleet, "h1")["Dockerfile"] == "COPY assets /app"
+
+
+@pytest.mark.parametrize("is_built", [True, False])
+def test_a_project_stays_if_its_images_need_a_folder_that_is_too_large(fleet: Fleet, is_built: bool, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(copy_data, "LARGEST_PROJECT", 1 << 20)
+    _build(fleet, 5 << 20)
+    fleet["h1"].engine.images["web:1"]["Config"]["Labels"] = {"com.docker.compose.project": "shop" if is_built else "other"}
+    ident = fleet["h1"].call("move.ask", name="shop", target="h2")["id"]
+    fleet.run_until(lambda: fleet.open_moves() == [])
+    assert fleet.row("shop").owner == ("h1" if is_built else "h2")
+    assert "has more than 1.0 MB" in fleet.tables.moves[ident].source_note
 
 
 def test_an_image_is_never_built_from_half_of_its_source(fleet: Fleet) -> None:

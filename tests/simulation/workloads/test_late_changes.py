@@ -92,6 +92,30 @@ def test_a_start_on_the_target_ends_the_move(fleet, keeps_running):
     assert 'repaired' in h2.host_files.content.values()
 
 
+@pytest.mark.parametrize(('labels', 'is_removed'), [(ONE_OFF, True), ({}, False)])
+def test_a_one_off_container_on_the_target_ends_the_move(fleet, labels, is_removed):
+    """A scheduled job there finds the volume as soon as the move has created it."""
+    h2, copies = fleet['h2'], []
+
+    def run():
+        copies.append(True)
+        if len(copies) < 3:
+            # The last copy is repeated, so the move takes a moment.
+            fleet.time.now += 1
+            fleet['h1'].host_files.write(ROWS, 'row 1')
+        if len(copies) == 2:
+            h2.engine.run('job', 'db:1', labels, Binds=['shop_db:/var/lib/db'])
+            h2.host_files.write(ROWS, 'an import')
+            h2.engine.stop('job', 1)
+            if is_removed:
+                h2.engine.remove('job')
+
+    assert move_while(fleet, run) == 'row 1'
+    assert (fleet.row('shop').owner, set(states(fleet['h1']).values())) == ('h1', {'running'})
+    fleet.run(130)
+    assert 'an import' in h2.host_files.content.values()
+
+
 def test_a_one_off_container_that_writes_during_the_move_is_noticed(fleet):
     """A scheduled "docker compose run --rm app import"."""
     h1, copies = fleet['h1'], []

@@ -1,0 +1,71 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A copy of another specification, or one that somebody has changed, starts only at a person's request."""
+
+from __future__ import annotations
+
+import pytest
+from simulator.engine_socket import stop_docker
+from simulator.fake_images import image_of
+from simulator.fixtures.exclusive import power_off
+from simulator.fixtures.standby import LABELS, copies, fail_over, fleet_with, read, write
+from simulator.fleet import Fleet
+
+
+@pytest.fixture
+def updated() -> Fleet:
+    """The database has got a new image, and no copy has been made since."""
+    fleet = fleet_with()
+    for host in fleet.hosts.values():
+        host.engine.add_image(image_of("db:2"))
+        host.transfer.refuses = True
+    fleet["h1"].engine.remove_running("db")
+    fleet["h1"].engine.run("db", "db:2", LABELS, Binds=["rows:/var/lib/db"])
+    write(fleet["h1"], "row 2")
+    fleet.run(30)
+    return fleet
+
+
+def test_a_failover_does_not_undo_a_deployment_unasked(updated: Fleet) -> None:
+    assert [each["usable"] for each in copies(updated)] == [False, False]
+    assert "before the last change of its containers" in str(updated["h2"].call("fleet.status")["problems"])
+    power_off(updated["h1"])
+    updated.run(240)
+    assert updated.row("db").owner == "h1"
+    updated["h2"].call("standby.use", name="db")
+    host = fail_over(updated)
+    assert (read(host), host.engine.inspect("db")["Config"]["Image"]) == ("row 1", "db:1")
+
+
+def test_the_newest_data_of_a_host_without_docker_starts_with_the_newest_image(updated: Fleet) -> None:
+    stop_docker(updated["h1"])
+    for host in updated.hosts.values():
+        host.transfer.refuses = False
+    updated.run(300)
+    host = fail_over(updated)
+    assert (read(host), host.engine.inspect("db")["Config"]["Image"]) == ("row 2", "db:2")
+
+
+def damage(fleet: Fleet) -> str:
+    """Change the newest copy, and wait until that is noticed. Returns its host."""
+    fleet.run(300)
+    last = copies(fleet)[-1]
+    fleet[last["host"]].host_files.edit(last["folder"] + "/volume rows/rows", "damaged")
+    fleet.run_until(lambda: not copies(fleet)[-1]["usable"], 310)
+    return last["host"]
+
+
+def test_a_failover_avoids_a_changed_copy() -> None:
+    fleet = fleet_with(**{"ringfleet.standby": "1h"})
+    damaged = damage(fleet)
+    power_off(fleet["h1"])
+    host = fail_over(fleet)
+    assert (host.name != damaged, read(host)) == (True, "row 1")
+
+
+def test_a_changed_copy_is_replaced_although_the_data_is_the_same() -> None:
+    fleet = fleet_with()
+    damaged = damage(fleet)
+    fleet.run_until(lambda: copies(fleet)[-1]["usable"], 400)
+    assert fleet[damaged].host_files.content[copies(fleet)[-1]["folder"] + "/volume rows/rows"] == "row 1"
