@@ -6,8 +6,11 @@
 from __future__ import annotations
 
 import ast
+import builtins
 
+import pytest
 from mutants.planting import count, plant
+from mutants.probes import probed
 
 SOURCE = '''"""A module."""
 def f(a, b):
@@ -26,3 +29,12 @@ def test_each_error_changes_one_place() -> None:
     assert {each.line for each in planted} == {4, 5, 6}
     assert any("if a != b and (not a):" in each for each in sources)
     assert any("        pass" in each for each in sources)
+
+
+@pytest.mark.parametrize(("arguments", "lines"), [((1, 2), [1, 4, 6]), (([], []), [1, 4, 5, 6])])
+def test_probes_report_the_lines_that_a_call_reaches(arguments: tuple[object, object], lines: list[int], monkeypatch: pytest.MonkeyPatch) -> None:
+    reached, module = [], {}
+    monkeypatch.setattr(builtins, "mutants_reached", reached.append, raising=False)
+    exec(probed(SOURCE, "m", [1, 4, 5, 6]), module)  # pylint: disable=exec-used
+    assert (module["f"](*arguments), module["f"].__doc__) == (True, "Its docstring.")
+    assert sorted(reached) == [f"m:{each}" for each in lines]

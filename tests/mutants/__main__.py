@@ -3,22 +3,28 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plants errors in the product, one at a time, and shows which of them the tests notice.
 
-The tests of an error run in namespaces of their own, without network and without the sockets of
+One run of the tests finds out which of them reach each error. Only those run with it, the fastest first.
+
+The tests run in namespaces of their own, without network and without the sockets of
 this machine: a guard with an error must not reach real containers.
 """
 
 from __future__ import annotations
 
 import argparse
+import json
 import os
 import random
 import shutil
 import subprocess
 import sys
-from collections.abc import Iterator
+from collections.abc import Mapping
+from concurrent.futures import ThreadPoolExecutor
+from itertools import accumulate
 from pathlib import Path
 
-from mutants.planting import count, plant
+from mutants import probes
+from mutants.planting import Planted, count, plant
 
 ROOT = Path(__file__).resolve().parent.parent.parent
 UTILS = Path("plugins/module_utils")
@@ -36,7 +42,11 @@ TESTS = {
     "transfer": ("migration",),
 }
 _ISOLATED = "mount -t tmpfs tmpfs /run && ip link set lo up && exec \"$@\""
-_LIMIT_S = 1800
+# An error that the tests do not notice in this CPU time counts as unnoticed. After four times as long, they count as never ending.
+_BUDGET_S = 90
+_WORKERS = os.cpu_count() or 1
+# (id of a test, its CPU seconds, the probes that it reaches)
+Test = tuple[str, float, list[str]]
 
 
 def main() -> int:
@@ -46,14 +56,14 @@ def main() -> int:
     parser.add_argument("--count", type=int, default=10)
     arguments = parser.parse_args()
     print("make mutants SEED=%d COUNT=%d" % (arguments.seed, arguments.count), flush=True)
-    unnoticed = 0
-    for path, number in _chosen(arguments.seed, arguments.count):
-        planted = plant((ROOT / path).read_text(encoding="utf-8"), number)
-        noticed = _noticed(path, planted.source)
-        unnoticed += not noticed
-        where = "%s:%d" % (path.relative_to(UTILS), planted.line)
-        print("%s  %s\n    %s" % (where, planted.what, noticed or "NOT NOTICED"), flush=True)
-    print("%d of %d noticed" % (arguments.count - unnoticed, arguments.count))
+    errors = [(path, plant((ROOT / path).read_text(encoding="utf-8"), number)) for path, number in _chosen(arguments.seed, arguments.count)]
+    tests, unnoticed = _reaching(errors), 0
+    with ThreadPoolExecutor(_WORKERS) as pool:
+        results = pool.map(lambda number: _noticed(*errors[number], tests, WORK / str(number)), range(len(errors)))
+        for (path, planted), (is_noticed, how) in zip(errors, results, strict=True):
+            unnoticed += not is_noticed
+            print(f"{path.relative_to(UTILS)}:{planted.line}  {planted.what}\n    {how}", flush=True)
+    print(f"{arguments.count - unnoticed} of {arguments.count} noticed")
     return min(unnoticed, 1)
 
 
@@ -68,50 +78,58 @@ def _chosen(seed: int, at_most: int) -> list[tuple[Path, int]]:
     return random.Random(seed).sample(places, at_most)
 
 
-def _tests(folder: str) -> Iterator[str]:
-    for each in dict.fromkeys((folder, *TESTS[folder])):
-        yield "tests/unit/module_utils/%s" % each
-        yield "tests/simulation/%s" % each
-    yield "tests/simulation/test_seeds.py"
-
-
-def _noticed(path: Path, source: str) -> str:
-    """The first test that fails with a changed module, or ''."""
+def _reaching(errors: list[tuple[Path, Planted]]) -> list[Test]:
+    """Run all tests without errors. Returns those that pass."""
+    work, record = WORK / "probed", WORK / "reached.jsonl"
     shutil.rmtree(WORK, ignore_errors=True)
+    _copy(work, {path: probes.probed((ROOT / path).read_text(encoding="utf-8"), str(path), [each.line for other, each in errors if other == path])
+                 for path, _planted in errors})
+    folders = sorted({each for folder, others in TESTS.items() for each in (folder, *others)})
+    paths = [f"tests/{kind}/{each}" for kind in ("unit/module_utils", "simulation") for each in folders] + ["tests/simulation/test_seeds.py"]
+    done = _pytest(work, ["-p", "mutants.probes", "-n", str(_WORKERS), *(each for each in paths if (work / each).exists())], {probes.VARIABLE: str(record)})
+    print("without errors:", *done.stdout.splitlines()[-1:], flush=True)
+    shutil.rmtree(work)
+    return [json.loads(line) for line in record.read_text(encoding="utf-8").splitlines()]
+
+
+def _noticed(path: Path, planted: Planted, tests: list[Test], work: Path) -> tuple[bool, str]:
+    """(whether a test fails with an error, which one or how many have passed)."""
+    def order(test: Test) -> float:
+        return test[1] * (1 if any(f"/{each}/" in test[0] for each in (path.parts[2], *TESTS[path.parts[2]])) else 4)
+
+    reaching = sorted((each for each in tests if f"{path}:{planted.line}" in each[2]), key=order)
+    chosen = [each[0] for each, before_s in zip(reaching, accumulate((each[1] for each in reaching), initial=0), strict=False) if before_s < _BUDGET_S]
+    if not chosen:
+        return False, "NOT NOTICED: no test reaches it"
+    _copy(work, {path: planted.source})
+    done = _pytest(work, ["-x", *chosen], {}, "prlimit", f"--cpu={4 * _BUDGET_S}")
+    shutil.rmtree(work)
+    if not done.returncode:
+        return False, f"NOT NOTICED by {len(chosen)} of the {len(reaching)} tests that reach it"
+    if done.returncode < 0:
+        return True, "the tests do not end"
+    found = [line for line in done.stdout.splitlines() if line.startswith(("FAILED", "ERROR"))]
+    return bool(found), (found or ["NOT NOTICED: pytest has failed: " + done.stdout[-300:] + done.stderr[-300:]])[0]
+
+
+def _copy(work: Path, changed: Mapping[Path, str]) -> None:
+    """Copy the repository, with other sources for some modules."""
     listed = subprocess.run(["git", "ls-files", "-z"], cwd=ROOT, capture_output=True, check=True)
     for each in filter(None, listed.stdout.decode().split("\0")):
         if (ROOT / each).is_file():
-            (WORK / each).parent.mkdir(parents=True, exist_ok=True)
-            shutil.copy(ROOT / each, WORK / each)
-    (WORK / path).write_text(source, encoding="utf-8")
-    collection = WORK / ".cache" / "ansible_collections" / "ringfleet"
+            (work / each).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(ROOT / each, work / each)
+    for path, source in changed.items():
+        (work / path).write_text(source, encoding="utf-8")
+    collection = work / ".cache" / "ansible_collections" / "ringfleet"
     collection.mkdir(parents=True)
-    (collection / "core").symlink_to(WORK)
-    tests = [each for each in _tests(path.parts[2]) if (WORK / each).exists()]
-    command = ["unshare", "--net", "--mount", "sh", "-c", _ISOLATED, "sh"]
-    command += [sys.executable, "-m", "pytest", "-x", "-q", "-n", "2", "-p", "no:cacheprovider"]
-    command += ["-m", "not lab and not on_demand", *tests]
-    environment = dict(
-        os.environ,
-        PYTHONPATH=str(WORK / "tests"),
-        ANSIBLE_COLLECTIONS_PATH="%s:%s" % (WORK / ".cache", ROOT / ".cache" / "vendor"),
-    )
-    try:
-        done = subprocess.run(
-            command,
-            cwd=WORK,
-            env=environment,
-            capture_output=True,
-            text=True,
-            timeout=_LIMIT_S,
-            check=False,
-        )
-    except subprocess.TimeoutExpired:
-        return "the tests do not end"
-    if not done.returncode:
-        return ""
-    found = [line for line in done.stdout.splitlines() if line.startswith(("FAILED", "ERROR"))]
-    return (found or [done.stdout[-300:] + done.stderr[-300:]])[0]
+    (collection / "core").symlink_to(work)
+
+
+def _pytest(work: Path, arguments: list[str], variables: Mapping[str, str], *prefix: str) -> subprocess.CompletedProcess[str]:
+    command = ["unshare", "--net", "--mount", "sh", "-c", _ISOLATED, "sh", *prefix, sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider"]
+    environment = {**os.environ, **variables, "PYTHONPATH": str(work / "tests"), "ANSIBLE_COLLECTIONS_PATH": f"{work / '.cache'}:{ROOT / '.cache' / 'vendor'}"}
+    return subprocess.run([*command, "-m", "not lab and not on_demand", *arguments], cwd=work, env=environment, capture_output=True, text=True, check=False)
 
 
 if __name__ == "__main__":
