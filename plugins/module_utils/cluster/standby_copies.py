@@ -26,7 +26,8 @@ class StandbyCopy(FromDict):
     ``number``: newer copies have higher numbers. ``slot``: 0 or 1, the folder with the copy. ``instance`` and ``spec_hash``: of the workload when it was
     copied, at the wall-clock millisecond ``taken_at`` of its host. ``size``: bytes. ``pause_ms``: how long the workload was paused for it. ``lineage``:
     which data was copied (workloads/places.py), '' if an older version made the copy. ``seals``: from which states it descends (old_data/ancestry.py).
-    ``is_superseded``: a person has accepted other data since. ``is_changed``: somebody has changed the copy itself.
+    ``is_superseded``: a person has accepted other data since. ``is_changed``: somebody has changed the copy itself. ``deployment``: a hash of the images,
+    commands, variables and data of the workload, '' if an older version made the copy.
     """
     number: int = 0
     slot: int = 0
@@ -39,6 +40,7 @@ class StandbyCopy(FromDict):
     seals: tuple = ()
     is_superseded: bool = False
     is_changed: bool = False
+    deployment: str = ''
 
     @property
     def good_size(self):
@@ -50,12 +52,12 @@ class StandbyCopy(FromDict):
 class StandbyCopies(FromDict):
     """``hosts``: {host: StandbyCopy}. ``max_age_s``: a failover does not use older copies. ``size``: bytes that the next copy will need.
 
-    ``spec_hash``: the only specification whose copies count, '' for all. Only ``of_spec`` sets it.
+    ``deployment``: the present one, as in StandbyCopy. A copy starts with its own specification, so the copy of another one would undo a deployment.
     """
     hosts: dict = field(default_factory=dict)
     max_age_s: int = 0
     size: int = 0
-    spec_hash: str = ''
+    deployment: str = ''
 
     @classmethod
     def from_dict(cls, data):
@@ -75,10 +77,6 @@ class StandbyCopies(FromDict):
         """The same without the copy on a host."""
         return replace(self, hosts={name: each for name, each in self.hosts.items() if name != host})
 
-    def of_spec(self, spec_hash):
-        """The same copies for a failover of this specification. A copy starts with its own one, which would undo a deployment."""
-        return replace(self, spec_hash=spec_hash)
-
     def marked_changed(self, host, copy):
         """The same after somebody has changed a StandbyCopy on a host. The record stays, because it protects the other copies from emptied data."""
         now = self.hosts.get(host)
@@ -90,7 +88,7 @@ class StandbyCopies(FromDict):
             return ''
         if copy.is_changed:
             return 'somebody has changed it'
-        return 'it was made before the last change of its containers or configuration' if self.spec_hash not in ('', copy.spec_hash) else ''
+        return 'it was made before the last deployment' if copy.deployment and self.deployment not in ('', copy.deployment) else ''
 
     def aged(self, seconds):
         """The same copies, taken so many seconds earlier."""

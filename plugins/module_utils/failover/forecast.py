@@ -36,7 +36,6 @@ def _suspended_reason(core):
 
 
 def _leaver(row, report, host_rows, copies, refused):
-    copies = copies.of_spec(row.spec_hash)
     # Only hosts with copies matter here.
     others = [host_rows[host] for host in copies.hosts if host in host_rows and host != row.owner]
     reason = pinned(row, report, copies, others)

@@ -105,9 +105,7 @@ class Rescheduler:
             return StandbyCopies()
         if self._copies is None:
             self._copies = all_copies(self._core.store)
-        found = self._copies.get(row.name, StandbyCopies()).aged(self._core.detector.silent_s(row.owner))
-        # A living host may have lost its configuration files together with the data.
-        return found if row.owner == self._core.host else found.of_spec(row.spec_hash)
+        return self._copies.get(row.name, StandbyCopies()).aged(self._core.detector.silent_s(row.owner))
 
     def standing(self, row):
         """The Wait of a workload after its last try, or None when it is time for the next one."""

@@ -73,6 +73,10 @@ class GivingAway:
             return str(exc.message)
         return ''
 
+    def can_send_data(self, row: WorkloadRow) -> bool:
+        """Whether Docker is dead, and all data of a workload is here. Raises as the store does."""
+        return self.is_docker_dead() and not self.why_data_stays(row)
+
     def _find(self, row: WorkloadRow) -> tuple[dict[int, str], str]:
         core, places = self._core, self._core.workloads.data.places
         request = kept(core.store, core.key, row.name, row.spec_hash).request
@@ -153,25 +157,24 @@ class GivingAway:
         core, places = self._core, self._core.workloads.data.places
         damaged = places.damaged(plan.name, plan.instance)
         request = kept(core.store, core.key, plan.name, plan.spec_hash).request
-        if plan.lineage:
-            if damaged:
-                raise MoveRefused('; '.join(damaged))
-            return self._paths(plan.name, request), 0
-        if damaged and any(map(core.records.children, places.replaced(plan.name))):
-            # A person has put other data there, and must say what is right.
+        if damaged and (
+                plan.lineage or any(map(core.records.children, places.replaced(plan.name)))):
+            # If a person has put other data there, they must say what is right.
             raise MoveRefused('; '.join(damaged))
         if damaged:
             core.log.warning('workload %s: its copy starts as it is: %s', plan.name, damaged)
             return {}, 0
         copies, found = copies_of(core.store, plan.name), self._paths(plan.name, request)
-        if plan.target not in copies.hosts:
+        copy = copies.newest if plan.lineage else copies.hosts.get(plan.target)
+        if copy is None and not plan.lineage:
             raise MoveRefused(_UNKNOWN)
-        size = sum(map(core.records.disk_usage, found.values()))
-        lost = core.workloads.data.contents.loss(
-            plan.name, found.values(), size, copies.hosts[plan.target].good_size)
+        # On the target, emptied data would look right and replace the other copies.
+        lost = copy and core.workloads.data.contents.loss(
+            plan.name, found.values(), sum(map(core.records.disk_usage, found.values())),
+            copy.good_size)
         if lost:
             raise MoveRefused(lost)
-        return found, copies.hosts[plan.target].taken_at * 10 ** 6
+        return found, 0 if plan.lineage else copy.taken_at * 10 ** 6
 
     def _send(self, plan: MovePlan, paths: dict[int, str], since_ns: int) -> None:
         """Make the data of the target equal to that of this host.

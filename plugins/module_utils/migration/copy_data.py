@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import contextlib
 from dataclasses import replace
+from functools import partial
 
 from ..cluster.spec_store import kept
 from ..errors import EngineError, MoveRefused, NotMovable, RingfleetError, StoreError
@@ -142,7 +143,8 @@ class ArrivingData:
         elif self._watched.get(move.id) is None and (is_copied(plan) or plan.source_lives):
             parts = self._parts
             data, containers = data_in(kept(parts.store, parts.key, plan.name, plan.spec_hash).request), parts.workloads.inspect(copy.id)
-            self._watched.put(move.id, (plan.name, lambda: parts.workloads.data.runs(data, containers), parts.workloads.data.runs(data, containers)))
+            runs = partial(parts.workloads.data.runs, data, containers, with_readers=False)
+            self._watched.put(move.id, (plan.name, runs, runs()))
         elif move.source_step == state_machine.STOPPED:
             self._compare(move.id)
         return replace(copy, ran=True) if self._used.get(move.id) and not state_machine.committed(plan, row) else copy

@@ -139,7 +139,7 @@ class Planner:
             request = replace(request, reasons=request.reasons + ('it is %s, but failover ignores locks' % lock,))
         # The coordinator names the target if only some hosts have copies. A copy starts with its own image, but the newest data of a living host must not.
         copy = copies_of(parts.store, name).hosts.get(request.target) if request.target else None
-        copy = None if lives and copy and copy.spec_hash != row.spec_hash and not parts.giving_away.why_data_stays(row) else copy
+        copy = None if lives and copy and copy.spec_hash != row.spec_hash and parts.giving_away.can_send_data(row) else copy
         spec = kept(parts.store, parts.key, name, copy.spec_hash if copy is not None else row.spec_hash)
         # Without a copy, a living host sends its data.
         sent = parts.giving_away.own_data(row) if lives and copy is None and data_in(spec.request) else {}

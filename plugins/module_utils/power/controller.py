@@ -174,8 +174,7 @@ class PowerFencing:
         others, leavers = [each for each in core.members.hosts() if each.host != host], []
         for row in core.store.scan(WorkloadRow):
             if row.owner == host and row.exclusive and row.desired_state == RUNNING:
-                report = reports.get(row.name)
-                copies = copies_of(core.store, row.name).of_spec(row.spec_hash)
+                report, copies = reports.get(row.name), copies_of(core.store, row.name)
                 need = need_of(report, row.name, host, tuple(copies.usable(others, report)) or None)
                 leavers.append(
                     Leaver(need, row.priority, True, pinned(row, report, copies, others)))

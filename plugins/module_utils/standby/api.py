@@ -12,7 +12,6 @@ from ..cluster.lookups import row_of
 from ..cluster.standby_copies import ANY_AGE_S, all_copies, change_copies, copies_of
 from ..errors import MoveRefused
 from ..migration.standby_data import folder_of
-from ..model import WorkloadRow
 from ..rpc.registry import method, query
 
 
@@ -28,12 +27,10 @@ class StandbyApi:
     @query('standby.info')
     def standby_info(self):
         """All complete copies of data on other hosts. ``age_s``: how old the data is. ``usable``: whether a failover would start it."""
-        found, now, known = [], self._core.clock.wall(), all_copies(self._core.store)
-        rows = {row.name: row for row in self._core.store.scan(WorkloadRow)} if known else {}
+        found, now, rows, known = [], self._core.clock.wall(), self._core.reconciler.view.rows, all_copies(self._core.store)
         root = folder_of(self._core.engine) if known else ''
         for name, copies in sorted(known.items()):
             owner = rows[name].owner if name in rows else ''
-            copies = copies.of_spec(rows[name].spec_hash if owner else '')
             found.extend({'name': name, 'host': host, 'age_s': max(0, now - each.taken_at) // 1000, 'size': each.size, 'pause_ms': each.pause_ms,
                           'folder': posixpath.join(root, name, str(each.slot)),
                           'usable': now - each.taken_at <= copies.max_age_s * 1000 and not copies.flaw(each)}

@@ -21,6 +21,7 @@ from ..lib.notes import Notes
 from ..migration.copy_data import LARGEST_PROJECT
 from ..migration.standby_data import BUILD_FILES, copied_data, folder_of, next_slot, project_data, replaced
 from ..model import RUNNING, WorkloadRow
+from ..store.encryption import spec_hash
 from ..workloads.data import data_in
 from ..workloads.host_files import FOLDER, MISSING
 from .changed_copies import ChangedCopies
@@ -136,7 +137,8 @@ class StandbyCopier:
         newest = copies_of(parts.store, row.name).newest
         self._check_content(row.name, folders, expected, newest)
         project = self._project(request)
-        change_copies(parts.store, row.name, lambda copies: replace(copies, size=expected + self._size(project)))
+        deployment = _deployment(parts.key, kept(parts.store, parts.key, row.name, row.spec_hash))
+        change_copies(parts.store, row.name, lambda copies: replace(copies, size=expected + self._size(project), deployment=deployment))
         self._copy_project(backup, row, project)
         with self._quiescer.commands(containers), self._quiescer.snapshots(row.name) as take_snapshots:
             since_ns = self._copy_while_running(backup, row.instance, request, containers)
@@ -161,7 +163,7 @@ class StandbyCopier:
         # It may also have been emptied. Until it is recorded, the new copy does not replace the last one.
         self._check_content(row.name, folders, size, newest)
         self._record(workload, row, backup.host, last, StandbyCopy(0, next_slot(last), row.instance, row.spec_hash, taken_at, size, pause_ms, lineage,
-                                                                   parts.workloads.data.ancestry.of(row.name, lineage)))
+                                                                   parts.workloads.data.ancestry.of(row.name, lineage), deployment=deployment))
         parts.workloads.data.contents.record(row.name, folders)
 
     def _check_content(self, name, folders, size, newest):
@@ -223,7 +225,7 @@ class StandbyCopier:
             if (now.owner, now.instance, copies.hosts.get(host)) != (self._core.host, row.instance, last):
                 raise MoveRefused('another host has taken it over')
             number = 1 + max((each.number for each in copies.hosts.values()), default=0)
-            return StandbyCopies({**copies.hosts, host: replace(copy, number=number)}, standby_max_age_s(workload.labels), copies.size)
+            return StandbyCopies({**copies.hosts, host: replace(copy, number=number)}, standby_max_age_s(workload.labels), copies.size, copy.deployment)
 
         change_copies(self._core.store, row.name, change)
         self.taken.put((row.name, host), copy.taken_at)
@@ -253,6 +255,14 @@ class StandbyCopier:
             if workload.name in known and view.statuses.get(workload.name) == OURS and not standby_s(workload.labels):
                 change_copies(self._core.store, workload.name, lambda _copies: StandbyCopies())
         self.changed.check(known)
+
+
+def _deployment(key, spec):
+    """StandbyCopy.deployment of a Spec. Files do not count: a log in the folder of a project would keep it from failing over."""
+    containers = {each['name']: [sorted(each['config'].get('Env') or ()), each['config'].get('Entrypoint'), each['config'].get('Cmd')]
+                  for each in spec.request['containers']}
+    return spec_hash(key, {'containers': containers, 'images': sorted(list(each.layers) for each in spec.images.values()),
+                           'data': sorted(map(str, data_in(spec.request)))})
 
 
 def _key(row, backup):

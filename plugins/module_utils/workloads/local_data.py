@@ -180,17 +180,19 @@ class LocalData:
         if reason:
             raise EngineError(reason)
 
-    def runs(self, data, containers):
+    def runs(self, data, containers, with_readers=True):
         """{container: (whether it is up, when it was last started)} of all containers of this host that may change the Data of a workload.
 
-        :param containers: the inspected containers of the workload.
+        :param containers: the inspected containers of the workload. :param with_readers: whether those count that mount it only read-only.
         """
         mine, found = {each['Id'] for each in containers}, {}
         paths = [self._real(each.on_host(containers)) for each in data]
         for each in self._engine.containers():
             if each.id in mine or any(self._mounts(each, path) for path in paths):
-                state = self._engine.inspect(each.id)['State']
-                found[each.name] = (state['Status'] in UP, state.get('StartedAt', ''))
+                inspected = self._engine.inspect(each.id)
+                state, writable = inspected['State'], [one['Source'] for one in inspected.get('Mounts') or () if one.get('RW') and one.get('Source')]
+                if with_readers or any(_overlap(path, self._real(one)) for one in writable if one not in WIDE for path in paths):
+                    found[each.name] = (state['Status'] in UP, state.get('StartedAt', ''))
         return found
 
     def lost(self, name, data):

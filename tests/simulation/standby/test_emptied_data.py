@@ -10,7 +10,8 @@ from collections.abc import Callable
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.files.databases import SQLITE
-from simulator.fixtures.standby import copies, fail_over, fleet_with, new_fleet, read, write
+from simulator.engine_socket import stop_docker
+from simulator.fixtures.standby import LABELS, copies, fail_over, fleet_with, new_fleet, read, write
 from simulator.fleet import Fleet, SimulatedHost
 
 VOLUME, UPLOADS = "/var/lib/docker/volumes/rows/_data", "/var/lib/docker/volumes/uploads/_data"
@@ -177,3 +178,15 @@ def test_a_changed_copy_is_reported_and_not_replaced_by_emptied_data() -> None:
     fleet.run(400)
     assert (good(fleet), len(copies(fleet))) == ({"h2", "h3"}, 2)
     assert sum("somebody has changed the copy" in each for each in fleet["h1"].call("fleet.status")["problems"]) == 2
+
+
+def test_emptied_data_does_not_leave_a_host_without_docker_after_a_deployment() -> None:
+    fleet = with_database("sqlite")
+    fill(fleet["h1"], DATABASES["sqlite"][1])
+    binds = fleet["h1"].engine.inspect("db")["HostConfig"]["Binds"]
+    fleet["h1"].engine.remove_running("db")
+    fleet["h1"].engine.run("db", "db:1", {**LABELS, "version": "2"}, Binds=binds)
+    fleet.run(30)
+    stop_docker(fleet["h1"])
+    fleet.run(360)
+    assert (fleet.row("db").owner, good(fleet)) == ("h1", {"h2", "h3"})

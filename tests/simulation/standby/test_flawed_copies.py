@@ -9,7 +9,7 @@ import pytest
 from simulator.engine_socket import stop_docker
 from simulator.fake_images import image_of
 from simulator.fixtures.exclusive import power_off
-from simulator.fixtures.standby import LABELS, copies, fail_over, fleet_with, read, write
+from simulator.fixtures.standby import LABELS, copies, fail_over, fleet_with, new_fleet, read, write
 from simulator.fleet import Fleet
 
 
@@ -29,7 +29,7 @@ def updated() -> Fleet:
 
 def test_a_failover_does_not_undo_a_deployment_unasked(updated: Fleet) -> None:
     assert [each["usable"] for each in copies(updated)] == [False, False]
-    assert "before the last change of its containers" in str(updated["h2"].call("fleet.status")["problems"])
+    assert "before the last deployment" in str(updated["h2"].call("fleet.status")["problems"])
     power_off(updated["h1"])
     updated.run(240)
     assert updated.row("db").owner == "h1"
@@ -45,6 +45,18 @@ def test_the_newest_data_of_a_host_without_docker_starts_with_the_newest_image(u
     updated.run(300)
     host = fail_over(updated)
     assert (read(host), host.engine.inspect("db")["Config"]["Image"]) == ("row 2", "db:2")
+
+
+def test_an_edited_file_does_not_keep_an_application_from_failing_over() -> None:
+    fleet = new_fleet("/etc/db.conf:/etc/db.conf:ro")
+    fleet["h1"].host_files.edit("/etc/db.conf", "first")
+    fleet.run_until(lambda: len(copies(fleet)) == 2)
+    before, fleet["h1"].transfer.refuses = fleet.row("db").spec_hash, True
+    fleet["h1"].host_files.edit("/etc/db.conf", "second")
+    fleet.run_until(lambda: fleet.row("db").spec_hash != before, 90)
+    fleet.run(10)
+    power_off(fleet["h1"])
+    assert read(fail_over(fleet)) == "row 1"
 
 
 def damage(fleet: Fleet) -> str:

@@ -116,6 +116,14 @@ def test_a_one_off_container_on_the_target_ends_the_move(fleet, labels, is_remov
     assert 'an import' in h2.host_files.content.values()
 
 
+def test_a_backup_job_on_the_target_does_not_end_the_move(fleet):
+    def back_up():
+        if 'backup' not in [each.name for each in fleet['h2'].engine.containers()]:
+            fleet['h2'].engine.run('backup', 'db:1', {}, Binds=['/var/lib/docker/volumes:/volumes:ro'])
+
+    assert (move_while(fleet, back_up), fleet.row('shop').owner) == ('row 1', 'h2')
+
+
 def test_a_one_off_container_that_writes_during_the_move_is_noticed(fleet):
     """A scheduled "docker compose run --rm app import"."""
     h1, copies = fleet['h1'], []
