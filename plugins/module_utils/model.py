@@ -101,6 +101,7 @@ class HostLoad(FromDict):
     ``overloaded``: why it is overloaded. ``unjudged``: why there is no verdict now. ``problems``: what is wrong. ``states``: {workload: not running}.
     ``rehearsed``, ``shared``: numbers for store/host_values.py, 0 for none. ``addresses``: others than in its HostRow. ``tunnel_key``: its public key.
     ``replicas``: {application: revision} of the ReplicaSets that it has just written. ``fence_agent``: a number like ``shared``.
+    ``refuses_tunnel``: because of its firewall rules, it accepts neither pings nor published ports from the tunnel.
     """
     cpu_capacity: float = 0.0
     cpu_used: float = 0.0
@@ -123,6 +124,7 @@ class HostLoad(FromDict):
     tunnel_key: str = ''
     replicas: dict = field(default_factory=dict)
     fence_agent: int = 0
+    refuses_tunnel: bool = False
 
     @property
     def cpu_free(self):

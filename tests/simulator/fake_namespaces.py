@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+from contextlib import AbstractContextManager, nullcontext
+
 from ansible_collections.ringfleet.core.plugins.module_utils.shared_networks.way import Rules
 
 
@@ -22,6 +24,11 @@ class FakeNamespaces:
     def end_unused(self, pid: int) -> None:
         """Simulated containers have no connections, so this only notes the process."""
         self.ended.append(pid)
+
+    @staticmethod
+    def muted(_address: str) -> AbstractContextManager[None]:
+        """No helper refuses anything."""
+        return nullcontext()
 
     def apply(self, pid: int, rules: Rules, port: int, address: str) -> None:
         """Like shared_networks.namespaces.Namespaces."""

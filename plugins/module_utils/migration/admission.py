@@ -117,6 +117,8 @@ def reasons_against(parts, reservations, plan, request, leftovers):
     """
     found = [*reasons_to_decline(plan, reservations.capacity(leftovers)), *parts.workloads.conflicts(request),
              *parts.shared_networks.conflicts(plan.name, plan.source)]
+    # In a failover, the application is down and has nothing to lose.
+    found.extend(parts.shared_networks.cut_off(plan.name, plan.source) if plan.mode != FAILOVER else ())
     found.extend('%s has no address %s, on which a port is published: publish it on all addresses' % (parts.host, address)
                  for address in sorted({port.rpartition(':')[0] for port in plan.ports}) if not parts.mesh.has_address(address))
     for name, image in sorted(plan.images.items()) if plan.mode == FAILOVER and not plan.source_lives else ():

@@ -47,7 +47,8 @@ def install(core):
     core.metrics.watch(lambda: _gauges(core))
     core.api.add('load.host', lambda: replace(core.load.host(), problems=core.own_problems.for_heartbeat(), states=states_of(core),
                                               rehearsed=core.rehearsal.number, shared=core.shared_networks.number, addresses=core.tunnel.addresses,
-                                              tunnel_key=core.tunnel.key, replicas=core.replicas.sets.announced(), fence_agent=core.fence_agents.number))
+                                              tunnel_key=core.tunnel.key, replicas=core.replicas.sets.announced(), fence_agent=core.fence_agents.number,
+                                              refuses_tunnel=core.tunnel.refuses))
     core.api.add('load.reports', core.load.reports)
 
 

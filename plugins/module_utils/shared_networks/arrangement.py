@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import io
 from collections.abc import Callable, Collection, Container, Iterable
+from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass, replace
 from ipaddress import IPv4Address
 from typing import Any
@@ -47,9 +48,12 @@ class Arrangement:
 
     :param engine: engine.interface.Engine. :param apply: (pid, Rules), as Namespaces.apply.
     :param address_lock: keeps containers with fixed addresses from starting.
+    :param muted: as Namespaces.muted.
     """
 
-    def __init__(self, engine: Any, apply: Callable[[int, Rules], None], address_lock: Any) -> None:
+    def __init__(self, engine: Any, apply: Callable[[int, Rules], None], address_lock: Any,
+                 muted: Callable[[str], AbstractContextManager[None]]) -> None:
+        self._muted = muted
         self._address_lock = address_lock
         self._engine = engine
         self._apply = apply
@@ -115,7 +119,8 @@ class Arrangement:
         # Docker gives out the lowest free address. Other containers fill the gaps below it.
         fillers, found = [], None
         for number in range(_MOST_GAPS + len(reserved)):
-            made = self._start(helper.request)
+            with self._muted(helper.address) if helper.address else nullcontext():
+                made = self._start(helper.request)
             address = address_of(made, helper.network)
             if helper.may_have(address, reserved):
                 found = made

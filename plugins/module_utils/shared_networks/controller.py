@@ -23,7 +23,7 @@ from .arrangement import Arrangement
 from .bookkeeper import Bookkeeper
 from .layout import Layout
 from .memory import Known, Memory
-from .plan import Ambassador, Book, ambassadors, calls_nobody, conflicts
+from .plan import Ambassador, Book, ambassadors, calls_nobody, conflicts, cut_off
 from .way import most_hosts
 
 # Everything is compared again after this time, in case somebody has removed a helper. Earlier while
@@ -51,7 +51,7 @@ class SharedNetworks:
         self._books = Bookkeeper(core, books)
         self._arrangement = Arrangement(core.engine, partial(
             core.namespaces.apply, port=core.settings.tunnel_port, address=core.me.address),
-            core.workloads.address_lock)
+            core.workloads.address_lock, core.namespaces.muted)
         # Moves prepare their departure on threads of their own.
         self._lock = core.lock()
         self._memory = Memory(core.records)
@@ -80,6 +80,10 @@ class SharedNetworks:
         """
         books = {**self._books.others(), self._core.host: self._books.mine or Book()}
         return conflicts(application, source, self._core.host, books)
+
+    def cut_off(self, application: str, source: str) -> list[str]:
+        """Which of its neighbours an application would lose on this host. Arguments as above."""
+        return cut_off(application, source, self._core.tunnel.blocked(), self._books.others())
 
     def run(self) -> None:
         """Do what has to be done after a change. Raises as the store and the engine do."""

@@ -8,11 +8,13 @@ from __future__ import annotations
 import re
 import sys
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager
 from ipaddress import ip_address, ip_network
 
 from ..networking.commands import Commands
 from . import tickle, unused
-from .way import DEVICE, Rules
+from .way import DEVICE, UNMUTE, Rules, mute
 
 _PROGRAMS = Commands('nftables, iproute2, conntrack and util-linux')
 # A client that has just connected gets this time to send its request.
@@ -51,6 +53,17 @@ class Namespaces:
                 _PROGRAMS.execute(*_inside(pid, *unused.kill(*still)))
         finally:
             _run(*_inside(pid, 'nft', '-f', '-'), text=unused.UNBLOCK)
+
+    @staticmethod
+    @contextmanager
+    def muted(address: str) -> Iterator[None]:
+        """Surrounds the start of a helper at an address that clients already use (way.mute)."""
+        # Both fail if the kernel cannot filter bridges. The helper must start all the same.
+        _PROGRAMS.execute('nft', '-f', '-', text=mute(address))
+        try:
+            yield
+        finally:
+            _PROGRAMS.execute('nft', '-f', '-', text=UNMUTE)
 
     def apply(self, pid: int, rules: Rules, port: int, address: str) -> None:
         """Apply the rules of a container.

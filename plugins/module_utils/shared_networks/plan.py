@@ -19,6 +19,8 @@ from ..from_dict import FromDict
 from .endpoints import Endpoint
 
 _NAME_TAKEN = 'name %s on network %s belongs to container %s there'
+_CUT_OFF = ('network %s is shared with container %s, and the tunnel to its host %s is blocked: '
+            'open its UDP ports')
 _ADDRESS_TAKEN = 'address %s on network %s belongs to container %s there'
 
 
@@ -168,6 +170,16 @@ def calls_nobody(application: str, books: Iterable[Book]) -> bool:
     return any(each.is_routed for each in own) and all(
         each.is_only_client for each in endpoints
         if each.network in networks and each.application != application)
+
+
+def cut_off(application: str, source: str, blocked: Container[str],
+            books: Mapping[str, Book]) -> list[str]:
+    """What an application would lose on a host from which the tunnel to some hosts is blocked."""
+    reached = _reached(source, {application}, books)
+    networks = {each.network for _host, each in reached if each.application == application}
+    found = {host: each for host, each in reached if host in blocked and each.running
+             if each.network in networks and each.application != application}
+    return [_CUT_OFF % (each.network, each.container, host) for host, each in sorted(found.items())]
 
 
 def conflicts(application: str, source: str, target: str, books: Mapping[str, Book]) -> list[str]:

@@ -157,6 +157,26 @@ _CLOSE = '''
 _NEW = 'iif != lo tcp flags & (syn | ack) == syn %s'
 
 
+UNMUTE = removal('ringfleet_keeper', ('bridge',))
+_MUTE = '''table bridge ringfleet_keeper {
+  set muted { type ipv4_addr; flags timeout; elements = { %s timeout 30s } }
+  chain mute {
+    type filter hook prerouting priority 0;
+    ip saddr @muted tcp flags == rst | ack drop;
+  }
+}
+'''
+
+
+def mute(address: str) -> str:
+    """Rules of the host that drop the refusals of a helper while it starts with this address.
+
+    Docker before version 28 connects a container before it sets AMBASSADOR_TTL. If the watcher is
+    killed before it loads UNMUTE, the rules lose their effect after 30 s.
+    """
+    return UNMUTE + _MUTE % address
+
+
 def receiver(addresses: Sequence[str], closed: bool = False, withdrawn: bool = False,
              refusing: Sequence[str] = ()) -> Rules:
     """A container takes packets to its fleet addresses, one for each shared network.

@@ -25,6 +25,8 @@ _PERIOD_S = 1.0
 _AGAIN_S = 20.0
 # Rounds of pings after which a closed path is a problem. A host may just be starting.
 _LONG = 60
+# The same for a host that is well. By then, both hosts have each other's keys.
+_BLOCKED = 15
 # Bytes that the tunnel adds to each packet, by the version of IP between the hosts, and those that
 # its encryption adds.
 _ADDED = {4: 50, 6: 70}
@@ -80,6 +82,8 @@ class Tunnel:
         self._targets: dict[str, int] = {}
         # {target: Path}, empty before the first round of pings.
         self._paths: dict[str, Path] = {}
+        # {host that is well: rounds in a row in which none of its addresses has answered}
+        self._unanswered: dict[str, int] = {}
         self._interfaces: tuple[str, ...] = ()
         # Bytes of the largest packet that passes through the tunnel.
         self.mtu = _LEAST
@@ -140,6 +144,15 @@ class Tunnel:
                        'so %s. Open port%s %s between them, or set ringfleet_tunnel_port to 0'
                        % (listed(closed), self.mtu, seen, 's' * (len(ports) - 1), listed(ports)))
 
+    @property
+    def refuses(self) -> bool:
+        """Whether this host answers no pings on purpose. Shared networks work all the same."""
+        return bool(self._filtered)
+
+    def blocked(self) -> set[str]:
+        """The hosts that are well, but which nothing reaches through the tunnel."""
+        return {host for host, rounds in self._unanswered.items() if rounds >= _BLOCKED}
+
     def _is_closed(self, peer: Peer) -> bool:
         return any(path.age >= _LONG and not path.is_open
                    for address, path in self._paths.items() if address in peer.addresses)
@@ -198,6 +211,10 @@ class Tunnel:
         if answered is None:
             return []
         self._paths = {each: after(before.get(each), each in answered) for each in self._targets}
+        silent = [each.host for each in self._peers if not answered.intersection(each.addresses)]
+        troubled = self._fleet.troubled() if silent else ()
+        self._unanswered = {host: self._unanswered.get(host, 0) + 1
+                            for host in silent if host not in troubled}
         closed = {each for each, path in self._paths.items()
                   if not path.is_open and each in before and before[each].is_open}
         return [each for each in self._peers if closed.intersection(each.addresses)]

@@ -40,6 +40,22 @@ def owner_after_request(fleet, name, target):
     return fleet.row(name).owner
 
 
+def test_an_application_does_not_leave_its_database_behind_a_blocked_tunnel(fleet):
+    run_with_data(fleet, "h1", "postgres")
+    run(fleet, "h1", "wiki", labels=MANAGED)
+    fleet["h2"].tunnel.blocked = {"h1"}
+    fleet.run(25)
+    assert owner_after_request(fleet, "wiki", "h2") == "h1"
+    assert "the tunnel to its host h1 is blocked" in next(iter(fleet.tables.moves.values())).source_note
+    move(fleet, "wiki", "h3")
+    assert owner_after_request(fleet, "wiki", "h2") == "h3"
+    fleet["h2"].tunnel.blocked = set()
+    # Such firewall rules close the tunnel only for published ports.
+    fleet["h1"].tunnel.filters = {"eth0"}
+    fleet.run(45)
+    assert owner_after_request(fleet, "wiki", "h2") == "h2"
+
+
 def test_an_application_never_meets_the_database_of_another_host_by_the_same_name(fleet):
     for host, application in (("h1", "wiki"), ("h2", "blog")):
         run_with_data(fleet, host, "postgres")
