@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Published ports, names on shared networks and moves beside Docker Swarm, and beside ufw and firewalld with only the ports of the fleet open."""
+"""Published ports, names on shared networks and moves beside Docker Swarm and networkd, and beside ufw and firewalld with only the ports of the fleet open."""
 
 from __future__ import annotations
 
@@ -27,6 +27,7 @@ FIREWALLS = {
         f"--add-port={each}/udp" for each in UDP)]) + " && systemctl start firewalld && systemctl restart docker",
         "firewall-cmd --reload", "systemctl stop firewalld"),
 }
+NETWORKD = "/etc/systemd/network"
 # The packages must not start before they know the ports.
 INSTALL = "apt-get -q update && systemctl mask {0} && apt-get -qy install --no-install-recommends {0} && systemctl unmask {0}"
 
@@ -96,3 +97,22 @@ def test_the_fleet_and_an_overlay_network_of_swarm_work_at_the_same_time(fleet: 
         server = ends[1].inspect(f"{overlay}-{ends[1].name}")
         url = f"http://{server['NetworkSettings']['Networks'][overlay]['IPAddress']}/cgi-bin/where"
         assert inside(ends[0], f"{overlay}-{ends[0].name}", "curl", "-sS", "-m", "9", url) == server["Id"][:12]
+
+
+@pytest.mark.on_demand
+def test_networkd_leaves_the_routes_of_the_tunnel_alone(fleet: Fleet, name: str, client: str) -> None:
+    """It removes routing rules that it does not know, as the one of this test shows. The watcher would restore its own."""
+    host, link = fleet[2], "rflab-networkd"
+    wait_until_reached(fleet, name, client)
+    with ExitStack() as stack:
+        stack.callback(fleet.wait_until_alive)
+        stack.callback(host.sh, "systemctl", "start", "ringfleet-watcher")
+        stack.callback(host.sh, "sh", "-c", f"systemctl stop systemd-networkd.socket systemd-networkd; ip link delete {link}; rm {NETWORKD}/{link}.network")
+        host.sh("sh", "-c", f"systemctl stop ringfleet-watcher && ip link add {link} type bridge && ip rule add pref 5300 fwmark 1 table 99")
+        host.sh("sh", "-c", f"cat > {NETWORKD}/{link}.network", text=f"[Match]\nName={link}\n[Network]\nConfigureWithoutCarrier=yes\nAddress=192.0.2.1/30\n")
+        # networkd waits until udev knows an interface, and the lab has no udev.
+        stack.callback(host.sh, "sh", "-c", "rm /run/udev/data/n*")
+        host.sh("sh", "-c", "mkdir -p /run/udev/data; for each in $(cat /sys/class/net/*/ifindex); do echo I:1 > /run/udev/data/n$each; done")
+        host.sh("systemctl", "restart", "systemd-networkd")
+        fleet.until(lambda: "lookup 99" not in host.sh("ip", "rule"), "networkd to remove foreign rules")
+        assert (set(seen(fleet)), ask(host, client, "wiki")) == ({CLIENT}, fleet.row(name)["instance"][:12])

@@ -151,6 +151,7 @@ def test_ports_of_others_are_left_alone(fleet, name, port):
 def test_a_port_answers_programs_and_containers_of_every_host(fleet, name, port):
     fleet[1].run(name, '-p', '%d:80' % port)
     fleet.wait_for_adoption(name)
+    fleet.move(name, fleet[3])
     wait_for_answers(fleet, name, addresses(fleet), port)
     copy = fleet.row(name)['instance'][:12]
     for host in fleet.hosts:

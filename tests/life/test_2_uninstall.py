@@ -34,7 +34,8 @@ def test_a_container_keeps_running_while_its_fleet_is_uninstalled_and_replaced(f
         assert 'ringfleet' not in host.sh('systemctl', 'list-units', '--all', '--no-legend', 'ringfleet-*')
         assert 'ringfleet' not in host.sh('getent', 'passwd')
         assert 'ringfleet' not in host.docker('ps', '-a', '--format', '{{.Names}}') + host.docker('images', '--format', '{{.Repository}}')
-        assert '7253' not in host.sh('sh', '-c', 'ip rule; ip -6 rule')
+        assert 'lookup 725' not in host.sh('sh', '-c', 'ip rule; ip -6 rule')
+        assert host.sh('cat', '/proc/sys/net/ipv4/conf/all/route_localnet').strip() == '0'
         assert 'ringfleet' not in host.sh('sh', '-c', 'nft list tables; iptables-save; ip6tables-save; ip link; ip route show table all')
     after = fleet[1].inspect(name)
     assert (after['Id'], after['State']['StartedAt'], after['HostConfig']['RestartPolicy']) == (
