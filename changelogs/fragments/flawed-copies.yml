@@ -1,5 +1,7 @@
 ---
 bugfixes:
-  - Standby copies - a failover no longer undoes a deployment by starting a copy of the former version, and no longer starts a copy that somebody has changed. ``ringfleet use-copy`` starts either one.
+  - Standby copies - a failover no longer undoes a deployment by starting a copy of the former version,
+    and no longer starts a copy that somebody has changed.
+    ``ringfleet use-copy`` starts either one.
   - Moves - a move is aborted if another container starts with its data on the target host, for example through ``docker compose run``.
   - Moves - a project is not moved if Compose has built its images from a folder that is too large to follow it.
