@@ -4,4 +4,5 @@ bugfixes:
     and no longer starts a copy that somebody has changed.
     ``ringfleet use-copy`` starts either one.
   - Moves - a move is aborted if another container starts with its data on the target host, for example through ``docker compose run``.
+  - Moves - an application no longer starts with other data if a disk is mounted over its new copy during the move.
   - Moves - a project is not moved if Compose has built its images from a folder that is too large to follow it.

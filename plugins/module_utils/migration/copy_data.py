@@ -124,9 +124,9 @@ def check_project(parts, request, containers):
 
 
 class ArrivingData:
-    """Notices other containers that start with data while it arrives on this host, such as those of "docker compose run".
+    """Notices what happens to data while it arrives on this host: "docker compose run" starts a container with it, or a disk is mounted over it.
 
-    The last copy would not undo their changes, because it skips what has not changed on the source.
+    The last copy would not undo such changes, because it skips what has not changed on the source.
 
     :param parts: migration.context.Context.
     """
@@ -148,6 +148,13 @@ class ArrivingData:
         elif move.source_step == state_machine.STOPPED:
             self._compare(move.id)
         return replace(copy, ran=True) if self._used.get(move.id) and not state_machine.committed(plan, row) else copy
+
+    def check_places(self, plan, action, copy):
+        """:raises EngineError: an Action would commit or start a Copy whose data is gone or replaced since it arrived, for example by a late mount."""
+        if action.name in (state_machine.COMMIT, state_machine.START) and plan.data and not copy.ran:
+            found = self._parts.workloads.data.places.damaged(plan.name, copy.id)
+            if found:
+                raise EngineError('on %s, %s' % (self._parts.host, '; '.join(found)))
 
     def is_waiting(self):
         """Whether data is arriving."""

@@ -4,6 +4,7 @@
 """The target's side of a move: admits the workload, gets the image, creates and compares the copy, commits, and reports its health."""
 from __future__ import annotations
 
+import contextlib
 import json
 from dataclasses import replace
 
@@ -66,6 +67,7 @@ class Target:
         if act is None:
             return action
         try:
+            self.arriving.check_places(plan, action, copy)
             waits = act(plan, row, move, copy, action.reason)
         except (StoreError, EngineUnavailable):
             # The fault is not the workload's, so the move does not fail. The next pass tries again.
@@ -272,14 +274,13 @@ class Target:
         """Remove a copy and its placement, unless the workload's row names the copy."""
         parts = self._parts
         if copy.state != 'absent' and not (row is not None and row.owner == parts.host and row.instance == copy.id):
-            try:
+            is_unused = not copy.ran and not parts.workloads.data.places.damaged(plan.name, copy.id)
+            with contextlib.suppress(NoSuchContainer):  # Already removed.
                 parts.workloads.stop(copy.id)
                 parts.workloads.remove(copy.id)
-                if not copy.ran:
+                if is_unused:
                     # The garbage collector deletes its data when the source has confirmed that it still has the original.
                     parts.workloads.data.aside.mark_unused(copy.id, plan.id)
-            except NoSuchContainer:
-                pass  # Already removed.
         if row is None or row.owner != parts.host:
             self._drop_placement(plan, {copy.id, move.instance, ''})
 

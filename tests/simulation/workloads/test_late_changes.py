@@ -116,6 +116,26 @@ def test_a_one_off_container_on_the_target_ends_the_move(fleet, labels, is_remov
     assert 'an import' in h2.host_files.content.values()
 
 
+@pytest.mark.parametrize('after_commit', [False, True])
+def test_a_disk_that_is_mounted_over_the_new_copy_ends_the_move(fleet, after_commit, monkeypatch):
+    files, announce = fleet['h2'].host_files, fleet['h2'].watcher.shared_networks
+    files.write('/disk/rows', 'old rows')
+    # In the simulator, a folder needs a file.
+    create = fleet['h2'].engine.create_volume
+    monkeypatch.setattr(fleet['h2'].engine, 'create_volume', lambda request: (create(request), files.write(ROWS, '')))
+
+    def mount(*_name):
+        if '/disk/rows' in files.content:
+            files.rename(VOLUME, '/hidden')
+            files.rename('/disk', VOLUME)
+
+    monkeypatch.setattr(announce, 'announce_owner', mount)
+    assert move_while(fleet, (lambda: None) if after_commit else mount) == 'row 1'
+    assert (fleet.row('shop').owner, set(states(fleet['h1']).values())) == ('h1', {'running'})
+    fleet.run(130)
+    assert 'old rows' in files.content.values()
+
+
 def test_a_backup_job_on_the_target_does_not_end_the_move(fleet):
     def back_up():
         if 'backup' not in [each.name for each in fleet['h2'].engine.containers()]:
