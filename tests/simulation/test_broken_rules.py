@@ -227,6 +227,8 @@ def empty_volume_after_a_lost_disk(patch):
 
 def deletion_without_proof(patch):
     """All old data is deleted a few seconds after it was put aside."""
+    # Otherwise most seeds end before a host that has returned puts its data aside.
+    patch.setattr('simulator.seeded.run.SETTLED_FOR_S', 110)
     patch.setattr(ProvenDeletion, '_proof', lambda self, ident, known: 1 << 40)
     listed = Aside.listed
     patch.setattr(Aside, 'listed', lambda self: {ident: {'sealed': {'move': '', 'at_ns': 1 << 62}, **known} for ident, known in listed(self).items()})
