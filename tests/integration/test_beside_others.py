@@ -101,7 +101,7 @@ def test_the_fleet_and_an_overlay_network_of_swarm_work_at_the_same_time(fleet: 
 
 @pytest.mark.on_demand
 def test_networkd_leaves_the_routes_of_the_tunnel_alone(fleet: Fleet, name: str, client: str) -> None:
-    """It removes routing rules that it does not know, as the one of this test shows. The watcher would restore its own."""
+    """networkd removes unknown routing rules, such as the test's own. The watcher is stopped so that it cannot restore any."""
     host, link = fleet[2], "rflab-networkd"
     wait_until_reached(fleet, name, client)
     with ExitStack() as stack:

@@ -52,7 +52,7 @@ class StandbyCopy(FromDict):
 class StandbyCopies(FromDict):
     """``hosts``: {host: StandbyCopy}. ``max_age_s``: a failover does not use older copies. ``size``: bytes that the next copy will need.
 
-    ``deployment``: the present one, as in StandbyCopy. A copy starts with its own specification, so the copy of another one would undo a deployment.
+    ``deployment``: the current StandbyCopy.deployment. A copy starts with its own specification, so an older copy would undo a deployment.
     """
     hosts: dict = field(default_factory=dict)
     max_age_s: int = 0
@@ -118,8 +118,9 @@ class StandbyCopies(FromDict):
         if not self.hosts:
             return '; '.join(data)
         newest = self.newest
-        if self.flaw(newest):
-            return 'the newest copy of its data does not count: %s (to start it anyway: ringfleet use-copy)' % self.flaw(newest)
+        flaw = self.flaw(newest)
+        if flaw:
+            return 'the newest copy of its data does not count: %s (to start it anyway: ringfleet use-copy)' % flaw
         if _age_s(newest, report) <= self.max_age_s:
             return 'the hosts with copies of its data are down: %s' % ', '.join(sorted(self.hosts))
         return 'the newest copy of its data is %d min old, and ringfleet.standby.max_age allows %d min (to start it anyway: ringfleet use-copy)' % (

@@ -68,7 +68,7 @@ def connect(url: str, timeout_s: float | None) -> Any:
 
 
 class DaemonInfo:
-    """Remembers the answers of "docker version" and "docker info" until Docker restarts. Docker
+    """Caches the output of "docker version" and "docker info" until Docker restarts. Docker
     runs several programs for each of them.
 
     :param ask: returns both answers.
@@ -90,7 +90,7 @@ class DaemonInfo:
 
     @contextmanager
     def same_process(self) -> Iterator[None]:
-        """Surrounds a connection that ends with the daemon. Answers are remembered only in it."""
+        """Enable the cache for the lifetime of a connection that ends when Docker stops."""
         self._known = []
         try:
             yield

@@ -161,7 +161,7 @@ class ArrivingData:
         return bool(self._watched.all())
 
     def started(self, labels):
-        """Look at once at a container that has started, because "docker run --rm" removes it soon."""
+        """Check a started container immediately, because "docker run --rm" removes it soon."""
         for ident, (name, _runs, _before) in self._watched.all().items():
             if labels.get(LABEL_PROJECT) == name:
                 self._used.put(ident, True)

@@ -101,12 +101,12 @@ class SharedNetworks:
 
     @contextmanager
     def starting(self, application: str, may_be_first: bool) -> Iterator[Callable[[], None]]:
-        """Surrounds the creation and start of a replica. Call the result between the two.
+        """Wraps the creation and start of a replica. Call the yielded function between the two.
 
         Helpers take seconds to create. If the replica does not need them for its start, they are
         created afterwards, while it becomes healthy. Raises as ``run`` does.
 
-        :param may_be_first: whether that order is allowed.
+        :param may_be_first: whether the replica may start before the helpers.
         """
         if not may_be_first or not calls_nobody(application, self._books.others().values()):
             yield partial(self.arrive, application)

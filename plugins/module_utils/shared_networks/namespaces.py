@@ -57,8 +57,8 @@ class Namespaces:
     @staticmethod
     @contextmanager
     def muted(address: str) -> Iterator[None]:
-        """Surrounds the start of a helper at an address that clients already use (way.mute)."""
-        # Both fail if the kernel cannot filter bridges. The helper must start all the same.
+        """Drop TCP resets from an address while a helper starts there (way.mute)."""
+        # Both commands fail if the kernel cannot filter bridges. The helper must still start.
         _PROGRAMS.execute('nft', '-f', '-', text=mute(address))
         try:
             yield

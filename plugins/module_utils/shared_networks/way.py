@@ -169,7 +169,7 @@ _MUTE = '''table bridge ringfleet_keeper {
 
 
 def mute(address: str) -> str:
-    """Rules of the host that drop the refusals of a helper while it starts with this address.
+    """Host rules that drop the TCP resets of a helper while it starts at this address.
 
     Docker before version 28 connects a container before it sets AMBASSADOR_TTL. If the watcher is
     killed before it loads UNMUTE, the rules lose their effect after 30 s.

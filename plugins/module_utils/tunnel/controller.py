@@ -25,7 +25,7 @@ _PERIOD_S = 1.0
 _AGAIN_S = 20.0
 # Rounds of pings after which a closed path is a problem. A host may just be starting.
 _LONG = 60
-# The same for a host that is well. By then, both hosts have each other's keys.
+# Unanswered rounds after which a healthy host counts as blocked. Exchanging keys takes less time.
 _BLOCKED = 15
 # Bytes that the tunnel adds to each packet, by the version of IP between the hosts, and those that
 # its encryption adds.
@@ -82,7 +82,7 @@ class Tunnel:
         self._targets: dict[str, int] = {}
         # {target: Path}, empty before the first round of pings.
         self._paths: dict[str, Path] = {}
-        # {host that is well: rounds in a row in which none of its addresses has answered}
+        # {healthy host: rounds in a row in which none of its addresses has answered}
         self._unanswered: dict[str, int] = {}
         self._interfaces: tuple[str, ...] = ()
         # Bytes of the largest packet that passes through the tunnel.
@@ -146,11 +146,11 @@ class Tunnel:
 
     @property
     def refuses(self) -> bool:
-        """Whether this host answers no pings on purpose. Shared networks work all the same."""
+        """Whether this host drops pings because of its firewall rules. Shared networks work."""
         return bool(self._filtered)
 
     def blocked(self) -> set[str]:
-        """The hosts that are well, but which nothing reaches through the tunnel."""
+        """The healthy hosts that cannot be reached through the tunnel."""
         return {host for host, rounds in self._unanswered.items() if rounds >= _BLOCKED}
 
     def _is_closed(self, peer: Peer) -> bool:

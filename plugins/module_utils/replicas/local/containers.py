@@ -101,7 +101,7 @@ class Containers:
                 if not images.is_here(core.engine, name, image.id, image.layers):
                     raise EngineError('The image %s is gone' % name)
             core.workloads.replicated.add(self._name)
-            # A replica that is created again may have failed for lack of a name.
+            # A recreated replica waits for the helpers: it may have failed to resolve a name.
             with core.shared_networks.starting(self._name, replica.state == PLANNED) as created:
                 ident = core.workloads.create(spec.request, _MADE + str(replica.revision))
                 created()
