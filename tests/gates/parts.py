@@ -19,7 +19,7 @@ _USUAL, _EXTENDED = "not extended and not on_demand", "extended and not on_deman
 EARLY = (
     Part("gates", "rules of this repository", pytest("tests/gates")),
     Part("lint", "yamllint, ansible-lint (production)", lint.ansible),
-    Part("python", "ruff and mypy on new files", newer_files.run),
+    Part("python", "ruff, mypy and flake8 on new files", newer_files.run),
     Part("shell", "shellcheck", lint.shell),
     Part("changelog", "changelog fragments", lint.changelog),
 )

@@ -45,11 +45,11 @@ class ChangedCopies:
             # New data repairs a copy.
             if at_ns is None or arrived_since(parts, name, at_ns):
                 at_ns = self._now_ns()
-            elif (not is_changed and self._is_changed(folder, at_ns)
-                  and not arrived_since(parts, name, at_ns)):
-                is_changed = True
-                change_copies(parts.store, name,
-                              partial(StandbyCopies.marked_changed, host=parts.host, copy=copy))
+            elif not is_changed and self._is_changed(folder, at_ns):
+                is_changed = not arrived_since(parts, name, at_ns)
+                if is_changed:
+                    change_copies(parts.store, name,
+                                  partial(StandbyCopies.marked_changed, host=parts.host, copy=copy))
             if is_changed:
                 problems.append(_PROBLEM % (name, folder))
             since[folder] = at_ns

@@ -40,9 +40,9 @@ class _Fleet:
 
     def troubled(self) -> Collection[str]:
         silent = (row.host for row in self.hosts() if not self._core.detector.judgement(row).alive)
-        return {*silent, *(host for host, heartbeat in self._heartbeats()
-                           if heartbeat.load.refuses_tunnel
-                           or any(OWN_PROBLEM in text for text in heartbeat.load.problems))}
+        loads = ((host, heartbeat.load) for host, heartbeat in self._heartbeats())
+        return {*silent, *(host for host, load in loads if load.refuses_tunnel or any(
+            OWN_PROBLEM in text for text in load.problems))}
 
     def _heartbeats(self) -> Iterable[tuple[str, Any]]:
         found = ((row.host, self._core.heartbeats.heartbeat_of(row.host)) for row in self.hosts())
