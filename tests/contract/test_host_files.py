@@ -28,6 +28,10 @@ class RealFiles:
         with open(path, 'w', encoding='utf-8') as stream:
             stream.write(text)
 
+    def restore(self, path, text):
+        self.write(path, text)
+        os.utime(path, (10 ** 9, 10 ** 9))
+
     def read(self, path):
         with open(path, encoding='utf-8') as stream:
             return stream.read()
@@ -46,6 +50,10 @@ class FakeFiles:
     def write(self, path, text):
         self.time.pass_(0.01)
         self.files.write(path, text)
+
+    def restore(self, path, text):
+        self.time.pass_(0.01)
+        self.files.restore(path, text)
 
     def read(self, path):
         return self.files.content[path]
@@ -227,3 +235,24 @@ def test_a_disk_without_reflinks_takes_no_snapshots(tmp_path):
         host.write(folder + '/data/rows', 'row 1')
         assert not host.files.snapshot(folder + '/data', folder + '/snapshots/1/data')
         assert host.files.children(folder + '/snapshots/1') == []
+
+
+def test_a_restored_file_has_older_content_than_its_creation(host, folder):
+    def now_ns():
+        # The kernel's clock for files advances only every few milliseconds.
+        time.sleep(0.02)
+        host.write(folder + '/clock-%d' % len(host.files.children(folder)), '')
+        time.sleep(0.02)
+        return host.files.created_ns(folder + '/clock-%d' % (len(host.files.children(folder)) - 1))
+
+    host.restore(folder + '/conf/before', 'old')
+    from_ns = now_ns()
+    host.write(folder + '/conf/new', 'new')
+    host.write(folder + '/conf/app.conf', 'edited')
+    unrestored_ns = now_ns()
+    host.restore(folder + '/conf/a b ü', 'old')
+    to_ns = now_ns()
+    host.restore(folder + '/conf/after', 'old')
+    assert host.files.restored_file(folder, from_ns, unrestored_ns) == ''
+    assert host.files.restored_file(folder, from_ns, to_ns) == folder + '/conf/a b ü'
+    assert (host.files.restored_file(folder + '/gone', from_ns, to_ns), host.files.created_ns(folder + '/gone')) == ('', 0)

@@ -11,11 +11,14 @@ import json
 import os
 import time
 from collections.abc import Generator, Iterable
+from pathlib import Path
 
 import pytest
 
 # Names the file to which each test that passes adds a line: [its id, CPU seconds, "module:line" of each probe that it has reached].
 VARIABLE = "MUTANTS_REACHED"
+# Names a file with the ids of the tests to run, in their order. An error may remove some, because they are generated from a run of the product.
+CHOSEN = "MUTANTS_CHOSEN"
 # Programs that a test starts do not have this plugin.
 _PROBE = "getattr(__import__('builtins'), 'mutants_reached', id)(%r)"
 _FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef)
@@ -41,6 +44,14 @@ def probed(source: str, module: str, lines: Iterable[int]) -> str:
     return ast.unparse(tree) + "\n"
 
 
+@pytest.hookimpl(trylast=True)
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    """Keep only the chosen tests."""
+    if CHOSEN in os.environ:
+        known = {each.nodeid: each for each in items}
+        items[:] = [known[each] for each in json.loads(Path(os.environ[CHOSEN]).read_text(encoding="utf-8")) if each in known]
+
+
 def pytest_runtest_logreport(report: pytest.TestReport) -> None:
     """A test that fails without any error must not count as having noticed one."""
     if not report.passed:
@@ -54,7 +65,7 @@ def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, object, object
     _reached.clear()
     began = time.process_time()
     result = yield
-    if item.nodeid not in _failed:
+    if item.nodeid not in _failed and VARIABLE in os.environ:
         with open(os.environ[VARIABLE], "a", encoding="utf-8") as stream:
             stream.write(json.dumps([item.nodeid, time.process_time() - began, sorted(_reached)]) + "\n")
     return result

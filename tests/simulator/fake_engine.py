@@ -134,7 +134,7 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
         return False
 
     def _run(self, box, since):
-        box['State'].update(Status='running', Error='', Pid=int(box['Id'][:7], 16), StartedAt='2026-01-01T00:00:%06.3fZ' % (since % 60))
+        box['State'].update(Status='running', Error='', Pid=int(box['Id'][:7], 16), StartedAt=time_of(self.clock))
         box['since'], box['manual'], box['halted'] = since, False, False
         self.note_start(box)
         self._emit('start', box)

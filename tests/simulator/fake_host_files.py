@@ -22,6 +22,8 @@ class FakeHostFiles:
     def __init__(self, clock):
         self._clock = clock
         self._changed = {}
+        # {path of a file: when it was created}, and the paths of those that were created with an older time
+        self._created, self._restored = {}, set()
         self._remembered = {}
         self._records = {}
         self.content = {}
@@ -64,8 +66,23 @@ class FakeHostFiles:
             if not any(each.startswith(folder + '/') for each in self.content):
                 self._folders += 1
                 self._made[folder] = self._folders
-        self.content[path] = text
         self._changed[path] = self._clock.wall() * _NS
+        if path not in self.content:
+            self._created[path] = self._changed[path]
+        self.content[path] = text
+        self._restored.discard(path)
+
+    def restore(self, path, text):
+        """A user unpacks a file from a backup, with its original time."""
+        self.edit(path, text)
+        self._created[path] = self._changed[path]
+        self._restored.add(path)
+
+    def created_ns(self, path):
+        return min((self._created.get(each, 0) for each in self._below(path)), default=0)
+
+    def restored_file(self, path, from_ns, to_ns):
+        return next((each for each in self._below(path) if each in self._restored and from_ns < self._created[each] < to_ns), '')
 
     def _below(self, path):
         return [each for each in sorted(self.content) if each == path or each.startswith(path + '/') and (ASIDE in path or ASIDE not in each)]
@@ -146,15 +163,16 @@ class FakeHostFiles:
         if not found:
             raise FilesError('%s cannot be renamed to %s: it does not exist' % (path, new))
         for each in found:
-            at = self._changed[each]
+            at, created = self._changed[each], self._created.get(each, 0)
             self.write(new + each[len(path):], self.content.pop(each))
-            self._changed[new + each[len(path):]] = at
+            self._changed[new + each[len(path):]], self._created[new + each[len(path):]] = at, created
         self._made[new] = made
 
     def replace(self, path, files):
         """Give a folder this content, {path below it: text}, as rsync does: it stays the same folder."""
         for name, text in files.items():
             self.write(path + name, text)
+            self._restored.add(path + name)
         for each in self._below(path):
             if each[len(path):] not in files:
                 del self.content[each]

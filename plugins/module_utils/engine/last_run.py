@@ -12,11 +12,11 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import Any, Protocol
 
-from ..files.record import RecordFiles
+from ..files.record import Record, RecordFiles
 from .interface import Event
 from .layer import ns_of
 
-_RECORD = 'last-run'
+_RECORD, _INTERRUPTED = 'last-run', 'interrupted'
 # The times in the record are this old at most.
 _REFRESH_MS = 60_000
 # A shutdown of Docker or of the host stops all containers within this time.
@@ -47,7 +47,11 @@ class LastRun:
         # {id: when the container was last seen running, in wall-clock milliseconds}
         self._written: dict[str, int] = records.read_record(_RECORD)
         self._seen = dict(self._written)
+        # Ids of the containers that were last seen running before this host booted.
+        self.before_boot = {ident for ident, seen in self._seen.items() if seen < self.booted_at()}
         self._killed: set[str] = set()
+        # {id: second since the epoch in which the watcher stopped the container}
+        self._interrupted = Record(records, _INTERRUPTED)
         # {id: (when it was stopped, in monotonic seconds, and its value in _seen)}
         self._stopped: dict[str, tuple[float, int]] = {}
 
@@ -59,10 +63,26 @@ class LastRun:
             self._killed.discard(event.id)
             self._stopped.pop(event.id, None)
             self._seen[event.id] = self._clock.wall()
+            # Events from before the interruption may still arrive.
+            if event.at > self._interrupted.entries().get(event.id, event.at):
+                self._interrupted.drop(event.id)
         elif event.action == 'die':
             seen = self._seen.pop(event.id, None)
             if seen is not None and event.id in self._killed:
                 self._stopped[event.id] = (self._clock.monotonic(), seen)
+
+    def interrupt(self, idents: Collection[str]) -> None:
+        """The watcher is about to stop containers that must start again as after a reboot."""
+        for ident in idents:
+            self._interrupted.put(ident, self._clock.wall() // 1000)
+
+    def is_interruption(self, event: Event) -> bool:
+        """Whether an event belongs to such a stop. The next watcher may receive it again."""
+        return event.action in ('kill', 'die', 'stop') and event.id in self._interrupted.entries()
+
+    def booted_at(self) -> int:
+        """When this host booted, in wall-clock milliseconds."""
+        return self._clock.wall() - round(self._clock.boottime() * 1000)
 
     def stream_broke(self) -> None:
         """Docker went away. It may have stopped containers for that."""
@@ -77,6 +97,8 @@ class LastRun:
         self._seen = {ident: seen for ident, seen in self._seen.items() if ident in present}
         self._seen.update(dict.fromkeys(running, now))
         self._killed.intersection_update(present)
+        for ident in self._interrupted.entries().keys() - set(present):
+            self._interrupted.drop(ident)
         self._stopped = {ident: each for ident, each in self._stopped.items() if ident in present}
         self.save()
 
@@ -108,5 +130,4 @@ class LastRun:
         except ValueError:
             return True
         # After a power failure, Docker notes the time of its next start.
-        booted = self._clock.wall() - self._clock.boottime() * 1000
-        return ended <= seen + _SHUTDOWN_MS or ended >= booted
+        return ended <= seen + _SHUTDOWN_MS or ended >= self.booted_at()

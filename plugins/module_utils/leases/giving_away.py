@@ -168,10 +168,11 @@ class GivingAway:
         copy = copies.newest if plan.lineage else copies.hosts.get(plan.target)
         if copy is None and not plan.lineage:
             raise MoveRefused(_UNKNOWN)
-        # On the target, emptied data would look right and replace the other copies.
-        lost = copy and core.workloads.data.contents.loss(
+        # On the target, emptied or restored data would look right and replace the other copies.
+        data = core.workloads.data
+        lost = copy and (data.restores.found(plan.name) or data.contents.loss(
             plan.name, found.values(), sum(map(core.records.disk_usage, found.values())),
-            copy.good_size)
+            copy.good_size))
         if lost:
             raise MoveRefused(lost)
         return found, 0 if plan.lineage else copy.taken_at * 10 ** 6

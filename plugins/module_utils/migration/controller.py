@@ -15,6 +15,7 @@ from . import state_machine
 from .copy_data import path_of_data
 from .request import coordinator_of, plan_of
 from .source import ITS_TURN, Source
+from .standby_data import note_arrival
 from .target import Target
 
 _STEPS_PER_JOB = 12
@@ -189,3 +190,7 @@ class MigrationController:
     def path_of_data(self, source, ident, number):
         """The path on this host into which ``source`` may copy the data with this number. :raises MoveRefused: see migration.copy_data.path_of_data."""
         return path_of_data(self._parts, source, ident, number)
+
+    def note_arrival(self, path):
+        """A transfer into a path from ``path_of_data`` has ended."""
+        note_arrival(self._parts, path)

@@ -12,17 +12,18 @@ import posixpath
 from urllib.parse import quote
 
 from ..cluster.spec_store import kept
-from ..cluster.standby_copies import copies_of
+from ..cluster.standby_copies import ANY_AGE_S, change_copies, copies_of
 from ..errors import EngineError, MoveRefused, RingfleetError
 from ..model import FAILOVER, WorkloadRow
 from ..names import UP
 from ..workloads.data import LAYER, LOG, VOLUME, data_in, moved_with, project_in
-from ..workloads.host_files import FILE, FOLDER, MISSING
+from ..workloads.host_files import FOLDER, MISSING
 from . import state_machine
 from .request import readable_plan
 
-# A file that is new whenever data arrives.
-_ARRIVED = 'arrived'
+_HOME = 'ringfleet/standby'
+# Beside the folder of a copy: a file with the nanosecond since the epoch at which data last arrived in it.
+_ARRIVED = '.arrived'
 _LONGEST_NAME = 255
 # Other hosts look for this text, so it must not change.
 _NO_ORIGINAL = 'what was copied stays on the target, where "ringfleet data" shows it'
@@ -35,7 +36,7 @@ def folder_of(engine, *below):
 
     :param below: name of the workload, and slot of the copy or name of a file.
     """
-    return posixpath.join(engine.about()['root'], 'ringfleet', 'standby', *map(str, below))
+    return posixpath.join(engine.about()['root'], _HOME, *map(str, below))
 
 
 def name_of(data):
@@ -79,11 +80,9 @@ def arriving_path(parts, source, instance, number):
     if wanted is None:
         raise MoveRefused('Workload %s has no data with the number %d' % (row.name, number))
     copies = copies_of(parts.store, row.name)
-    home = folder_of(parts.engine, row.name)
-    folder, arrived = posixpath.join(home, str(next_slot(copies.hosts.get(parts.host)))), posixpath.join(home, _ARRIVED)
+    folder = folder_of(parts.engine, row.name, next_slot(copies.hosts.get(parts.host)))
     _check_disk(parts, folder, copies.size)
-    parts.records.delete(arrived)
-    parts.records.create_empty(arrived, FILE)
+    parts.records.delete(folder + _ARRIVED)
     path = posixpath.join(folder, name_of(wanted))
     parts.records.create_empty(path, FOLDER if wanted.kind in (VOLUME, LAYER) else wanted.kind)
     return path
@@ -97,9 +96,34 @@ def _check_disk(parts, folder, size):
         raise MoveRefused('The disk of %s has %d MiB, and the copy and the reserve need %d MiB' % (parts.host, parts.free_disk() >> 20, needed >> 20))
 
 
-def arrived_since(parts, name, at_ns):
-    """Whether data of a workload has arrived since a time, in nanoseconds since the epoch."""
-    return parts.records.changed_since(folder_of(parts.engine, name, _ARRIVED), at_ns)
+def note_arrival(parts, path):
+    """A transfer into a path has ended. If that is part of a standby copy, later changes are not the fleet's."""
+    folder = posixpath.dirname(path)
+    if posixpath.dirname(posixpath.dirname(folder)).endswith('/' + _HOME):
+        parts.records.delete(folder + _ARRIVED)
+        parts.records.write_new(folder + _ARRIVED, str(_now_ns(parts)))
+
+
+def mark_if_changed(parts, name, copy):
+    """Record in the ring if somebody has changed the StandbyCopy on this host. Returns whether that is so. Slow with many files."""
+    folder, files = folder_of(parts.engine, name, copy.slot), parts.records
+    # Older versions did not note the time.
+    files.write_new(folder + _ARRIVED, str(_now_ns(parts)))
+    arrived = files.read_text(folder + _ARRIVED)
+    if copy.is_changed or not arrived.isdigit():
+        return copy.is_changed
+    # A file with a time in the future always looks changed.
+    is_changed = files.changed_since(folder, int(arrived)) and not files.changed_since(folder, _now_ns(parts))
+    # The search may have taken so long that the folder has received the copy after the next.
+    if not is_changed or files.read_text(folder + _ARRIVED) != arrived:
+        return False
+    change_copies(parts.store, name, lambda copies: copies.marked_changed(parts.host, copy))
+    return True
+
+
+def _now_ns(parts):
+    """The end of the present millisecond."""
+    return (parts.clock.wall() + 1) * 10 ** 6
 
 
 def next_slot(complete):
@@ -110,11 +134,14 @@ def next_slot(complete):
 def restore(parts, name, request, instance):
     """Fill the volumes, folders and files of new containers that have never run with the complete copy on this host. Can be repeated after a crash.
 
-    :param instance: id of the workload that was created. :raises EngineError: there is no complete copy here.
+    :param instance: id of the workload that was created. :raises EngineError: there is no complete and unchanged copy here.
     """
-    copy = copies_of(parts.store, name).hosts.get(parts.host)
+    copies = copies_of(parts.store, name)
+    copy = copies.hosts.get(parts.host)
     if copy is None:
         raise EngineError('%s has no complete copy of the data of %s' % (parts.host, name))
+    if copies.max_age_s != ANY_AGE_S and mark_if_changed(parts, name, copy):
+        raise EngineError('Somebody has changed the copy of the data of %s on %s' % (name, parts.host))
     containers, folder = parts.workloads.inspect(instance), folder_of(parts.engine, name, copy.slot)
     for _number, each in copied_data(request):
         path, there = _place_of(parts, folder, each, copied_data(request)), each.on_host(containers)
@@ -190,7 +217,7 @@ def refusal(parts, name, instance):
         return damaged
     try:
         # Equal sizes skip the size check, which is slow and which the target makes before its own copies.
-        lost = data.contents.loss(name, data.places.paths_of(name).values(), size=1, copied=1)
+        lost = data.restores.found(name) or data.contents.loss(name, data.places.paths_of(name).values(), size=1, copied=1)
     except OSError as exc:
         return 'its data cannot be read: %s' % exc
     newest = copies_of(parts.store, name).newest if lost else None

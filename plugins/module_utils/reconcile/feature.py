@@ -37,7 +37,7 @@ _ROWS_S = 5.0
 
 
 def install(core):
-    """Adds ``reconciler``, ``inspector``, ``replica_check``, ``garbage`` and ``duplicates``."""
+    """Adds ``reconciler``, ``inspector``, ``last_run``, ``replica_check``, ``garbage`` and ``duplicates``."""
     settings, jobs = core.settings, core.pool('starts', 4)
     adoption = Adoption(core.store, core.events, core.host)
     core.inspector = inspector = Inspector(core.store, core.workloads, core.clock, core.key, core.pool('inspections', 2), core.look_again)
@@ -53,7 +53,7 @@ def install(core):
         return core.peer_pull.bring(name, image)
 
     missing = MissingWorkloads(core, bring, jobs)
-    last_run = LastRun(core.records, core.clock)
+    core.last_run = last_run = LastRun(core.records, core.clock)
     failed = FailedStarts(core, last_run, jobs)
     core.start_refusal = failed.refusal
     waiting = WaitingStarts(core.workloads.list, core.engine.inspect, last_run.interrupted)
@@ -99,10 +99,15 @@ class _Passes:
         """One pass. Raises as store and engine do."""
         core, now = self._core, self._core.clock.monotonic()
         for event in core.engine_events.take():
+            if event is not None and self._last_run.is_interruption(event):
+                # This stop must not count as a user's.
+                core.reconciler.dirty = True
+                continue
             for each in (core.reconciler, core.leases, core.unhealthy, self._last_run):
                 each.stream_broke() if event is None else each.event(event)
             if event is not None:
                 core.load.event(event)
+                core.workloads.data.event(event)
                 core.replicas.event(event)
                 core.migrations.event(event)
                 self._duplicates.event(event)

@@ -10,11 +10,10 @@ person has opened it because the original is damaged.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from functools import partial
 from typing import Any
 
-from ..cluster.standby_copies import StandbyCopies, change_copies
-from ..migration.standby_data import arrived_since, folder_of
+from ..cluster.standby_copies import StandbyCopies
+from ..migration.standby_data import folder_of, mark_if_changed
 
 _PROBLEM = ('somebody has changed the copy of the data of %s in %s. A failover does not use it '
             'until it has been replaced')
@@ -25,8 +24,6 @@ class ChangedCopies:
 
     def __init__(self, parts: Any) -> None:
         self._parts = parts
-        # {folder of a complete copy: since when it should be unchanged, in nanoseconds}
-        self._since: dict[str, int] = {}
         self._problems: list[str] = []
 
     def problems(self) -> list[str]:
@@ -35,30 +32,8 @@ class ChangedCopies:
 
     def check(self, known: Mapping[str, StandbyCopies]) -> None:
         """Slow with many files. Raises as store and engine do. :param known: by workload."""
-        parts, since, problems = self._parts, {}, []
-        for name, copies in sorted(known.items()):
-            if parts.host not in copies.hosts:
-                continue
-            copy = copies.hosts[parts.host]
-            folder = folder_of(parts.engine, name, copy.slot)
-            at_ns, is_changed = self._since.get(folder), copy.is_changed
-            # New data repairs a copy.
-            if at_ns is None or arrived_since(parts, name, at_ns):
-                at_ns = self._now_ns()
-            elif not is_changed and self._is_changed(folder, at_ns):
-                is_changed = not arrived_since(parts, name, at_ns)
-                if is_changed:
-                    change_copies(parts.store, name,
-                                  partial(StandbyCopies.marked_changed, host=parts.host, copy=copy))
-            if is_changed:
-                problems.append(_PROBLEM % (name, folder))
-            since[folder] = at_ns
-        self._since, self._problems = since, problems
-
-    def _is_changed(self, folder: str, at_ns: int) -> bool:
-        changed_since = self._parts.records.changed_since
-        # A file with a time in the future always looks changed.
-        return bool(changed_since(folder, at_ns)) and not changed_since(folder, self._now_ns())
-
-    def _now_ns(self) -> int:
-        return int(self._parts.clock.wall()) * 10**6
+        parts = self._parts
+        here = {name: copies.hosts[parts.host]
+                for name, copies in sorted(known.items()) if parts.host in copies.hosts}
+        self._problems = [_PROBLEM % (name, folder_of(parts.engine, name, copy.slot))
+                          for name, copy in here.items() if mark_if_changed(parts, name, copy)]

@@ -8,6 +8,7 @@ from ..observability.prometheus import Gauge
 from .api import StandbyApi
 from .controller import StandbyCopier
 from .data_api import DataApi
+from .empty_starts import EmptyStarts
 from .full_disks import FullDisks
 from .moved_data import MovedData
 from .proven_deletion import ProvenDeletion
@@ -27,6 +28,7 @@ def install(core):
     core.metrics.watch(lambda: _gauges(core))
     core.api.register(StandbyApi(core))
     core.api.register(DataApi(core, core.pool('old data', 2)))
+    core.loop.every(_RUN_S, 'empty starts', EmptyStarts(core).run, core.pool('empty starts', 1))
     moved = MovedData(core)
     core.loop.every(_MOVED_S, moved.TASK, moved.run, core.pool('moved data', 1))
     core.loop.after('workloads', 'changes of moved data', moved.check)

@@ -153,7 +153,7 @@ def serve(settings, secrets, make_store=_ring_store):
     server = Server(settings.socket, core.api, on_bug, reader_group(settings, log))
     server.start()
     data_server = DataServer(os.path.join(settings.state_dir, 'transfer'), core.migrations.path_of_data, core.logs.read,
-                             lambda text: core.peer_api.answer(text, on_bug), core.compose.connect)
+                             lambda text: core.peer_api.answer(text, on_bug), core.compose.connect, core.migrations.note_arrival)
     data_server.start()
     core.engine_events.start()
     repeaters = [Repeater(*each, on_bug) for each in core.loop.threads.items()]

@@ -12,9 +12,10 @@ import threading
 from ..engine.layer import ns_of
 from ..errors import EngineError, FilesError, NoSuchVolume
 from ..files.record import Record
-from ..names import UP, is_one_off
+from ..names import UP, is_one_off, workload_of
 from ..old_data.ancestry import Ancestry
 from ..old_data.placeholders import Placeholders, is_placeholder
+from ..old_data.restores import Restores
 from .aside import Aside
 from .contents import Contents
 from .data import LOG, VOLUME
@@ -39,6 +40,7 @@ class LocalData:
     """The data on one host. ``aside``: data that workloads left behind, workloads.aside.Aside. ``places``: where the data of workloads is,
     workloads.places.Places. ``written``: where containers write, workloads.written.Written. ``contents``: workloads.contents.Contents.
     ``placeholders``: what stands in the place of data that has left, old_data.placeholders.Placeholders. ``ancestry``: old_data.ancestry.Ancestry.
+    ``restores``: old_data.restores.Restores.
 
     :param engine: engine.interface.Engine. :param host_files: workloads.host_files.HostFiles. :param clock: ``wall()`` milliseconds.
     """
@@ -54,7 +56,14 @@ class LocalData:
         self.contents = Contents(host_files)
         self.placeholders = Placeholders(engine, host_files)
         self.ancestry = Ancestry(host_files)
+        self.restores = Restores(host_files, clock.wall)
         self.projects = Record(host_files, _PROJECTS)
+
+    def event(self, event):
+        """Take note of an engine's event."""
+        name = workload_of(event.name, event.labels)
+        if event.action == 'die' and self.places.paths_of(name):
+            self.restores.note_end(name, event.at)
 
     def sort(self, containers):
         """The workloads.mounts.Mounts of inspected containers."""
@@ -69,7 +78,7 @@ class LocalData:
             path = self._real(each.on_host(containers))
             yield from ('%s is shared with container %s, which stays on %s' % (each, other.name, self._host)
                         for other in others if not is_one_off(other.labels) and self._mounts(other, path))
-            if each.kind == FOLDER and self._is_covered(each.path, containers):
+            if each.kind == FOLDER and self.is_covered(each.path, containers):
                 yield ('%s was mounted or replaced after its container had started, which still uses the former folder: '
                        'save what it has written since ("docker cp"), and restart it' % each)
             volume = self._engine.volume(each.volume) if each.volume else {'Driver': 'local', 'DriverOpts': {}}
@@ -78,7 +87,8 @@ class LocalData:
             elif volume['DriverOpts']:
                 yield '%s is a mount of %s, which only its host has' % (each, volume['DriverOpts'].get('device') or 'another type')
 
-    def _is_covered(self, path, containers):
+    def is_covered(self, path, containers):
+        """Whether inspected containers still use the folder that was at a path before a disk was mounted there."""
         return any(self._files.has_other_folder(each['State']['Pid'], mount['Destination'], path) for each in containers if each['State'].get('Pid')
                    for mount in each.get('Mounts') or () if mount.get('Source') == path and mount.get('RW'))
 
@@ -127,19 +137,31 @@ class LocalData:
         if data:
             self.written.record([each.path for each in data if each.kind != VOLUME and not each.read_only])
             self.places.record(name, instance, self._places_of(data, containers), lineage or instance)
+            self.restores.accept(name)
 
     def settle_places(self, name, instance, containers, copied, is_moved):
         """Compare where the data of a workload of this host is with where it was. Returns what is wrong, or ''. Arguments as for Places.settle."""
         data = self.sort(containers).data
         wrong = self.places.settle(name, instance, self._places_of(data, containers), copied, is_moved) if data else ''
         # A folder that is gone is no data any more.
-        return wrong or '; '.join(self.places.damaged(name, instance))
+        wrong = wrong or '; '.join(self.places.damaged(name, instance))
+        return wrong or self._restored(name, instance, containers, copied is not None)
+
+    def _restored(self, name, instance, containers, has_copies):
+        """What was restored into the data of a workload, if that would replace its copies. Old data on former hosts is kept from then on."""
+        paths, is_sealed = self.places.paths_of(name).values(), self.ancestry.of(name, self.places.lineage_of(name, instance))
+        if (has_copies or is_sealed) and self.restores.check(name, paths, containers):
+            self.ancestry.forget(name)
+        if paths and not has_copies:
+            self.restores.accept(name)
+        return self.restores.found(name)
 
     def accept(self, name, instance, containers, copied):
         """Take the present data of a workload of this host as the right one. :param containers: () if it has none. :param copied: as for Places.settle."""
         data = self.sort(containers).data
         self.places.record(name, instance, self._places_of(data, containers), copied or instance)
         self.contents.accept(name)
+        self.restores.accept(name)
         self.ancestry.forget(name)
 
     def lineage(self, name, data, containers):

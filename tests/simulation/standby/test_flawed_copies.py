@@ -81,3 +81,13 @@ def test_a_changed_copy_is_replaced_although_the_data_is_the_same() -> None:
     damaged = damage(fleet)
     fleet.run_until(lambda: copies(fleet)[-1]["usable"], 400)
     assert fleet[damaged].host_files.content[copies(fleet)[-1]["folder"] + "/volume rows/rows"] == "row 1"
+
+
+def test_a_copy_that_was_changed_just_before_the_failure_does_not_start() -> None:
+    fleet = fleet_with()
+    fleet.run(1)
+    last = copies(fleet)[-1]
+    fleet[last["host"]].host_files.edit(last["folder"] + "/volume rows/rows", "damaged")
+    fleet[last["host"]].boot()
+    power_off(fleet["h1"])
+    assert read(fail_over(fleet)) == "row 1"

@@ -1,0 +1,99 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Notices that a backup was restored into the present folders of a workload.
+
+The folders stay the same, so workloads/places.py does not see that. The sign is a file with an old
+time that was created while no container used the data. Applications create such files too, for
+example for uploads, but only while they run.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from typing import Any, Protocol
+
+from ..engine.layer import ns_of
+from ..files.record import Record, RecordFiles
+from ..names import LABEL_MOVE, UP
+
+_RECORD = 'restores'
+_NEVER = '0001-01-01T00:00:00Z'
+# Older engines note the time of a start when the process is already running.
+_START_NS = 200 * 10**6
+
+
+class Files(RecordFiles, Protocol):
+    """What this file needs from workloads.host_files.HostFiles."""
+
+    def restored_file(self, path: str, from_ns: int, to_ns: int) -> str:
+        """As in files/creation.py."""
+
+
+class Restores:
+    """The restores on one host. The record of a workload has ``found``, a restored file or '', and
+    when its data was last ``checked`` and ``accepted``, in nanoseconds since the epoch.
+
+    :param wall: () to milliseconds since the epoch.
+    """
+
+    def __init__(self, files: Files, wall: Callable[[], int]) -> None:
+        self._files = files
+        self._wall = wall
+        self._record = Record(files, _RECORD)
+        # {workload: nanosecond by which its last container had ended}
+        self._ended: dict[str, int] = {}
+
+    def note_end(self, name: str, at_s: int) -> None:
+        """A container of a workload has ended in this second since the epoch. If it is removed,
+        Docker forgets that time.
+        """
+        self._ended[name] = (at_s + 1) * 10**9
+
+    def check(self, name: str, paths: Iterable[str], containers: list[dict[str, Any]]) -> str:
+        """Search the data of a workload, once after each stop. Slow with many files.
+
+        :param containers: its inspected containers. :return: as ``found``.
+        """
+        known = self._record.entries().get(name)
+        if known is None:
+            self.accept(name)
+        elif not known['found']:
+            stops = {path: self._last_stop(name, path, containers) for path in sorted(paths)}
+            new = [(path, from_ns, to_ns) for path, (from_ns, to_ns) in stops.items()
+                   if 0 < from_ns and max(from_ns, known['checked']) < to_ns]
+            files = (self._files.restored_file(path, max(from_ns, known['accepted']), to_ns)
+                     for path, from_ns, to_ns in new)
+            found = next(filter(None, files), '')
+            # A person may have accepted the data meanwhile.
+            if new and self._record.entries()[name] == known:
+                checked = max(to_ns for _path, _from_ns, to_ns in new)
+                self._record.put(name, dict(known, found=found, checked=checked))
+        return self.found(name)
+
+    def found(self, name: str) -> str:
+        """What was restored into the data of a workload, or ''."""
+        path = self._record.entries().get(name, {'found': ''})['found']
+        return str(path and 'files were restored while it was stopped, such as %s' % path)
+
+    def accept(self, name: str) -> None:
+        """Take the present data of a workload as the right one."""
+        now = self._wall() * 10**6
+        self._record.put(name, {'found': '', 'checked': now, 'accepted': now})
+
+    def _last_stop(self, name: str, path: str, containers: list[dict[str, Any]]) -> tuple[int, int]:
+        """From when to when no container could write to a path; from 0 if that is unknown."""
+        writers = [each for each in containers if any(
+            mount.get('RW') and mount.get('Source') == path for mount in each.get('Mounts') or ())]
+        ends = [self._end_of(name, each) for each in writers]
+        starts = [ns_of(each['State']['StartedAt']) - _START_NS
+                  for each in writers if each['State']['Status'] in UP]
+        return max(ends, default=0), min(starts, default=self._wall() * 10**6)
+
+    def _end_of(self, name: str, container: dict[str, Any]) -> int:
+        """When a container or its predecessor ended; 0 if that is unknown."""
+        if container['State'].get('FinishedAt', _NEVER) != _NEVER:
+            return int(ns_of(container['State']['FinishedAt']))
+        # A move creates old files itself.
+        is_moved = LABEL_MOVE in (container['Config'].get('Labels') or {})
+        return 0 if is_moved else self._ended.get(name, 0)

@@ -1,0 +1,65 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Stops workloads that Docker has started at boot although the disk with their data was missing.
+
+Docker creates an empty folder for a missing one, and a database then looks healthy. The watcher
+starts the workload again when its data is back (reconcile/restart_failed.py). What it has written
+stays in that folder. Works without the ring.
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ..errors import NoSuchContainer
+from ..names import UP
+from ..workloads.host_files import is_below
+
+# These folders are meant to be empty after a boot.
+_TEMPORARY = ('/dev/shm', '/run', '/tmp', '/var/run', '/var/tmp')
+
+
+class EmptyStarts:
+    """Checks once after each boot. A person may start a workload with any data.
+
+    :param core: watcher.core.Core.
+    """
+
+    def __init__(self, core: Any) -> None:
+        self._core = core
+        self._unchecked: set[str] = set(core.last_run.before_boot)
+
+    def run(self) -> None:
+        """Raises as the engine does; the next call then does the rest."""
+        core = self._core
+        for workload in core.workloads.list() if self._unchecked else ():
+            up = {each.id for each in workload.containers if each.state in UP}
+            try:
+                paths = self._wrong_folders(workload) if up & self._unchecked else []
+                if paths:
+                    core.log.warning('workload %s: stop it, because it has started without its '
+                                     'data in %s', workload.name, ', '.join(paths))
+                    core.last_run.interrupt(up)
+                    core.workloads.stop(workload.id)
+            except NoSuchContainer:
+                core.log.info('workload %s was removed during its check', workload.name)
+            self._unchecked -= up
+        self._unchecked.clear()
+
+    def _wrong_folders(self, workload: Any) -> list[str]:
+        """The paths at which a workload uses an empty folder instead of its data."""
+        core, data = self._core, self._core.workloads.data
+        if not data.places.lineage_of(workload.name, workload.id):
+            return []
+        replaced = [each for each in data.places.replaced(workload.name)
+                    if not is_below(core.records.real(each), _TEMPORARY)]
+        if replaced:
+            # Older files show that a person has copied the data, for example to a larger disk.
+            booted_ns = core.last_run.booted_at() * 10**6
+            inside = (each for path in replaced for each in core.records.children(path))
+            is_new = all(core.records.created_ns(each) >= booted_ns for each in inside)
+            return replaced if is_new else []
+        containers = core.workloads.inspect(workload.id)
+        return [path for path in data.places.paths_of(workload.name).values()
+                if data.is_covered(path, containers)]
