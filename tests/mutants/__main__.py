@@ -5,7 +5,7 @@
 
 One run of the tests finds out which of them reach each error. Only those run with it, the fastest first.
 
-The tests run in namespaces of their own, without network and without the sockets of
+The tests run in namespaces of their own, without the network, sockets and processes of
 this machine: a guard with an error must not reach real containers.
 """
 
@@ -41,7 +41,8 @@ TESTS = {
     "guard": ("leases",),
     "transfer": ("migration",),
 }
-_ISOLATED = "mount -t tmpfs tmpfs /run && ip link set lo up && exec \"$@\""
+_MORE_TESTS = ["tests/contract", "tests/simulation/cli/test_data.py", "tests/simulation/replacement", "tests/simulation/test_seeds.py"]
+_ISOLATED = "mount -t tmpfs tmpfs /run && ip link set lo up && \"$@\"; exit $?"
 # An error that the tests do not notice in this CPU time counts as unnoticed. After four times as long, they count as never ending.
 _BUDGET_S = 90
 _WORKERS = os.cpu_count() or 1
@@ -85,7 +86,7 @@ def _reaching(errors: list[tuple[Path, Planted]]) -> list[Test]:
     _copy(work, {path: probes.probed((ROOT / path).read_text(encoding="utf-8"), str(path), [each.line for other, each in errors if other == path])
                  for path, _planted in errors})
     folders = sorted({each for folder, others in TESTS.items() for each in (folder, *others)})
-    paths = [f"tests/{kind}/{each}" for kind in ("unit/module_utils", "simulation") for each in folders] + ["tests/simulation/test_seeds.py"]
+    paths = [f"tests/{kind}/{each}" for kind in ("unit/module_utils", "simulation") for each in folders] + _MORE_TESTS
     done = _pytest(work, ["-p", "mutants.probes", "-n", str(_WORKERS), *(each for each in paths if (work / each).exists())], {probes.VARIABLE: str(record)})
     print("without errors:", *done.stdout.splitlines()[-1:], flush=True)
     shutil.rmtree(work)
@@ -108,7 +109,7 @@ def _noticed(path: Path, planted: Planted, tests: list[Test], work: Path) -> tup
     shutil.rmtree(work)
     if not done.returncode:
         return False, f"NOT NOTICED by {len(chosen)} of the {len(reaching)} tests that reach it"
-    if done.returncode < 0:
+    if done.returncode > 128:
         return True, "the tests do not end"
     found = [line for line in done.stdout.splitlines() if line.startswith(("FAILED", "ERROR"))]
     return bool(found), (found or ["NOT NOTICED: pytest has failed: " + done.stdout[-300:] + done.stderr[-300:]])[0]
@@ -129,7 +130,7 @@ def _copy(work: Path, changed: Mapping[Path, str]) -> None:
 
 
 def _pytest(work: Path, arguments: list[str], variables: Mapping[str, str], *prefix: str) -> subprocess.CompletedProcess[str]:
-    command = ["unshare", "--net", "--mount", "sh", "-c", _ISOLATED, "sh", *prefix, sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider"]
+    command = ["unshare", "--net", "--pid", "--fork", "--mount-proc", "sh", "-c", _ISOLATED, "sh", *prefix, sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider"]
     environment = {**os.environ, **variables, "PYTHONPATH": str(work / "tests"), "ANSIBLE_COLLECTIONS_PATH": f"{work / '.cache'}:{ROOT / '.cache' / 'vendor'}"}
     return subprocess.run([*command, "-m", "not lab and not on_demand", *arguments], cwd=work, env=environment, capture_output=True, text=True, check=False)
 

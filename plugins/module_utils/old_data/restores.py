@@ -10,7 +10,7 @@ example for uploads, but only while they run.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from typing import Any, Protocol
 
 from ..engine.layer import ns_of
@@ -34,12 +34,12 @@ class Restores:
     """The restores on one host. The record of a workload has ``found``, a restored file or '', and
     when its data was last ``checked`` and ``accepted``, in nanoseconds since the epoch.
 
-    :param wall: () to milliseconds since the epoch.
+    :param clock: ``wall()`` milliseconds.
     """
 
-    def __init__(self, files: Files, wall: Callable[[], int]) -> None:
+    def __init__(self, files: Files, clock: Any) -> None:
         self._files = files
-        self._wall = wall
+        self._clock = clock
         self._record = Record(files, _RECORD)
         # {workload: nanosecond by which its last container had ended}
         self._ended: dict[str, int] = {}
@@ -78,7 +78,7 @@ class Restores:
 
     def accept(self, name: str) -> None:
         """Take the present data of a workload as the right one."""
-        now = self._wall() * 10**6
+        now = self._clock.wall() * 10**6
         self._record.put(name, {'found': '', 'checked': now, 'accepted': now})
 
     def _last_stop(self, name: str, path: str, containers: list[dict[str, Any]]) -> tuple[int, int]:
@@ -88,7 +88,7 @@ class Restores:
         ends = [self._end_of(name, each) for each in writers]
         starts = [ns_of(each['State']['StartedAt']) - _START_NS
                   for each in writers if each['State']['Status'] in UP]
-        return max(ends, default=0), min(starts, default=self._wall() * 10**6)
+        return max(ends, default=0), min(starts, default=self._clock.wall() * 10**6)
 
     def _end_of(self, name: str, container: dict[str, Any]) -> int:
         """When a container or its predecessor ended; 0 if that is unknown."""

@@ -56,7 +56,7 @@ class LocalData:
         self.contents = Contents(host_files)
         self.placeholders = Placeholders(engine, host_files)
         self.ancestry = Ancestry(host_files)
-        self.restores = Restores(host_files, clock.wall)
+        self.restores = Restores(host_files, clock)
         self.projects = Record(host_files, _PROJECTS)
 
     def event(self, event):
