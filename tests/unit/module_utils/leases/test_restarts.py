@@ -1,0 +1,139 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The watcher restarts exclusive containers in place of Docker."""
+from __future__ import annotations
+
+import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.model import STOPPED, WorkloadRow
+
+
+@pytest.mark.usefixtures('db')
+def test_the_pause_before_a_restart_doubles_up_to_a_minute_and_begins_again_after_ten_good_seconds(host, watcher):
+    pauses = []
+    for runs_s in (0, 0, 0, 0, 0, 0, 0, 9.5, 10):
+        watcher.run(runs_s)
+        watcher.exit()
+        pauses.append(watcher.seconds_until_restart())
+    assert pauses == [1, 2, 4, 8, 16, 32, 60, 60, 1]
+    assert host.reconciler.dirty
+
+
+@pytest.mark.parametrize(('label', 'code', 'restarts'), [
+    ('no', 1, False), ('on-failure', 0, False), ('on-failure', 1, True), ('always', 0, True), ('sometimes', 0, True), (None, 0, True)])
+def test_the_label_decides_what_follows_the_end_of_a_container(host, watcher, label, code, restarts):
+    host.deploy(labels={'ringfleet.restart': label} if label else {})
+    watcher.run(1)
+    watcher.exit(code=code)
+    watcher.run(9.5)
+    assert (host.state() == 'running', watcher.ended) == (restarts, [])
+    watcher.run(0.5)
+    assert watcher.ended == ([] if restarts else ['db'])
+
+
+@pytest.mark.parametrize(('labels', 'code', 'state'), [({}, 0, 'exited'), ({}, 1, 'running'), ({'ringfleet.restart': 'always'}, 0, 'running')])
+def test_in_a_project_a_container_without_the_label_may_finish_its_work(host, watcher, labels, code, state):
+    idents = [host.deploy(name, labels={'com.docker.compose.project': 'shop', 'com.docker.compose.service': name, **labels}) for name in ('db', 'job')]
+    host.store.change(WorkloadRow, 'shop', owner='h1', instance=idents[0], exclusive=True)
+    watcher.run(1)
+    watcher.exit('job', code)
+    watcher.run(2)
+    assert host.state('job') == state
+
+
+@pytest.mark.parametrize('change', [{'owner': 'h2'}, {'instance': 'newer'}, {'move': '7-1', 'move_to': 'h2'}])
+def test_an_end_is_not_recorded_if_the_row_has_changed_since_the_last_pass(host, watcher, change):
+    host.deploy(labels={'ringfleet.restart': 'no'})
+    watcher.exit()
+    host.run(10)
+    host.store.change(WorkloadRow, 'db', **change)
+    watcher.controller.run()
+    assert watcher.ended == []
+
+
+@pytest.mark.parametrize(('after_s', 'state'), [(9.5, 'running'), (10, 'exited')])
+def test_a_container_that_ends_shortly_before_docker_was_interrupted_by_it(host, watcher, after_s, state):
+    host.deploy(labels={'ringfleet.restart': 'no'})
+    watcher.exit()
+    host.run(after_s)
+    watcher.controller.stream_broke()
+    watcher.look()
+    assert host.state() == state
+
+
+def test_a_container_that_was_stopped_for_an_aborted_move_is_restarted_whatever_its_label(host, watcher):
+    ident = host.deploy(labels={'ringfleet.restart': 'no'})
+    watcher.exit()
+    host.engine.start(ident)
+    host.engine.queue.clear()
+    host.start_gate.stop(ident)
+    watcher.run(1)
+    assert host.state() == 'running'
+
+
+def test_a_stop_for_a_move_does_not_lengthen_the_pause_before_a_restart(host, watcher, db):
+    host.start_gate.stop(db)
+    watcher.run(1)
+    watcher.exit()
+    assert watcher.seconds_until_restart() == 1
+
+
+def test_a_container_whose_end_was_not_seen_counts_as_interrupted(host, watcher):
+    ident = host.deploy(labels={'ringfleet.restart': 'no'})
+    watcher.exit()
+    host.engine.start(ident)
+    watcher.run(1)
+    host.engine.halt()
+    host.engine.queue.clear()
+    watcher.look()
+    assert host.state() == 'running'
+
+
+def test_the_label_counts_again_after_the_restart_of_a_fenced_container(host, watcher):
+    host.deploy(labels={'ringfleet.restart': 'no'})
+    watcher.run(1)
+    watcher.fence()
+    watcher.run(1)
+    assert host.state() == 'running'
+    watcher.exit()
+    watcher.run(5)
+    assert host.state() == 'exited'
+
+
+def test_a_container_that_the_guard_stops_in_the_moment_of_its_start_was_interrupted(host, watcher):
+    host.fencing.block(host.deploy(labels={'ringfleet.restart': 'no'}))
+    host.guard.step()
+    watcher.take_events()
+    watcher.run(2)
+    assert host.state() == 'running'
+
+
+@pytest.mark.parametrize('change', [{'desired_state': STOPPED}, {'stopped': ('db',)}, {'move': '7-1', 'move_to': 'h2'}, {'owner': 'h2'}])
+@pytest.mark.usefixtures('db')
+def test_a_failed_restart_is_reported_as_long_as_the_container_should_run_here(host, watcher, change):
+    host.engine.refuses_start.add('db')
+    watcher.exit()
+    watcher.run(1)
+    assert watcher.controller.message() == 'db does not run: Docker refused: driver failed programming external connectivity'
+    host.store.change(WorkloadRow, 'db', **change)
+    watcher.look()
+    assert watcher.controller.message() == ''
+
+
+@pytest.mark.usefixtures('db')
+def test_a_container_waits_for_its_data(host, watcher):
+    host.workloads.data.refusal = lambda _name, _ident: 'its data is gone'
+    watcher.exit()
+    watcher.run(1)
+    assert (host.state(), watcher.controller.problems()) == ('exited', ['db does not run: its data is gone'])
+    del host.workloads.data.refusal
+    watcher.look()
+    assert (host.state(), watcher.controller.problems()) == ('running', [])
+
+
+@pytest.mark.parametrize(('move', 'state', 'after'), [('7-1', 'created', 'created'), ('7-1', 'exited', 'running'), ('', 'created', 'running')])
+def test_a_move_starts_its_new_containers_itself(host, watcher, move, state, after):
+    host.engine.boxes[host.deploy()]['State']['Status'] = state
+    host.store.change(WorkloadRow, 'db', move=move, move_to='h1' if move else '')
+    watcher.run(1)
+    assert host.state() == after
