@@ -164,6 +164,68 @@ def test_the_target_does_not_commit_before_a_stop_first_source_has_stopped():
                 assert action.name != state_machine.COMMIT
 
 
+FAILOVER = replace(PLAN, mode='failover')
+GIVEN_AWAY = replace(FAILOVER, source_lives=True)
+EXITED = Copy('old', 'exited', ran=True)
+
+
+@pytest.mark.parametrize('plan, seen, copy, expected', [
+    (FAILOVER, move(target='created'), RUNS, state_machine.WAIT_FOR_OTHER),
+    (FAILOVER, move(target='image wanted'), Copy(), state_machine.ABORT),
+    (GIVEN_AWAY, move(), RUNS, state_machine.ABORT),
+    (GIVEN_AWAY, move(target='image wanted'), EXITED, state_machine.SEND_IMAGE),
+    (GIVEN_AWAY, move('image sent', 'image wanted'), EXITED, state_machine.WAIT_FOR_OTHER),
+    (GIVEN_AWAY, move(target='created'), EXITED, state_machine.GIVE_AWAY),
+    (GIVEN_AWAY, move('stopped', 'created'), EXITED, state_machine.WAIT_FOR_OTHER)])
+def test_only_a_living_source_of_a_failover_sends_the_image_and_gives_the_workload_away(plan, seen, copy, expected):
+    assert state_machine.source_action(plan, CLAIMED, seen, copy, '').name == expected
+
+
+@pytest.mark.parametrize('plan, source, copy, expected', [
+    (FAILOVER, 'claimed', MADE, state_machine.START),
+    (replace(FAILOVER, data=('volume rows',)), 'claimed', Copy('new', 'running', ran=True), state_machine.COMMIT),
+    (replace(FAILOVER, exclusive=True), 'claimed', MADE, state_machine.COMMIT),
+    (replace(STOP_FIRST, exclusive=True), 'claimed', MADE, state_machine.WAIT_FOR_OTHER),
+    (GIVEN_AWAY, 'claimed', MADE, state_machine.WAIT_FOR_OTHER),
+    (GIVEN_AWAY, 'stopped', MADE, state_machine.COMMIT),
+    (WITH_DATA, 'stopped', MADE, state_machine.COMMIT),
+    (WITH_DATA, 'stopped', replace(MADE, ran=True), state_machine.FAIL),
+    (replace(GIVEN_AWAY, data=('volume rows',)), 'stopped', Copy('new', 'exited'), state_machine.FAIL)])
+def test_a_created_copy_is_committed_when_nothing_else_can_run_or_has_touched_its_data(plan, source, copy, expected):
+    assert state_machine.target_action(plan, CLAIMED, move(source, 'created', 'new'), copy, False, False).name == expected
+
+
+def test_a_copy_that_was_created_again_before_a_crash_is_checked_and_recorded():
+    assert state_machine.target_action(PLAN, CLAIMED, move(target='image ready', instance='former'), MADE, False, False).name == state_machine.CREATE
+
+
+@pytest.mark.parametrize('plan, seen, again, expected', [
+    (PLAN, move('stopped', 'stuck'), False, state_machine.WAIT), (PLAN, move('stopped', 'stuck'), True, state_machine.START),
+    (PLAN, move('cleaned', 'stuck'), False, state_machine.FINISH), (PLAN, move('cleaned', 'unhealthy'), False, state_machine.START),
+    (replace(PLAN, replacement={'idle': ()}), move('cleaned', 'unhealthy'), False, state_machine.FINISH),
+    (replace(PLAN, replacement={'idle': ()}), move('cleaned', 'committed'), False, state_machine.START)])
+def test_a_committed_copy_that_has_not_started_is_tried_again_unless_the_move_can_end_without_it(plan, seen, again, expected):
+    assert state_machine.target_action(plan, COMMITTED, seen, MADE, False, False, again).name == expected
+
+
+@pytest.mark.parametrize('row', [replace(RETURNED, owner='h3'), replace(RETURNED, instance='newer'), replace(RETURNED, epoch=7)])
+def test_a_workload_was_returned_only_if_its_old_copy_is_current_right_after_the_commit(row):
+    assert state_machine.returned(PLAN, RETURNED) and not state_machine.returned(PLAN, row)
+
+
+@pytest.mark.parametrize('plan, source_times, health, at', [
+    (STOP_FIRST, {'stopped': 77}, ['healthy'], 77), (STOP_FIRST, {'stopped': 77}, ['unhealthy', 'healthy'], 0), (STOP_FIRST, {'stopped': 77}, [], 0),
+    (STOP_FIRST, {}, ['healthy'], 0), (GIVEN_AWAY, {'stopped': 77}, ['healthy'], 0)])
+def test_old_data_is_sealed_only_if_the_new_copy_was_healthy_at_once_after_a_clean_stop(plan, source_times, health, at):
+    assert state_machine.sealed_at(plan, MoveRow('m', source_times=source_times, target_times=dict.fromkeys(health, 1))) == at
+
+
+@pytest.mark.parametrize('size, target_times', [((1 << 20) + 1, {}), (1, {'image wanted': 1})])
+def test_data_is_copied_before_the_stop_if_it_is_large_or_may_have_grown(size, target_times):
+    seen = replace(move(target='created'), target_times=target_times)
+    assert state_machine.source_action(replace(WITH_DATA, data_size=size), CLAIMED, seen, RUNS, '').name == state_machine.COPY
+
+
 ROOM = Capacity('h2', 'amd64', frozenset(), {}, 200, 100, 40)
 
 
