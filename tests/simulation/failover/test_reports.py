@@ -4,16 +4,22 @@
 """What status, metrics, hooks and the forecast show of leases and failovers."""
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_copies import change_copies
 from ansible_collections.ringfleet.core.plugins.module_utils.failover import forecast
 from simulator.fixtures.exclusive import LABELS, power_off
 from simulator.fixtures.host_down import coordinator_of, fleet_of
+from simulator.fixtures.standby import fleet_with
 
 
 def gauges(host, name):
     """{labels: value} of a metric."""
-    samples = (line.rpartition(' ') for line in host.watcher.metrics.text().splitlines() if line.startswith(name))
-    return {head[len(name):]: float(value) for head, _space, value in samples}
+    samples = [line.rpartition(' ') for line in host.watcher.metrics.text().splitlines() if line.startswith(name)]
+    found = {head[len(name):]: float(value) for head, _space, value in samples}
+    assert len(found) == len(samples), 'Prometheus rejects duplicate samples'
+    return found
 
 
 def test_a_failover_that_waits_shows_in_status_metrics_and_hook():
@@ -55,3 +61,14 @@ def test_the_forecast_for_a_large_fleet_shows_only_the_utilisation_of_the_target
     monkeypatch.setattr(forecast, '_MOST_FIGURES', most)
     plan = fleet_of(3)['h3'].call('failover.plan')['hosts'][0]
     assert len(plan['before']) == len(plan['after']) == shown and plan['takes'][0]['target'] in plan['after']
+
+
+@pytest.mark.parametrize(('holders', 'takes'), [(('h3', 'h9'), [('h3', 'its lease runs out within 50 s')]), (('h1',), [])])
+def test_the_forecast_counts_only_on_copies_that_other_members_have(holders, takes):
+    fleet = fleet_with()
+    fleet['h2'].settings = {'lease_ttl_s': 38.0}
+    fleet['h2'].boot()
+    fleet.run(10)
+    change_copies(fleet['h2'].store, 'db', lambda copies: replace(copies, hosts=dict.fromkeys(holders, copies.newest)))
+    (plan,) = fleet['h2'].call('failover.plan', hosts=['h1'])['hosts']
+    assert [(each['target'], each['after']) for each in plan['takes']] == takes
