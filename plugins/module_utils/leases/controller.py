@@ -51,7 +51,7 @@ class LeaseController:
         self._backoff = Backoff(core.clock.boottime, _BACKOFF_S, _LONGEST_S)
         self._waiting = Notes()
         self._refused = {}
-        # By container id: the fencings that were reported, None before the first pass, and since when (monotonic) each one lasts.
+        # By container id: the fencings that were reported, None before the first pass, and since when each one lasts.
         self._reported = None
         self._fenced_since = {}
 
@@ -251,8 +251,8 @@ class LeaseController:
             # After a restart of the watcher, report only the containers that have not been started again since.
             self._reported = {ident: at for ident, at in fenced.items() if ident not in mine or mine[ident].state == 'running'}
         for ident, since in list(self._fenced_since.items()):
-            # SIGTERM and SIGKILL are one fencing. The next one needs a start in between, seen by a later pass of the reconciler.
-            if ident not in mine or (mine[ident].state == 'running' and reconciler.last_run_at > since):
+            # SIGTERM and SIGKILL are one fencing. The next one needs a start in between.
+            if ident not in mine or any(self._started.get(each.id, since) > since for each in mine[ident].containers):
                 del self._fenced_since[ident]
         for ident, at in fenced.items():
             if ident not in mine or self._reported.get(ident) == at:
@@ -260,7 +260,7 @@ class LeaseController:
             self._reported[ident] = at
             if ident not in self._fenced_since and not view.rows[mine[ident].name].move:
                 self._core.hooks.tell(FENCED, self._core.host, mine[ident].name, reason="this host's lease was not renewed in time")
-            self._fenced_since[ident] = self._clock.monotonic()
+            self._fenced_since[ident] = at
         self._reported = {ident: at for ident, at in self._reported.items() if ident in fenced}
 
     def _last_fencings(self, workloads):

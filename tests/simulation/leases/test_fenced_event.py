@@ -69,3 +69,15 @@ def test_a_move_does_not_run_the_hook(fleet):
     fleet.run_until(lambda: fleet.settled('h2'))
     fleet.run(30)
     assert hook_runs(fleet) == []
+
+
+def test_a_pass_between_sigterm_and_sigkill_does_not_run_the_hook_twice(fleet):
+    host = fleet['h1']
+    fleet['h2'].call('fleet.pause', reason='nobody takes over')
+    host.up = False
+    fleet.run_until(lambda: host.guard.files.receipt().fenced)
+    host.up = True
+    fleet.run(1)
+    host.watcher.look_again()
+    fleet.run(10)
+    assert hook_runs(fleet) == [FENCED]
