@@ -65,7 +65,8 @@ def test_the_copies_stay_until_a_person_accepts_the_backup(way: Way) -> None:
     assert (read(fleet["h1"]), fleet.row("db").owner, kept(fleet)) == ("backup", "h1", {"row 1"})
     assert f"files were restored while it was stopped, such as {VOLUME}" in problems(fleet)
     fleet["h1"].call("data.accept", name="db")
-    fleet.run(30)
+    fleet.run(8)
+    assert "restored" not in fleet["h1"].watcher.loop.message
     fleet["h1"].boot()
     fleet.run(20)
     assert (kept(fleet), "restored" in problems(fleet)) == ({"backup"}, False)
