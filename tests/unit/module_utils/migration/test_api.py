@@ -129,3 +129,11 @@ def test_the_decisions_about_a_workload_include_those_that_say_why_it_stayed(rin
 def test_a_query_checks_the_name_of_the_workload(api, query):
     with pytest.raises(InvalidName):
         getattr(api, query)('no such name!')
+
+
+@pytest.mark.parametrize('column', ['asked', 'request'])
+def test_a_move_that_this_version_cannot_read_is_listed_with_the_error(ring, api, column):
+    move = ring.run().ask()
+    assert info(api, move)['source_note'] == 'requested by unknown'
+    move.set(source_note='', **{column: '{}'})
+    assert info(api, move)['source_note']

@@ -65,15 +65,13 @@ def test_a_move_that_waits_for_its_turn_is_checked_at_once_when_a_turn_has_ended
         moves.append(ring.ask(name).until('created'))
         controller.poll()
     first, _second, third = moves
+    h1.others.mesh.update.reset_mock()
     controller.poll()
-    assert controller.waiting(third.id) == ITS_TURN
+    assert (controller.waiting(third.id), h1.others.mesh.update.called) == (ITS_TURN, False)
     first.target()
     controller.advance(first.id)
     controller.poll()
     assert third.record.source_step == 'stopped'
-    h1.others.mesh.update.reset_mock()
-    controller.poll()
-    h1.others.mesh.update.assert_not_called()
 
 
 def test_a_move_without_a_step_for_three_minutes_is_stuck_until_its_next_step(ring, h2):

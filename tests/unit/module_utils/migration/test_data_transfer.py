@@ -190,3 +190,10 @@ def test_the_target_accepts_the_parts_of_a_project_folder_that_replace_nothing_i
     assert answer(numbers[ARCHIVE]) == 'the disk of h2 is nearly full'
     move.until('cleaned')
     assert 'does not wait' in answer(numbers[ARCHIVE])
+
+
+def test_a_copy_whose_data_is_gone_is_withdrawn_instead_of_committed(ring, h2):
+    move = ring.run(data=True).ask().until('stopped')
+    h2.workloads.data.places.record('web', move.record.instance, {'volume rows': ['/mnt/rows', 'former']}, '')
+    move.until('failed').until('withdrawn')
+    assert (move.record.target_note, ring.row().owner) == ('on h2, volume rows is gone', 'h1')

@@ -237,3 +237,12 @@ def test_the_data_of_a_failed_failover_may_be_deleted_while_its_standby_copy_is_
     assert standby_data.has_original(h2.parts, move.id)
     h2.host_files.delete(HOME)
     assert not standby_data.has_original(h2.parts, move.id)
+
+
+def test_data_with_a_long_path_is_found_under_its_present_name(ring, h2):
+    record_copy(ring.run())
+    data = Data('folder', LONG)
+    path = '%s/web/0/%s' % (HOME, standby_data.name_of(data))
+    h2.host_files.write(path + '/file', 'text')
+    standby_data.restore(h2.parts, 'web', {'data': [data.to_dict()], 'containers': []}, h2.engine.run('web', 'web:1'))
+    h2.others.transfer.copy_back.assert_called_once_with(path, LONG)

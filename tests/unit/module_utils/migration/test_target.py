@@ -291,3 +291,22 @@ def test_a_move_whose_workload_has_moved_on_ends_without_handing_its_copy_to_doc
     ring.change('web', owner='h3', epoch=3, instance='third', move='')
     move.until('done')
     assert h2.policy() == 'no'
+
+
+def test_placeholders_and_a_deployment_that_failed_on_them_give_way_to_the_returning_workload(ring, h2):
+    placeholders = h2.workloads.data.placeholders
+    placeholders.add('web', {}, ['/srv/former'])
+    placeholders.restore('web', 'h1', 'h2')
+    h2.engine.refuses_start.add('web')
+    with pytest.raises(EngineError):
+        h2.engine.run('web', 'web:1')
+    ring.run(data=True).ask().until('created')
+    assert not placeholders.is_file('/srv/former')
+
+
+def test_no_placeholder_takes_the_place_of_the_data_of_a_new_version_that_gives_way(ring, h2):
+    h2.host_files.write(VOLUME, 'an empty database')
+    deployed = h2.engine.run('web', 'web:1', Binds=['rows:/var/lib/db'])
+    h2.engine.stop(deployed, 1)
+    ring.run(data=True).ask().replan(replacement={'deployed': deployed}).until('admitted')
+    assert h2.workloads.data.aside.listed()[deployed].get('replaced')

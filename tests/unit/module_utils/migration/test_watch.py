@@ -11,6 +11,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.errors import Engin
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.context import Watch, idle_of
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.state_machine import Copy
 from ansible_collections.ringfleet.core.plugins.module_utils.model import MovePlan, WorkloadRow
+from ansible_collections.ringfleet.core.plugins.module_utils.names import LABEL_MOVE
 from simulator.fixtures.project import HEALTH, up
 
 PLAN = MovePlan('m', 'web', 'h1', 'h2', health_grace=7)
@@ -67,3 +68,20 @@ def test_containers_that_their_user_stopped_stay_idle_but_not_those_that_failed_
     with pytest.raises(EngineError):
         h1.engine.start('shop-failed-1')
     assert idle_of(WorkloadRow('shop'), h1.workloads.inspect(h1.workloads.list()[0].id)) == ('shop-stopped-1',)
+
+
+def test_a_project_that_has_started_in_part_runs_for_the_source_and_is_still_to_be_started_for_the_target(h1):
+    h1.engine.refuses_start.add('shop-web-1')
+    with pytest.raises(EngineError):
+        up(h1, dict.fromkeys(('db', 'web'), ('web:1', '', {})), {'db': {LABEL_MOVE: 'm'}, 'web': {LABEL_MOVE: 'm'}})
+    watch, plan = Watch(h1.parts), replace(PLAN, name='shop')
+    assert (watch.copy(h1.workloads.list()[0].id, plan).state, watch.copy_of_move(plan).state) == ('running', 'created')
+
+
+def test_the_settling_time_begins_again_after_a_pause(ring, h1):
+    watch, ident, found = Watch(h1.parts), h1.engine.run('web', 'web:1'), []
+    for happens in (h1.engine.start, h1.engine.pause, h1.engine.unpause):
+        happens(ident)
+        found.append(watch.copy(ident, PLAN).healthy)
+        ring.time.pass_(5)
+    assert found == [None, False, None]
