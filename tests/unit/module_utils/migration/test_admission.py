@@ -35,7 +35,8 @@ def test_a_host_admits_a_workload_up_to_the_limits_of_its_resources(plan, here, 
 
 def test_the_ports_of_running_containers_and_of_other_programs_are_taken(h2):
     h2.others.mesh.programs.return_value = ['22/tcp']
-    h2.engine.run('dns', 'web:1', PortBindings={'53/udp': [{'HostIp': '', 'HostPort': '5353'}], '80/tcp': [{'HostIp': '127.0.0.1', 'HostPort': '81'}], '9/tcp': None})
+    h2.engine.run('dns', 'web:1', PortBindings={
+        '53/udp': [{'HostIp': '', 'HostPort': '5353'}], '80/tcp': [{'HostIp': '127.0.0.1', 'HostPort': '81'}], '9/tcp': None})
     h2.engine.stop(h2.engine.run('stopped', 'web:1', PortBindings={'80/tcp': [{'HostIp': '', 'HostPort': '82'}]}), 1)
     assert Reservations(h2.parts).capacity([]).ports == {
         '0.0.0.0:22/tcp': 'another program', '0.0.0.0:5353/udp': 'container dns', '127.0.0.1:81/tcp': 'container dns'}

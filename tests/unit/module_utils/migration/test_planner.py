@@ -155,7 +155,8 @@ def test_a_claim_is_repeated_only_after_a_few_unrelated_changes_of_the_row(ring,
 
 
 @pytest.mark.parametrize('exclusive, changes, is_claimed', [
-    (True, [('web', LOCK)], True), (True, [('web', {}), ('h1', {'lease_expired': False})], False), (False, [('web', {}), ('h1', {'lease_expired': False})], True)])
+    (True, [('web', LOCK)], True), (True, [('web', {}), ('h1', {'lease_expired': False})], False),
+    (False, [('web', {}), ('h1', {'lease_expired': False})], True)])
 def test_a_failover_checks_the_lease_again_before_it_repeats_its_claim(ring, exclusive, changes, is_claimed):
     before_each_claim(ring.run(exclusive=exclusive), ring['h3'], changes)
     move = ring.fail_over()

@@ -50,7 +50,8 @@ def test_an_abort_does_not_start_a_copy_that_the_source_must_not_run(ring, h1, p
     assert (move.record.source_step, h1.states()) == ('aborted', {'web': 'exited'})
 
 
-@pytest.mark.parametrize('mode, step, state', [('stop-first', 'created', 'running'), ('stop-first', 'admitted', 'exited'), ('start-first', 'created', 'exited')])
+@pytest.mark.parametrize('mode, step, state', [
+    ('stop-first', 'created', 'running'), ('stop-first', 'admitted', 'exited'), ('start-first', 'created', 'exited')])
 def test_an_abort_starts_the_rest_of_a_project_only_if_the_move_may_have_stopped_it(ring, h1, mode, step, state):
     up(h1, TWO)
     move = aborted(ring, ring.adopt('shop').ask('shop').until(step)).replan(mode=mode)

@@ -9,7 +9,8 @@ from unittest.mock import Mock
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import Conflict, EngineError, EngineUnavailable
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.state_machine import CLOSE, CREATE, GIVE_UP, LEAVE_UNCLAIMED, START, WAIT, WAIT_FOR_OTHER, Action
+from ansible_collections.ringfleet.core.plugins.module_utils.migration.state_machine import (
+    CLOSE, CREATE, GIVE_UP, LEAVE_UNCLAIMED, START, WAIT, WAIT_FOR_OTHER, Action)
 from ansible_collections.ringfleet.core.plugins.module_utils.model import Placement
 from ansible_collections.ringfleet.core.plugins.module_utils.names import leftover_name
 from simulator.fixtures.project import up
