@@ -256,3 +256,15 @@ def test_a_restored_file_has_older_content_than_its_creation(host, folder):
     assert host.files.restored_file(folder, from_ns, unrestored_ns) == ''
     assert host.files.restored_file(folder, from_ns, to_ns) == folder + '/conf/a b ü'
     assert (host.files.restored_file(folder + '/gone', from_ns, to_ns), host.files.created_ns(folder + '/gone')) == ('', 0)
+
+
+def test_a_copy_with_a_time_from_a_fast_clock_has_not_changed_here(tmp_path):
+    files, path = HostFiles(str(tmp_path)), tmp_path / 'copy' / 'file'
+    path.parent.mkdir()
+    path.write_text('copied')
+    os.utime(path, (time.time() + 3600,) * 2)
+    arrived_ns = path.stat().st_ctime_ns
+    assert not files.changed_here_since(str(path.parent), arrived_ns)
+    time.sleep(0.02)
+    path.chmod(0o600)
+    assert [files.changed_here_since(str(each), arrived_ns) for each in (path, path.parent)] == [True, True]

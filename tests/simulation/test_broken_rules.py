@@ -18,7 +18,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.guard.fence import 
 from ansible_collections.ringfleet.core.plugins.module_utils.guard.orders import NEVER
 from ansible_collections.ringfleet.core.plugins.module_utils.leases import lease_rules
 from ansible_collections.ringfleet.core.plugins.module_utils.leases.failsafe import Failsafe, verified
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.copy_data import DataCopier
+from ansible_collections.ringfleet.core.plugins.module_utils.migration.copy_data import ArrivingData, DataCopier
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.planner import Planner
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.source import Source
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.target import Target
@@ -239,6 +239,11 @@ def move_without_the_disk(patch):
     patch.setattr(LocalData, 'refusal', lambda self, name, instance: '')
 
 
+def changes_on_the_target_that_are_overlooked(patch):
+    """The target does not check whether the data is still as it arrived."""
+    patch.setattr(ArrivingData, 'note_arrival', lambda self, ident, path: None)
+
+
 def shared_volume_that_is_put_aside(patch):
     """Other containers that use the data of a workload are overlooked."""
     patch.setattr(LocalData, '_mounts', lambda self, summary, path: False)
@@ -292,6 +297,7 @@ RULES = (
     Rule(old_data_that_is_not_put_aside, ('data', 'move'), 40, 'with its data of'),
     Rule(empty_volume_after_a_lost_disk, ('data', 'disk_lost'), 10, 'with its data of'),
     Rule(move_without_the_disk, ('data', 'late_disk'), 10, 'with its data of'),
+    Rule(changes_on_the_target_that_are_overlooked, ('data', 'job_on_target'), 10, 'with its data of'),
     Rule(shared_volume_that_is_put_aside, ('data', 'neighbour'), 10, 'from another application'),
     Rule(late_rows_that_are_overlooked, ('data', 'job'), 20, 'exists nowhere'),
     Rule(deletion_without_proof, ('data', 'loss', 'move'), 40, 'has deleted the newest data', first=24))

@@ -12,7 +12,6 @@ from fnmatch import fnmatch
 
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.copy_data import path_of_data
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.standby_data import note_arrival
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc import envelope
 from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.workloads import Workloads
@@ -55,7 +54,7 @@ class FakeTransfer:
         found = {each[len(path):]: text for each, text in content.items() if each == path or each.startswith(path + '/')}
         found = {each: text for each, text in found.items() if not any(fnmatch(posixpath.basename(path + each), pattern) for pattern in without)}
         target.host_files.replace(there, found)
-        note_arrival(parts, there)
+        target.watcher.migrations.note_arrival(move, there)
         return sum(map(len, found.values()))
 
     def logs(self, row, name, lines):

@@ -19,11 +19,22 @@ def has_changes(path: str, at_ns: int) -> bool:
     :raises FilesError: it cannot be read.
     """
     since = '@%d.%09d' % divmod(at_ns, 10**9)
+    return _finds(path, ['-newermt', since, '-o', '-newerct', since])
+
+
+def changed_here_since(path: str, at_ns: int) -> bool:
+    """Like ``has_changes`` for copied files. Their times of modification do not count, because
+    they are of another host's clock.
+    """
+    return _finds(path, ['-newerct', '@%d.%09d' % divmod(at_ns, 10**9)])
+
+
+def _finds(path: str, condition: list[str]) -> bool:
     ignored = [word for name in NOT_DATA for word in ('-name', name, '-o')]
     # The name of the folder itself does not matter.
     root = path + '/.' if os.path.isdir(path) else path
     command = ['find', root, '-ignore_readdir_race', '(', *ignored[:-1], ')', '-prune', '-o']
-    command += ['(', '-newermt', since, '-o', '-newerct', since, ')', '-print', '-quit']
+    command += ['(', *condition, ')', '-print', '-quit']
     done = subprocess.run(command, capture_output=True, text=True, errors='replace', check=False)
     if done.returncode and not done.stdout:
         raise FilesError('%s cannot be read: %s' % (path, done.stderr.partition('\n')[0]))

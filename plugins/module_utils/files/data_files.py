@@ -11,6 +11,7 @@ import subprocess
 from collections.abc import Iterator
 
 from ..errors import FilesError
+from .changes import changed_here_since
 from .creation import created_ns, restored_file
 from .deletion import delete
 from .moved_note import LONGEST
@@ -22,6 +23,7 @@ _TEMPORARY = ('run', 'tmp', 'var/run', 'var/tmp')
 class DataFiles:
     """What workloads.host_files.HostFiles does for old data."""
 
+    changed_here_since = staticmethod(changed_here_since)
     created_ns = staticmethod(created_ns)
     delete = staticmethod(delete)
     restored_file = staticmethod(restored_file)

@@ -191,6 +191,7 @@ class MigrationController:
         """The path on this host into which ``source`` may copy the data with this number. :raises MoveRefused: see migration.copy_data.path_of_data."""
         return path_of_data(self._parts, source, ident, number)
 
-    def note_arrival(self, path):
+    def note_arrival(self, ident, path):
         """A transfer into a path from ``path_of_data`` has ended."""
+        self._target.arriving.note_arrival(ident, path)
         note_arrival(self._parts, path)

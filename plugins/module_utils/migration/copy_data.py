@@ -13,19 +13,22 @@ from functools import partial
 
 from ..cluster.spec_store import kept
 from ..errors import EngineError, MoveRefused, NotMovable, RingfleetError, StoreError
+from ..files.record import Record
 from ..lib.notes import Notes
 from ..model import WorkloadRow
 from ..names import LABEL_PROJECT
 from ..workloads import layers
 from ..workloads.data import LAYER, LOG, data_in, moved_with, project_in
-from ..workloads.host_files import FILE, MISSING
+from ..workloads.host_files import FILE, MISSING, is_below
 from ..workloads.local_data import NEVER
 from . import state_machine
 from .request import plan_of
-from .standby_data import BUILD_FILES, arriving_path, is_copied, project_data
+from .standby_data import BUILD_FILES, arriving_path, is_copied, now_ns, project_data
 
 # Begin of the text that shows the progress.
 PROGRESS = '%s: ' % state_machine.COPYING
+# Name of the record of ArrivingData.
+_ARRIVALS = 'arrivals'
 _EVERY_S = 5.0
 _UNITS = ('bytes', 'KB', 'MB', 'GB', 'TB')
 LARGEST_PROJECT = 1 << 30
@@ -124,7 +127,7 @@ def check_project(parts, request, containers):
 
 
 class ArrivingData:
-    """Notices what happens to data while it arrives on this host: "docker compose run" starts a container with it, or a disk is mounted over it.
+    """Notices what happens to data while it arrives on this host: a container or a person uses it, or a disk is mounted over it.
 
     The last copy would not undo such changes, because it skips what has not changed on the source.
 
@@ -135,6 +138,16 @@ class ArrivingData:
         self._parts = parts
         # {id of a move: (name of its workload, a call that returns LocalData.runs, its first answer)}, and {the same: True} after a start
         self._watched, self._used = Notes(), Notes()
+        # {id of a move: {path: nanosecond since the epoch at which its last transfer ended}}
+        self._arrivals = Record(parts.records, _ARRIVALS)
+
+    def note_arrival(self, ident, path):
+        """A transfer of a move into a path has ended."""
+        if path in self._parts.workloads.data.places.paths():
+            known, real = self._arrivals.entries().get(ident, {}), self._parts.records.real
+            # The transfer has also changed data that is around this one, or inside it.
+            nested = [each for each in known if is_below(real(each), (real(path),)) or is_below(real(path), (real(each),))]
+            self._arrivals.put(ident, {**known, **dict.fromkeys([path, *nested], now_ns(self._parts))})
 
     def checked(self, plan, row, move, copy):
         """The Copy of a move. It counts as having run if another container has started with its data."""
@@ -150,9 +163,15 @@ class ArrivingData:
         return replace(copy, ran=True) if self._used.get(move.id) and not state_machine.committed(plan, row) else copy
 
     def check_places(self, plan, action, copy):
-        """:raises EngineError: an Action would commit or start a Copy whose data is gone or replaced since it arrived, for example by a late mount."""
+        """:raises EngineError: an Action would commit or start a Copy whose data is gone, replaced or changed since it arrived."""
         if action.name in (state_machine.COMMIT, state_machine.START) and plan.data and not copy.ran:
             found = self._parts.workloads.data.places.damaged(plan.name, copy.id)
+            arrivals = self._arrivals.entries().get(plan.id, {}) if action.name == state_machine.COMMIT and not found else {}
+            for path, at_ns in arrivals.items():
+                if self._parts.records.changed_here_since(path, at_ns):
+                    # What was written there must not be deleted as an unused copy.
+                    self._used.put(plan.id, True)
+                    found.append('something has changed %s since it was copied' % path)
             if found:
                 raise EngineError('on %s, %s' % (self._parts.host, '; '.join(found)))
 
@@ -178,6 +197,7 @@ class ArrivingData:
         """A move has ended."""
         self._watched.drop(ident)
         self._used.drop(ident)
+        self._arrivals.drop(ident)
 
 
 class DataCopier:

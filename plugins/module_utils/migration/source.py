@@ -306,7 +306,6 @@ class Source:
     def _end(self, move, why):
         self._record.step(move, state_machine.ABORTED, why)
         self._parts.store.unindex_move(self._parts.host, move.id)
-        self._progress.pop(move.id, None)
 
     def _close(self, plan, row, move, copy, why):
         self._leave(move, plan)

@@ -101,28 +101,26 @@ def note_arrival(parts, path):
     folder = posixpath.dirname(path)
     if posixpath.dirname(posixpath.dirname(folder)).endswith('/' + _HOME):
         parts.records.delete(folder + _ARRIVED)
-        parts.records.write_new(folder + _ARRIVED, str(_now_ns(parts)))
+        parts.records.write_new(folder + _ARRIVED, str(now_ns(parts)))
 
 
 def mark_if_changed(parts, name, copy):
     """Record in the ring if somebody has changed the StandbyCopy on this host. Returns whether that is so. Slow with many files."""
     folder, files = folder_of(parts.engine, name, copy.slot), parts.records
     # Older versions did not note the time.
-    files.write_new(folder + _ARRIVED, str(_now_ns(parts)))
+    files.write_new(folder + _ARRIVED, str(now_ns(parts)))
     arrived = files.read_text(folder + _ARRIVED)
-    if copy.is_changed or not arrived.isdigit():
+    if copy.is_changed or not arrived.isdigit() or files.kind(folder) == MISSING:
         return copy.is_changed
-    # A file with a time in the future always looks changed.
-    is_changed = files.changed_since(folder, int(arrived)) and not files.changed_since(folder, _now_ns(parts))
     # The search may have taken so long that the folder has received the copy after the next.
-    if not is_changed or files.read_text(folder + _ARRIVED) != arrived:
+    if not files.changed_here_since(folder, int(arrived)) or files.read_text(folder + _ARRIVED) != arrived:
         return False
     change_copies(parts.store, name, lambda copies: copies.marked_changed(parts.host, copy))
     return True
 
 
-def _now_ns(parts):
-    """The end of the present millisecond."""
+def now_ns(parts):
+    """The end of the present millisecond, in nanoseconds since the epoch."""
     return (parts.clock.wall() + 1) * 10 ** 6
 
 

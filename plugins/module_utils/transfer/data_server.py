@@ -52,7 +52,7 @@ class DataServer(UnixServer):
     :param folder: state folder of the transfers. :param path_of: ``(source host, id of the move, number of the data)`` to the path on this host that may be
         written; raises RingfleetError if there is none. :param logs_of: ``(workload, number of lines)`` to the last lines of its logs.
     :param answer: the text of a request of another watcher to the text of the answer. :param connect: name of a host to a new connection to the Docker
-        engine for it; raises RingfleetError if it may have none. :param arrived: called with the path after each transfer.
+        engine for it; raises RingfleetError if it may have none. :param arrived: called with the id of the move and the path after each transfer.
     """
 
     def __init__(self, folder, path_of, logs_of, answer=None, connect=None, arrived=None):
@@ -60,7 +60,7 @@ class DataServer(UnixServer):
         self._logs_of = logs_of
         self._answer = answer
         self._connect = connect
-        self._arrived = arrived or (lambda _path: None)
+        self._arrived = arrived or (lambda _move, _path: None)
         path = os.path.join(folder, SOCKET)
         super().__init__(path, _Handler, 'data')
         # The SSH user has the group of the folder.
@@ -101,7 +101,7 @@ class DataServer(UnixServer):
                 status = _receive(folder, arguments, files)
         # The source may give its data up from now on, and a power failure must not take this copy.
         subprocess.run(['sync', '-f', path], check=True)
-        self._arrived(path)
+        self._arrived(move, path)
         return status
 
 

@@ -116,6 +116,18 @@ def test_a_one_off_container_on_the_target_ends_the_move(fleet, labels, is_remov
     assert 'an import' in h2.host_files.content.values()
 
 
+def test_a_change_by_a_person_on_the_target_ends_the_move(fleet):
+    h2 = fleet['h2']
+
+    def edit():
+        fleet.time.now += 0.01
+        h2.host_files.edit(ROWS, 'an import')
+
+    assert move_while(fleet, edit) == 'row 1'
+    fleet.run(130)
+    assert (fleet.row('shop').owner, 'an import' in h2.host_files.content.values()) == ('h1', True)
+
+
 @pytest.mark.parametrize('after_commit', [False, True])
 def test_a_disk_that_is_mounted_over_the_new_copy_ends_the_move(fleet, after_commit, monkeypatch):
     files, announce = fleet['h2'].host_files, fleet['h2'].watcher.shared_networks

@@ -9,6 +9,7 @@ import contextlib
 import itertools
 
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
+from ansible_collections.ringfleet.core.plugins.module_utils.migration.state_machine import STOPPED
 from ansible_collections.ringfleet.core.plugins.module_utils.names import UP
 
 from simulator.invariants.data import create_folders, folder_of_volume, volume_of
@@ -87,6 +88,21 @@ class DataUsers(Users):
             self._write_row(host, event.name)
             host.engine.remove_running(ident)
 
+    def user_overwrites_copy(self, event):
+        """A one-off container damages the data that a move has brought to its target. The workload must never start with that."""
+        row = self._fleet.row(event.name)
+        host = self._fleet.hosts.get(row.move_to) if row is not None and row.owner != row.move_to else None
+        path = folder_of_volume(event.name) + "/count"
+        if host is None or not self._reachable(host) or path not in host.host_files.content or IMAGE not in host.engine.images:
+            return
+        # From then on the target may commit at any moment, and the job would be a person's work on the data.
+        if self._fleet.tables.moves[row.move].source_step == STOPPED:
+            return
+        ident = self._run_beside(host, event.name, "job")
+        if ident:
+            host.host_files.write(path, "0")
+            host.engine.remove_running(ident)
+
     def user_shares(self, event):
         """A second application, which the fleet does not manage, keeps a file in the same volume."""
         host, ident = self._beside(event.name, "neighbour")
@@ -99,13 +115,16 @@ class DataUsers(Users):
         # A move overwrites the volume that it has created on its target.
         if row is None or not self._reachable(host) or IMAGE not in host.engine.images or row.move_to == host.name:
             return host, None
+        return host, self._run_beside(host, name, job)
+
+    def _run_beside(self, host, name, job):
         container = f"{job}-{next(self._numbers)}"
         try:
-            return host, host.engine.run(container, IMAGE, Binds=[f"{volume_of(name)}:/data"])
+            return host.engine.run(container, IMAGE, Binds=[f"{volume_of(name)}:/data"])
         except EngineError:
             # The volume is a placeholder, so the job fails.
             host.engine.remove(container)
-            return host, None
+            return None
 
     def _write_row(self, host, name):
         row = f"row-{next(self._numbers)}"

@@ -33,6 +33,11 @@ def _job(chance, at, _hosts, names, _left):
     return _around_move(chance, at, names, chance.choice(('user runs job', 'user restarts')))
 
 
+def _job_on_target(chance, at, _hosts, names, _left):
+    name = chance.choice(names)
+    return [*(Event(at + chance.uniform(0, 4), 'user overwrites copy', name=name) for _try in range(4)), Event(at, 'migrate', '', name)]
+
+
 def _neighbour(chance, at, _hosts, names, _left):
     return _around_move(chance, at, names, 'user shares')
 
@@ -49,4 +54,4 @@ def _late_disk(chance, at, _hosts, names, left):
     return _around_move(chance, at, names, 'late disk', OWNER, min(chance.uniform(5, 40), left))
 
 
-ABOUT_DATA = (_disk_lost, _prune, _restore, _job, _neighbour, _down, _up, _late_disk)
+ABOUT_DATA = (_disk_lost, _prune, _restore, _job, _job_on_target, _neighbour, _down, _up, _late_disk)

@@ -180,5 +180,5 @@ def test_the_start_of_a_container_by_a_user_is_reported_to_moves_whose_data_arri
 
 
 def test_the_end_of_a_transfer_into_a_standby_copy_is_noted(h2):
-    controller_of(h2).note_arrival('/var/lib/docker/ringfleet/standby/web/0/volume rows')
+    controller_of(h2).note_arrival('an id', '/var/lib/docker/ringfleet/standby/web/0/volume rows')
     assert list(h2.host_files.content) == ['/var/lib/docker/ringfleet/standby/web/0.arrived']

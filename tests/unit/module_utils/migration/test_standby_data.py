@@ -116,17 +116,10 @@ def test_a_copy_of_an_older_version_is_watched_from_its_first_check(ring, h2, co
     assert standby_data.mark_if_changed(h2.parts, 'web', copy)
 
 
-def test_a_file_with_a_time_in_the_future_is_no_change(h2, copy):
-    h2.clock.jump(2)
-    h2.host_files.edit(ROWS + '/rows', 'from a host whose clock is ahead')
-    h2.clock.jump(-2)
-    assert not standby_data.mark_if_changed(h2.parts, 'web', copy)
-
-
 def test_a_copy_that_arrives_during_the_search_for_changes_is_no_change(h2, copy):
     h2.host_files.edit(ROWS + '/rows', 'row 3')
-    search = h2.host_files.changed_since
-    h2.host_files.changed_since = lambda *args: standby_data.note_arrival(h2.parts, ROWS) or search(*args)
+    search = h2.host_files.changed_here_since
+    h2.host_files.changed_here_since = lambda *args: standby_data.note_arrival(h2.parts, ROWS) or search(*args)
     assert not standby_data.mark_if_changed(h2.parts, 'web', copy)
 
 
