@@ -75,3 +75,9 @@ def test_other_files_than_those_of_the_host_are_not_watched(container: Container
     assert not watch.add(container.pid, str(container.mounted_at), path, "web")
     container.end()
     assert not watch.add(container.pid, str(container.mounted_at), path, "web")
+
+
+def test_a_link_that_leads_out_of_the_container_is_not_watched(container: Container, tmp_path: Path) -> None:
+    """From outside, it leads to the mount of the host, through which people write."""
+    (tmp_path / "link").symlink_to(container.path)
+    assert not WriteWatch().add(container.pid, str(tmp_path / "link"), str(container.path), "web")

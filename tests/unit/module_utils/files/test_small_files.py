@@ -1,0 +1,81 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Archives of configuration, placeholders, and what is kept of a writable layer."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import stat
+
+import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.files import archive
+from ansible_collections.ringfleet.core.plugins.module_utils.files.data_files import DataFiles
+from ansible_collections.ringfleet.core.plugins.module_utils.files.databases import SQLITE, has_database
+from ansible_collections.ringfleet.core.plugins.module_utils.files.moved_note import LONGEST, digest, note
+
+
+def test_an_archive_has_only_the_named_paths_and_no_pipes(tmp_path):
+    for name in ('conf', 'conf/sub', 'conf2'):
+        (tmp_path / name).mkdir()
+    (tmp_path / 'conf' / 'unnamed').touch()
+    os.mkfifo(tmp_path / 'conf' / 'pipe')
+    packed = archive.pack(str(tmp_path / each) for each in ('conf2', 'conf/pipe', 'conf/sub', 'conf'))
+    with archive.opened(packed) as members:
+        assert [os.path.relpath('/' + each.name, tmp_path) for each in members] == ['conf', 'conf/sub', 'conf2']
+    assert archive.roots(packed) == [str(tmp_path / 'conf'), str(tmp_path / 'conf2')]
+
+
+@pytest.mark.parametrize('size', [0, LONGEST - 1, LONGEST, LONGEST + 1, 3 << 19])
+def test_files_and_links_have_the_same_digests_in_an_archive_and_on_the_disk(tmp_path, size):
+    file, hard, symbolic = paths = [tmp_path / each for each in ('file', 'hard', 'symbolic')]
+    file.write_bytes(b'x' * size)
+    os.link(file, hard)
+    symbolic.symlink_to('file')
+    found = archive.digests(archive.pack(map(str, [tmp_path, *paths])))
+    assert found == {str(each): archive.digest_of(str(each)) for each in paths}
+    assert found[str(file)] == found[str(hard)] == hashlib.sha256(b'x' * size).hexdigest() != found[str(symbolic)]
+
+
+@pytest.mark.parametrize('size, is_placeholder', [(1999, True), (2000, False)])
+def test_a_long_file_is_content_even_if_it_ends_like_a_placeholder(tmp_path, size, is_placeholder):
+    text = note('x' * (size - len(note(''))))
+    (tmp_path / 'uploads').write_text(text)
+    assert archive.digest_of(str(tmp_path / 'uploads')) == digest(text.encode())
+    assert (digest(text.encode()) == '') == is_placeholder
+
+
+def test_a_large_file_is_not_read_as_text(tmp_path):
+    for size in (LONGEST, LONGEST + 1):
+        (tmp_path / str(size)).write_text('x' * size)
+    assert [len(DataFiles.read_text(str(tmp_path / str(size)))) for size in (LONGEST, LONGEST + 1)] == [LONGEST, 0]
+
+
+def test_everybody_can_read_a_placeholder(tmp_path):
+    before = os.umask(0o077)
+    try:
+        DataFiles.write_new(str(tmp_path / 'uploads'), note('shop has moved'))
+    finally:
+        os.umask(before)
+    assert stat.filemode((tmp_path / 'uploads').stat().st_mode) == '-rw-r--r--'
+
+
+def test_a_database_is_recognised_by_its_content_also_after_an_unreadable_file(tmp_path):
+    (tmp_path / 'notes.db').write_text('SQLite format 3 is described here')
+    (tmp_path / 'rows').write_bytes(SQLITE + b'rows')
+    paths = [str(tmp_path / each) for each in ('gone', 'notes.db', 'rows')]
+    assert has_database(paths) and not has_database(paths[:2])
+
+
+def test_a_layer_is_kept_afresh_after_a_crash_and_then_stays_as_it_is(tmp_path):
+    layer, kept = tmp_path / 'diff', tmp_path / 'kept'
+    layer.mkdir()
+    (layer / 'link').symlink_to('rows')
+    assert not DataFiles.keep_layer(str(layer), str(kept))
+    (layer / 'rows').write_text('1')
+    (tmp_path / 'kept.part' / 'half').mkdir(parents=True)
+    assert DataFiles.keep_layer(str(layer), str(kept))
+    (layer / 'rows').unlink()
+    assert DataFiles.keep_layer(str(layer), str(kept))
+    assert sorted(os.listdir(kept)) == ['link', 'rows']
