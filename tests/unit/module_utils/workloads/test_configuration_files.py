@@ -1,0 +1,112 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Real files of a project: their limits, and which of them the fleet may replace."""
+
+from __future__ import annotations
+
+import grp
+import os
+import pwd
+import shutil
+import stat
+from unittest.mock import Mock
+
+import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
+from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import FOLDER, LARGE, HostFiles
+
+MIB = 1 << 20
+
+
+@pytest.fixture
+def files(tmp_path):
+    return HostFiles(str(tmp_path))
+
+
+@pytest.fixture
+def shop(tmp_path):
+    (tmp_path / 'shop' / 'conf').mkdir(parents=True)
+    (tmp_path / 'shop' / 'conf' / 'app.conf').write_text('a = 1')
+    return tmp_path / 'shop'
+
+
+def sparse(path, size):
+    path.touch()
+    os.truncate(path, size)
+    return str(path)
+
+
+def test_configuration_may_have_exactly_four_mebibytes(files, tmp_path):
+    path = sparse(tmp_path / 'file', 4 * MIB)
+    assert files.pack([path]) and files.digest(path) != LARGE
+    sparse(tmp_path / 'file', 4 * MIB + 1)
+    assert files.digest(path) == LARGE
+    with pytest.raises(FilesError, match='more than 4 MiB'):
+        files.pack([path])
+
+
+def test_a_folder_whose_first_files_fill_the_limit_is_still_too_large(files, shop):
+    sparse(shop / 'first', 4 * MIB - shop.stat().st_size - (shop / 'conf').stat().st_size)
+    assert files.size(str(shop)) > 4 * MIB
+
+
+def test_only_written_blocks_count_as_disk_usage(files, tmp_path):
+    (tmp_path / 'rows').write_bytes(os.urandom(64 << 10))
+    assert files.disk_usage(sparse(tmp_path / 'rows', 100 * MIB)) == 64 << 10
+
+
+def test_unpacked_files_may_be_replaced_until_a_person_changes_them(files, shop):
+    packed = files.pack([str(shop)])
+    assert not files.is_remembered(str(shop))
+    files.unpack(packed)
+    assert files.is_remembered(str(shop))
+    (shop / 'current').symlink_to('conf')
+    assert not files.is_remembered(str(shop))
+    (shop / 'current').unlink()
+    (shop / 'conf' / 'app.conf').write_text('a = 2')
+    assert not files.is_remembered(str(shop))
+
+
+def test_a_link_to_a_folder_has_one_digest(files, shop):
+    (shop / 'current').symlink_to('conf')
+    assert list(files.digests([str(shop / 'current')])) == [str(shop / 'current')]
+
+
+def test_new_folders_get_their_permissions_and_existing_ones_keep_theirs(files, shop):
+    for folder in (shop, shop / 'conf'):
+        folder.chmod(0o750)
+    packed = files.pack([str(shop)])
+    shutil.rmtree(shop / 'conf')
+    shop.chmod(0o711)
+    files.unpack(packed)
+    assert [stat.S_IMODE(each.stat().st_mode) for each in (shop, shop / 'conf')] == [0o711, 0o750]
+
+
+def test_owners_are_kept_by_number_whatever_the_users_of_the_host_are_called(files, shop, monkeypatch):
+    os.chown(shop / 'conf' / 'app.conf', 999, 998)
+    packed = files.pack([str(shop)])
+    shutil.rmtree(shop)
+    monkeypatch.setattr(pwd, 'getpwnam', lambda name: (name, '', 5))
+    monkeypatch.setattr(grp, 'getgrnam', lambda name: (name, '', 5))
+    files.unpack(packed)
+    found = (shop / 'conf' / 'app.conf').stat()
+    assert (found.st_uid, found.st_gid) == (999, 998)
+
+
+def test_an_empty_folder_is_created_for_data(files, shop):
+    files.create_empty(str(shop / 'data' / 'db'), FOLDER)
+    assert os.listdir(shop / 'data' / 'db') == []
+
+
+def test_writes_are_reported_only_by_a_host_that_watches_them(files, tmp_path):
+    mount = (1, '/data', '/srv/data', 'web')
+    assert (files.watch_writes(*mount), files.written()) == (False, set())
+    watching = HostFiles(str(tmp_path), Mock(add=lambda *added: added == mount, written=lambda: {'web'}))
+    assert (watching.watch_writes(*mount), watching.written()) == (True, {'web'})
+
+
+def test_a_sync_reaches_the_kernel(files, monkeypatch):
+    monkeypatch.setattr(os, 'sync', Mock())
+    files.sync()
+    os.sync.assert_called_once_with()
