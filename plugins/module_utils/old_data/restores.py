@@ -10,7 +10,7 @@ example for uploads, but only while they run.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from typing import Any, Protocol
 
 from ..engine.layer import ns_of
@@ -50,24 +50,28 @@ class Restores:
         """
         self._ended[name] = (at_s + 1) * 10**9
 
-    def check(self, name: str, paths: Iterable[str], containers: list[dict[str, Any]]) -> str:
-        """Search the data of a workload, once after each stop. Slow with many files.
+    def check(self, name: str, paths: Iterable[str], containers: list[dict[str, Any]],
+              starts: Callable[[str], Iterable[str]]) -> str:
+        """Search the data of a workload that was stopped since the last check. Slow with many
+        files. Returns what ``found`` does.
 
-        :param containers: its inspected containers. :return: as ``found``.
+        :param containers: its inspected containers. :param starts: a path to the start times of all
+            running containers that can write to it, also those of other applications.
         """
         known = self._record.entries().get(name)
         if known is None:
             self.accept(name)
         elif not known['found']:
-            stops = {path: self._last_stop(name, path, containers) for path in sorted(paths)}
-            new = [(path, from_ns, to_ns) for path, (from_ns, to_ns) in stops.items()
-                   if 0 < from_ns and max(from_ns, known['checked']) < to_ns]
-            files = (self._files.restored_file(path, max(from_ns, known['accepted']), to_ns)
-                     for path, from_ns, to_ns in new)
-            found = next(filter(None, files), '')
+            found, checked = '', known['checked']
+            for path in sorted(paths):
+                from_ns, to_ns = self._last_stop(name, path, containers)
+                if 0 < from_ns and max(from_ns, known['checked']) < to_ns:
+                    checked = max(checked, to_ns)
+                    to_ns = min([to_ns, *(ns_of(each) - _START_NS for each in starts(path))])
+                    from_ns = max(from_ns, known['accepted'])
+                    found = found or self._files.restored_file(path, from_ns, to_ns)
             # A person may have accepted the data meanwhile.
-            if new and self._record.entries()[name] == known:
-                checked = max(to_ns for _path, _from_ns, to_ns in new)
+            if self._record.entries()[name] == known:
                 self._record.put(name, dict(known, found=found, checked=checked))
         return self.found(name)
 
@@ -82,13 +86,18 @@ class Restores:
         self._record.put(name, {'found': '', 'checked': now, 'accepted': now})
 
     def _last_stop(self, name: str, path: str, containers: list[dict[str, Any]]) -> tuple[int, int]:
-        """From when to when no container could write to a path; from 0 if that is unknown."""
+        """From when to when a workload could not write to a path; from 0 if that is unknown."""
         writers = [each for each in containers if any(
             mount.get('RW') and mount.get('Source') == path for mount in each.get('Mounts') or ())]
-        ends = [self._end_of(name, each) for each in writers]
+        if not writers or not all(self._end_of(name, each) for each in writers):
+            return 0, 0
+        # Others may write to a folder inside or around the path.
+        from_ns = max(self._end_of(name, each) for each in containers)
         starts = [ns_of(each['State']['StartedAt']) - _START_NS
                   for each in writers if each['State']['Status'] in UP]
-        return max(ends, default=0), min(starts, default=self._clock.wall() * 10**6)
+        # When Docker creates a container, it fills empty volumes with the old files of its image.
+        created = [at for at in (ns_of(each['Created']) for each in containers) if at > from_ns]
+        return from_ns, min([self._clock.wall() * 10**6, *starts, *created])
 
     def _end_of(self, name: str, container: dict[str, Any]) -> int:
         """When a container or its predecessor ended; 0 if that is unknown."""

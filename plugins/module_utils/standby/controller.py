@@ -135,6 +135,8 @@ class StandbyCopier:
         data = [each for _number, each in copied_data(request)]
         expected, folders = parts.workloads.data.size(data, containers), [each.on_host(containers) for each in data_in(request)]
         newest = copies_of(parts.store, row.name).newest
+        if newest is None:
+            parts.workloads.data.restores.accept(row.name)
         self._check_content(row.name, folders, expected, newest)
         project = self._project(request)
         deployment = _deployment(parts.key, kept(parts.store, parts.key, row.name, row.spec_hash))

@@ -40,11 +40,6 @@ class Data(FromDict):
             return '%s %s' % (self.kind, self.path)
         return 'volume %s' % (self.volume or 'at %s in container %s' % (self.path, self.container))
 
-    @property
-    def is_anonymous(self):
-        """Whether only the container knows where its data is."""
-        return self.kind == VOLUME and not self.volume
-
     def on_host(self, containers):
         """The path on the host of these inspected containers; '' for a writable layer or log that is not a plain folder or file there.
 

@@ -145,14 +145,18 @@ class LocalData:
         wrong = self.places.settle(name, instance, self._places_of(data, containers), copied, is_moved) if data else ''
         # A folder that is gone is no data any more.
         wrong = wrong or '; '.join(self.places.damaged(name, instance))
-        return wrong or self._restored(name, instance, containers, copied is not None)
+        return wrong or self._restored(name, instance, data, containers, copied is not None)
 
-    def _restored(self, name, instance, containers, has_copies):
-        """What was restored into the data of a workload, if that would replace its copies. Old data on former hosts is kept from then on."""
-        paths, is_sealed = self.places.paths_of(name).values(), self.ancestry.of(name, self.places.lineage_of(name, instance))
-        if (has_copies or is_sealed) and self.restores.check(name, paths, containers):
+    def _restored(self, name, instance, data, containers, has_copies):
+        """What was restored into the Data of a workload, if that would replace its copies. Old data on former hosts is kept from then on."""
+        def starts(path):
+            runs = self.runs([each for each in data if each.on_host(containers) == path], containers, with_readers=False)
+            return [started for is_up, started in runs.values() if is_up]
+
+        is_sealed = self.ancestry.of(name, self.places.lineage_of(name, instance))
+        if (has_copies or is_sealed) and self.restores.check(name, self.places.paths_of(name).values(), containers, starts):
             self.ancestry.forget(name)
-        if paths and not has_copies:
+        if self.restores.found(name) and not has_copies:
             self.restores.accept(name)
         return self.restores.found(name)
 

@@ -82,6 +82,14 @@ def test_old_files_that_the_application_creates_are_no_restore() -> None:
     assert (kept(fleet), "restored" in problems(fleet)) == ({"edited"}, False)
 
 
+def test_old_files_of_another_application_are_no_restore() -> None:
+    fleet = fleet_with(**{"ringfleet.standby": "1m"})
+    fleet["h1"].engine.run("sync", "db:1", Binds=["rows:/data"])
+    restore(fleet["h1"])
+    fleet.run(5)
+    assert "restored" not in problems(fleet)
+
+
 def test_a_backup_before_the_first_copy_is_just_the_data() -> None:
     fleet = new_fleet(**{"ringfleet.standby": "1m"})
     fleet["h1"].transfer.refuses = True

@@ -15,13 +15,13 @@ FOUND = 'files were restored while it was stopped, such as %s/rows' % DATA
 BEGIN = datetime.fromtimestamp(1_750_000_000, UTC)
 
 
-def container(ended=None, started=None, path=DATA, is_writable=True, labels=None):
+def container(ended=None, started=None, path=DATA, is_writable=True, labels=None, created=0):
     """An inspected container. It runs if it has a time of its start. Times are in milliseconds."""
     def stamp(ms):
         return '0001-01-01T00:00:00Z' if ms is None else (BEGIN + timedelta(milliseconds=ms)).isoformat()
 
     return {'State': {'Status': 'exited' if started is None else 'running', 'StartedAt': stamp(started or 1), 'FinishedAt': stamp(ended)},
-            'Config': {'Labels': labels}, 'Mounts': [{'Source': path, 'RW': is_writable}]}
+            'Created': stamp(created), 'Config': {'Labels': labels}, 'Mounts': [{'Source': path, 'RW': is_writable}]}
 
 
 class Host:
@@ -36,9 +36,9 @@ class Host:
         self.clock.ms = ms
         self.files.restore(DATA + '/rows', 'old')
 
-    def check(self, ms, *containers):
+    def check(self, ms, *containers, others=()):
         self.clock.ms = ms
-        return self.restores.check('shop', [DATA], list(containers))
+        return self.restores.check('shop', [DATA], list(containers), lambda _path: [each['State']['StartedAt'] for each in others])
 
 
 @pytest.fixture
@@ -55,6 +55,9 @@ def test_the_stop_lasts_from_the_end_of_a_container_until_shortly_before_its_sta
 @pytest.mark.parametrize('other, found', [
     (container(started=5000), ''),
     (container(ended=16_000), ''),
+    (container(ended=16_000, path=DATA + '/uploads'), ''),
+    (container(started=20_000), ''),
+    (container(started=20_000, is_writable=False, created=14_000), ''),
     (container(ended=12_000, started=14_000), ''),
     (container(ended=12_000, started=18_000), FOUND),
     (container(started=5000, is_writable=False), FOUND),
@@ -84,6 +87,12 @@ def test_a_search_during_a_stop_does_not_cover_the_rest_of_it(host, started):
     assert host.check(12_000, container(ended=10_000)) == ''
     host.restore(15_000)
     assert host.check(16_000, container(ended=10_000, started=started)) == FOUND
+
+
+@pytest.mark.parametrize('started, found', [(15_200, ''), (15_201, FOUND)])
+def test_another_application_that_writes_to_the_data_ends_the_stop(host, started, found):
+    host.restore(15_000)
+    assert host.check(30_000, container(ended=10_000), others=[container(started=started)]) == found
 
 
 def test_a_stop_that_is_over_is_searched_only_once(host, monkeypatch):
