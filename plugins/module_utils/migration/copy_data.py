@@ -27,8 +27,8 @@ from .standby_data import BUILD_FILES, arriving_path, is_copied, now_ns, project
 
 # Begin of the text that shows the progress.
 PROGRESS = '%s: ' % state_machine.COPYING
-# Name of the record of ArrivingData.
-_ARRIVALS = 'arrivals'
+# Names of the records of ArrivingData.
+_ARRIVALS, _RECREATED = 'arrivals', 'recreated'
 _EVERY_S = 5.0
 _UNITS = ('bytes', 'KB', 'MB', 'GB', 'TB')
 LARGEST_PROJECT = 1 << 30
@@ -140,6 +140,20 @@ class ArrivingData:
         self._watched, self._used = Notes(), Notes()
         # {id of a move: {path: nanosecond since the epoch at which its last transfer ended}}
         self._arrivals = Record(parts.records, _ARRIVALS)
+        # {id of a move: True}
+        self._recreated = Record(parts.records, _RECREATED)
+
+    def prepare_recreation(self, plan, request):
+        """The copy of a move has vanished after the commit. :raises EngineError: its data has vanished too."""
+        lost = self._parts.workloads.data.lost(plan.name, data_in(request))
+        if lost:
+            raise EngineError('The copy vanished, and a new one would not get its data back: %s' % '; '.join(lost))
+        if plan.data:
+            self._recreated.put(plan.id, True)
+
+    def is_recreated(self, plan):
+        """Whether a former copy of a move may have changed the data. Then the workload must not return to the older data of its source."""
+        return plan.id in self._recreated.entries()
 
     def note_arrival(self, ident, path):
         """A transfer of a move into a path has ended."""
@@ -160,7 +174,7 @@ class ArrivingData:
             self._watched.put(move.id, (plan.name, runs, runs()))
         elif move.source_step == state_machine.STOPPED:
             self._compare(move.id)
-        return replace(copy, ran=True) if self._used.get(move.id) and not state_machine.committed(plan, row) else copy
+        return replace(copy, ran=True) if self.is_recreated(plan) or self._used.get(move.id) and not state_machine.committed(plan, row) else copy
 
     def check_places(self, plan, action, copy):
         """:raises EngineError: an Action would commit or start a Copy whose data is gone, replaced or changed since it arrived."""
@@ -198,6 +212,7 @@ class ArrivingData:
         self._watched.drop(ident)
         self._used.drop(ident)
         self._arrivals.drop(ident)
+        self._recreated.drop(ident)
 
 
 class DataCopier:

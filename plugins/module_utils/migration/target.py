@@ -85,7 +85,7 @@ class Target:
         copy = self._watch.copy_of_move(plan)
         if not state_machine.committed(plan, row):
             self._record.step(move, state_machine.FAILED, why)
-        elif state_machine.claimed(plan, row) and copy.state == 'created' and not copy.ran:
+        elif state_machine.claimed(plan, row) and copy.state == 'created' and not copy.ran and not self.arriving.is_recreated(plan):
             self._refused[move.id] = why
             waits = self._parts.gate.ensure_stopped(copy.id) if plan.exclusive else ''
             if waits:
@@ -183,9 +183,7 @@ class Target:
         parts = self._parts
         request = kept(parts.store, parts.key, plan.name, plan.spec_hash).request
         if state_machine.committed(plan, row):
-            lost = parts.workloads.data.lost(plan.name, data_in(request))
-            if lost:
-                raise EngineError('The copy vanished, and a new one would not get its data back: %s' % '; '.join(lost))
+            self.arriving.prepare_recreation(plan, request)
         else:
             parts.workloads.data.expect(plan.id, data_in(request))
             parts.workloads.data.placeholders.remove(plan.name)

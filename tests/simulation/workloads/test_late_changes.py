@@ -278,3 +278,19 @@ def test_a_folder_that_is_gone_is_noticed_beside_a_volume_that_is_there():
     fleet['h1'].boot()
     fleet.run(20)
     assert f'folder {UPLOADS} is gone' in fleet['h1'].watcher.workloads.data.refusal('shop', fleet.row('shop').instance)
+
+
+@pytest.mark.parametrize('starts_again', [True, False])
+def test_a_copy_that_has_written_and_was_removed_does_not_return_to_older_data(fleet, starts_again):
+    h2 = fleet['h2']
+    fleet['h1'].call('move.ask', name='shop', target='h2')
+    fleet.run_until(lambda: states(h2).get('shop-db-1') == 'running')
+    fleet.time.now += 0.01
+    h2.host_files.write(ROWS, 'row 2')
+    for name in states(h2):
+        h2.engine.remove_running(name)
+        h2.engine.refuses_start.update(() if starts_again else (name,))
+    fleet.run(20)
+    assert (fleet.row('shop').owner, h2.host_files.content[ROWS], 'running' in states(fleet['h1']).values()) == ('h2', 'row 2', False)
+    h2.engine.refuses_start.clear()
+    fleet.run_until(lambda: not fleet.open_moves() and set(states(h2).values()) == {'running'})
