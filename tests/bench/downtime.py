@@ -86,7 +86,7 @@ def times(host: str) -> list[float]:
 def by_ringfleet(home: str, away: str) -> None:
     """Let the fleet move the project."""
     wait_adopted(home, NAME)
-    fleet.module(home, "migrate", name=NAME, host=away)
+    fleet.module(home, "migrate", name=NAME, host=away, timeout=1200)
 
 
 def by_hand(home: str, away: str) -> None:

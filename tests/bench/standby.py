@@ -19,7 +19,8 @@ NAME = f"{fleet.PREFIX}-standby"
 VOLUME = f"{NAME}-rows"
 # Files of equal size, of which one changes between two copies.
 FILES = 100
-SIZES_MB = (300, 2000)
+# With many small files, their number decides and one size is enough.
+SIZES_MB = (300,) if downtime.SMALL_FILES else (300, 2000)
 PORT = 9301
 # With the default settings: until the lease has expired, and until a copy may be used.
 DELAYS_S = 33 + 120
@@ -80,13 +81,14 @@ def measured(hosts: list[str], size: int) -> str:
         fleet.on(home, "docker", "exec", NAME, "sh", "-c", FILL.replace("COUNT", str(FILES)).replace("MB", str(size // FILES)))
         downtime.add_files(home, VOLUME)
         wait_adopted(home, NAME)
-        fleet.until("complete copies", lambda: len(copies(home, size)) == 2, 600)
+        fleet.until("complete copies", lambda: len(copies(home, size)) == 2, 1200)
         fleet.on(home, "docker", "exec", NAME, "sh", "-c", change)
         changed = time.time()
-        fleet.until("newer copies", lambda: all(time.time() - each["age_s"] > changed + 2 for each in copies(home, size)), 300)
+        fleet.until("newer copies", lambda: all(time.time() - each["age_s"] > changed + 2 for each in copies(home, size)), 1200)
         pauses = [each["pause_ms"] for each in copies(home, size)]
         by_hand = int(fleet.on(home, "sh", "-c", BY_HAND.replace("ADDRESS", addresses([away])[0]).replace("CHANGE", change)))
-        return f"{size:>5} MB, 1 % changed: paused for {min(pauses) / 1000:.1f} to {max(pauses) / 1000:.1f} s; by hand {by_hand / 1000:.1f} s"
+        what = f"{size:>5} MB and {downtime.SMALL_FILES} more files"
+        return f"{what}, 1 % changed: paused for {min(pauses) / 1000:.1f} to {max(pauses) / 1000:.1f} s; by hand {by_hand / 1000:.1f} s"
     finally:
         for host in hosts:
             fleet.on(host, "sh", "-c", CLEAN)

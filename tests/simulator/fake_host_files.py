@@ -123,7 +123,8 @@ class FakeHostFiles:
     def changed_since(self, path, at_ns):
         return any(self._changed[each] > at_ns for each in self._below(path))
 
-    changed_here_since = changed_since
+    def changed_here_since(self, path, at_ns, most=None):
+        return any(self._changed[each] > at_ns for each in self._below(path)[:most])
 
     def children(self, folder):
         return sorted({'/'.join(each.split('/')[:folder.count('/') + 2]) for each in self._below(folder) if each != folder})

@@ -11,6 +11,11 @@ import subprocess
 from ..errors import FilesError
 from ..names import NOT_DATA
 
+# A search of so many files takes a second at most, even if they are not in memory.
+QUICK = 50_000
+# What "find" prints for each entry.
+_MATCH, _OTHER = b'\1', b'\2'
+
 
 def has_changes(path: str, at_ns: int) -> bool:
     """Whether anything in a file or folder has changed since a time.
@@ -18,24 +23,42 @@ def has_changes(path: str, at_ns: int) -> bool:
     :param at_ns: nanoseconds since the epoch.
     :raises FilesError: it cannot be read.
     """
-    since = '@%d.%09d' % divmod(at_ns, 10**9)
-    return _finds(path, ['-newermt', since, '-o', '-newerct', since])
+    return bool(search(path, ['-newermt', _time(at_ns), '-o', '-newerct', _time(at_ns)]))
 
 
-def changed_here_since(path: str, at_ns: int) -> bool:
+def changed_here_since(path: str, at_ns: int, most: int | None = None) -> bool:
     """Like ``has_changes`` for copied files. Their times of modification do not count, because
     they are of another host's clock.
+
+    :param most: check only so many files.
     """
-    return _finds(path, ['-newerct', '@%d.%09d' % divmod(at_ns, 10**9)])
+    return bool(search(path, ['-newerct', _time(at_ns)], most))
 
 
-def _finds(path: str, condition: list[str]) -> bool:
+def search(path: str, condition: list[str], most: int | None = None) -> bool | None:
+    """Whether anything in a file or folder meets a condition of "find".
+
+    :param most: return None if the first so many entries do not, and there are more.
+    :raises FilesError: it cannot be read.
+    """
     ignored = [word for name in NOT_DATA for word in ('-name', name, '-o')]
     # The name of the folder itself does not matter.
     root = path + '/.' if os.path.isdir(path) else path
     command = ['find', root, '-ignore_readdir_race', '(', *ignored[:-1], ')', '-prune', '-o']
-    command += ['(', *condition, ')', '-print', '-quit']
-    done = subprocess.run(command, capture_output=True, text=True, errors='replace', check=False)
-    if done.returncode and not done.stdout:
-        raise FilesError('%s cannot be read: %s' % (path, done.stderr.partition('\n')[0]))
-    return bool(done.stdout)
+    command += ['(', *condition, ')', '-printf', r'\1', '-quit', '-o', '-printf', r'\2']
+    # One pipe for both, so that many errors cannot block it. Their texts have no such bytes.
+    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as find:
+        output = find.stdout.read(-1 if most is None else most + 1) if find.stdout else b''
+        if _MATCH in output:
+            return True
+        if most is not None and len(output) > most:
+            find.kill()
+            return None
+    if find.returncode:
+        reason = output.replace(_OTHER, b'').decode('utf-8', 'replace').partition('\n')[0]
+        raise FilesError('%s cannot be read: %s' % (path, reason))
+    return False
+
+
+def _time(at_ns: int) -> str:
+    return '@%d.%09d' % divmod(at_ns, 10**9)

@@ -65,7 +65,7 @@ class MigrationController:
     def event(self, event):
         """Take note of an engine's event."""
         if event.action == 'start' and LABEL_MOVE not in event.labels and self._target.arriving.is_waiting():
-            self._jobs.start('start of ' + event.id, lambda: self._target.arriving.started(event.labels))
+            self._jobs.start('start of ' + event.id, lambda: self._target.arriving.started(event.id, event.labels))
 
     def stuck(self, ident):
         """Whether an open move has taken no step on this host for three minutes."""
@@ -131,6 +131,8 @@ class MigrationController:
         """Take the steps of a move that are possible now. Can be repeated after a crash at any point. :param has_changed: by the other host."""
         if has_changed:
             self._parts.store.forget(ident)
+            # The next step may copy data for an hour, and the old reason would hide its progress.
+            self._waiting.drop(ident)
         for _step in range(_STEPS_PER_JOB):
             try:
                 action = self._one(ident)

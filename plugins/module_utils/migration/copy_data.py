@@ -13,6 +13,7 @@ from functools import partial
 
 from ..cluster.spec_store import kept
 from ..errors import EngineError, MoveRefused, NotMovable, RingfleetError, StoreError
+from ..files.changes import QUICK
 from ..files.record import Record
 from ..lib.notes import Notes
 from ..model import WorkloadRow
@@ -138,6 +139,8 @@ class ArrivingData:
         self._parts = parts
         # {id of a move: (name of its workload, a call that returns LocalData.runs, its first answer)}, and {the same: True} after a start
         self._watched, self._used = Notes(), Notes()
+        # {id of a move: True} after the start of a container that was removed before its mounts were known
+        self._suspected = Notes()
         # {id of a move: {path: nanosecond since the epoch at which its last transfer ended}}
         self._arrivals = Record(parts.records, _ARRIVALS)
         # {id of a move: True}
@@ -181,8 +184,10 @@ class ArrivingData:
         if action.name in (state_machine.COMMIT, state_machine.START) and plan.data and not copy.ran:
             found = self._parts.workloads.data.places.damaged(plan.name, copy.id)
             arrivals = self._arrivals.entries().get(plan.id, {}) if action.name == state_machine.COMMIT and not found else {}
+            # The workload is down meanwhile, so many files are searched to their end only with a reason.
+            most = None if self._suspected.get(plan.id) else QUICK
             for path, at_ns in arrivals.items():
-                if self._parts.records.changed_here_since(path, at_ns):
+                if self._parts.records.changed_here_since(path, at_ns, most):
                     # What was written there must not be deleted as an unused copy.
                     self._used.put(plan.id, True)
                     found.append('something has changed %s since it was copied' % path)
@@ -193,14 +198,16 @@ class ArrivingData:
         """Whether data is arriving."""
         return bool(self._watched.all())
 
-    def started(self, labels):
-        """Check a started container immediately, because "docker run --rm" removes it soon."""
+    def started(self, container, labels):
+        """Check a started container immediately, because "docker run --rm" removes it soon. :param container: its id."""
         for ident, (name, _runs, _before) in self._watched.all().items():
             if labels.get(LABEL_PROJECT) == name:
                 self._used.put(ident, True)
-            # The check before the commit reports errors.
-            with contextlib.suppress(RingfleetError):
+            try:
                 self._compare(ident)
+                self._parts.engine.inspect(container)
+            except RingfleetError:
+                self._suspected.put(ident, True)
 
     def _compare(self, ident):
         _name, runs, before = self._watched.get(ident, ('', dict, {}))
@@ -209,10 +216,8 @@ class ArrivingData:
 
     def forget(self, ident):
         """A move has ended."""
-        self._watched.drop(ident)
-        self._used.drop(ident)
-        self._arrivals.drop(ident)
-        self._recreated.drop(ident)
+        for notes in (self._watched, self._used, self._suspected, self._arrivals, self._recreated):
+            notes.drop(ident)
 
 
 class DataCopier:

@@ -18,6 +18,7 @@ import tempfile
 from urllib.parse import unquote
 
 from ..errors import RingfleetError
+from ..files.changes import QUICK, search
 from ..lib.unix_server import UnixServer
 from ..rpc.envelope import MAX_BYTES
 from .forced_command import SOCKET
@@ -92,7 +93,7 @@ class DataServer(UnixServer):
             os.write(files[2], ('ringfleet: %s\n' % exc).encode('utf-8'))
             return _REFUSED
         if os.path.isdir(path):
-            status = _receive(path, arguments.replace('--inplace ', '') if _has_hard_links(path) else arguments, files)
+            status = _receive(path, arguments.replace('--inplace ', '') if _may_have_hard_links(path) else arguments, files)
         else:
             # rsync can be restricted to a folder only. It changes the linked file in place.
             with tempfile.TemporaryDirectory(prefix='.ringfleet-', dir=os.path.dirname(path)) as folder:
@@ -105,11 +106,12 @@ class DataServer(UnixServer):
         return status
 
 
-def _has_hard_links(folder):
-    """Whether files in a folder have several names. If the source has replaced one of them, a change in place would damage the others."""
-    done = subprocess.run(['find', folder, '-ignore_readdir_race', '-type', 'f', '-links', '+1', '-print', '-quit'],
-                          stdin=subprocess.DEVNULL, capture_output=True, check=True)
-    return bool(done.stdout)
+def _may_have_hard_links(folder):
+    """Whether files in a folder may have several names. If the source has replaced one of them, a change in place would damage the others.
+
+    The workload may be waiting, so a folder with many files is not searched to its end.
+    """
+    return search(folder, ['-type', 'f', '-links', '+1'], QUICK) is not False
 
 
 def _receive(folder, arguments, files):

@@ -98,7 +98,7 @@ class SshTransfer:
         # A symbolic link may lead to the data.
         path, ends_at = os.path.realpath(path), time.monotonic() + limit_s if limit_s is not None else None
         with self._ssh(row) as ssh_command, tempfile.NamedTemporaryFile(dir=self._settings.state_dir) as modified:
-            # The target writes into existing files, except in a folder with hard links (transfer/data_server.py).
+            # The target writes into existing files, except in a folder with hard links or many files (transfer/data_server.py).
             command = ['rsync', *_OPTIONS, *('--exclude=%s' % each for each in without), '--inplace',
                        '--rsync-path=data %s %d %s' % (move, number, quote(os.path.basename(path))),
                        '-e', ' '.join(ssh_command)]

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.migration import copy_data
 from simulator.fake_images import image_of
 from simulator.fixtures.exclusive import power_off
 from simulator.fixtures.project import SHOP, states, up
@@ -294,3 +295,27 @@ def test_a_copy_that_has_written_and_was_removed_does_not_return_to_older_data(f
     assert (fleet.row('shop').owner, h2.host_files.content[ROWS], 'running' in states(fleet['h1']).values()) == ('h2', 'row 2', False)
     h2.engine.refuses_start.clear()
     fleet.run_until(lambda: not fleet.open_moves() and set(states(h2).values()) == {'running'})
+
+
+@pytest.mark.parametrize('has_job', [False, True])
+def test_many_files_are_searched_to_their_end_only_after_a_container_that_was_gone_at_once(fleet, has_job, monkeypatch):
+    monkeypatch.setattr(copy_data, 'QUICK', 0)
+    h2, copies = fleet['h2'], []
+
+    def run():
+        copies.append(True)
+        fleet.time.now += 0.01
+        if len(copies) < 3:
+            fleet['h1'].host_files.write(ROWS, 'row 1')
+        h2.host_files.edit(VOLUME + '/import', 'x')
+        if has_job:
+            h2.engine.remove_running(h2.engine.run('job', 'db:1', Binds=['shop_db:/var/lib/db']))
+
+    move_while(fleet, run)
+    assert fleet.row('shop').owner == ('h1' if has_job else 'h2')
+
+
+def test_a_long_copy_does_not_show_what_the_move_waited_for_before(fleet):
+    reasons = []
+    move_while(fleet, lambda: reasons.extend(fleet['h1'].watcher.migrations.waiting(ident) for _host, ident in fleet.open_moves()))
+    assert set(reasons) == {''}

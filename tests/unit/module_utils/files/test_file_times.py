@@ -9,7 +9,7 @@ import os
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
-from ansible_collections.ringfleet.core.plugins.module_utils.files.changes import has_changes
+from ansible_collections.ringfleet.core.plugins.module_utils.files.changes import has_changes, search
 from ansible_collections.ringfleet.core.plugins.module_utils.files.creation import created_ns, restored_file
 from ansible_collections.ringfleet.core.plugins.module_utils.files.identity import identity
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import HostFiles
@@ -89,3 +89,10 @@ def test_a_file_keeps_its_identity_when_a_program_replaces_it(tmp_path):
     before = identity(write(tmp_path / 'rows', 0))
     os.replace(write(tmp_path / 'rows.new', 0), tmp_path / 'rows')
     assert identity(str(tmp_path / 'rows')) == before != ''
+
+
+@pytest.mark.parametrize('name, most, found', [('none', 3, False), ('none', 2, None), ('a', 3, True), ('none', None, False)])
+def test_a_search_can_be_limited_to_a_number_of_entries(tmp_path, name, most, found):
+    for each in 'ab':
+        (tmp_path / each).touch()
+    assert search(str(tmp_path), ['-name', name], most) is found

@@ -104,7 +104,7 @@ def test_a_move_fails_if_another_container_could_write_to_the_arriving_data(ring
     assert h2.target.arriving.is_waiting()
     h2.engine.run('visitor', 'web:1', Binds=[bind])
     if is_removed:
-        h2.target.arriving.started({})
+        h2.target.arriving.started('gone', {})
         h2.engine.remove_running('visitor')
     move.target()
     assert move.record.target_step == step
@@ -115,7 +115,7 @@ def test_a_move_fails_if_another_container_could_write_to_the_arriving_data(ring
 @pytest.mark.parametrize('project, step', [('web', 'failed'), ('blog', 'committed')])
 def test_a_move_fails_if_a_container_of_its_project_starts_on_the_target(ring, h2, project, step):
     move = ring.run(data=True).ask().until('stopped')
-    h2.target.arriving.started({'com.docker.compose.project': project})
+    h2.target.arriving.started('gone', {'com.docker.compose.project': project})
     move.target()
     assert move.record.target_step == step
 
