@@ -268,3 +268,7 @@ def test_a_copy_with_a_time_from_a_fast_clock_has_not_changed_here(tmp_path):
     time.sleep(0.02)
     path.chmod(0o600)
     assert [files.changed_here_since(str(each), arrived_ns) for each in (path, path.parent)] == [True, True]
+
+
+def test_a_ram_disk_is_told_from_other_disks(host):
+    assert [host.files.is_in_memory(each) for each in ('/dev/shm/cache', '/usr')] == [True, False]

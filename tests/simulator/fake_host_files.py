@@ -97,6 +97,10 @@ class FakeHostFiles:
         return ''
 
     @staticmethod
+    def is_in_memory(path):
+        return is_below(path, ('/dev/shm', '/run'))
+
+    @staticmethod
     def is_mount_point(_path):
         """The simulated host has a single disk."""
         return False
@@ -124,7 +128,7 @@ class FakeHostFiles:
         return any(self._changed[each] > at_ns for each in self._below(path))
 
     def changed_here_since(self, path, at_ns, most=None):
-        return any(self._changed[each] > at_ns for each in self._below(path)[:most])
+        return any(at_ns < self._changed[each] <= (self._clock.wall() + 1000) * _NS for each in self._below(path)[:most])
 
     def children(self, folder):
         return sorted({'/'.join(each.split('/')[:folder.count('/') + 2]) for each in self._below(folder) if each != folder})

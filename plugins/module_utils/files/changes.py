@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import os
 import subprocess
+import time
 
 from ..errors import FilesError
 from ..names import NOT_DATA
@@ -32,7 +33,9 @@ def changed_here_since(path: str, at_ns: int, most: int | None = None) -> bool:
 
     :param most: check only so many files.
     """
-    return bool(search(path, ['-newerct', _time(at_ns)], most))
+    # After the clock was set back, unchanged files have times in the future.
+    soon = _time(time.time_ns() + 10**9)
+    return bool(search(path, ['-newerct', _time(at_ns), '!', '-newerct', soon], most))
 
 
 def search(path: str, condition: list[str], most: int | None = None) -> bool | None:

@@ -14,6 +14,7 @@ from ..errors import FilesError
 from .changes import changed_here_since
 from .creation import created_ns, restored_file
 from .deletion import delete
+from .mount_table import is_in_memory
 from .moved_note import LONGEST
 
 # Folders of a container whose content nobody misses.
@@ -26,6 +27,7 @@ class DataFiles:
     changed_here_since = staticmethod(changed_here_since)
     created_ns = staticmethod(created_ns)
     delete = staticmethod(delete)
+    is_in_memory = staticmethod(is_in_memory)
     restored_file = staticmethod(restored_file)
 
     @staticmethod

@@ -60,12 +60,22 @@ def network_storage(path: str) -> str:
 
     Does not look at the path itself, because that blocks while the storage is out of reach.
     """
+    mount = _mount_at(path)
+    return '%s, %s' % (mount.kind, mount.source) if mount.is_network_storage else ''
+
+
+def is_in_memory(path: str) -> bool:
+    """Whether a path is on a RAM disk, which is empty after each boot."""
+    return _mount_at(path).kind in ('ramfs', 'tmpfs')
+
+
+def _mount_at(path: str) -> Mount:
     best = Mount(0, '', '', '')
     for each in mounts():
         is_above = (path + '/').startswith(each.point.rstrip('/') + '/')
         if is_above and len(each.point) >= len(best.point):
             best = each
-    return '%s, %s' % (best.kind, best.source) if best.is_network_storage else ''
+    return best
 
 
 def mounted_below(path: str) -> list[str]:

@@ -184,7 +184,7 @@ class ArrivingData:
         if action.name in (state_machine.COMMIT, state_machine.START) and plan.data and not copy.ran:
             found = self._parts.workloads.data.places.damaged(plan.name, copy.id)
             arrivals = self._arrivals.entries().get(plan.id, {}) if action.name == state_machine.COMMIT and not found else {}
-            # The workload is down meanwhile, so many files are searched to their end only with a reason.
+            # The workload is down meanwhile. Search large folders completely only after a suspicious start.
             most = None if self._suspected.get(plan.id) else QUICK
             for path, at_ns in arrivals.items():
                 if self._parts.records.changed_here_since(path, at_ns, most):

@@ -90,7 +90,7 @@ class Planner:
         if workload.state == 'paused':
             # A move would start the workload, although its user paused it for a reason, such as a snapshot.
             raise MoveRefused('Workload %s is paused' % name, 'Unpause its containers on %s first.' % parts.host)
-        reasons = pinned(parts.workloads, workload, containers) or list(filter(None, [refusal(parts, name, workload.id)]))
+        reasons = pinned(parts.workloads, workload, containers) or list(filter(None, [refusal(parts, name, workload.id, containers)]))
         if reasons:
             raise NotMovable('Workload %s cannot move: %s' % (name, '; '.join(reasons)), 'It stays on %s.' % parts.host)
         spec = spec_of(parts.workloads, parts.key, workload, containers)

@@ -207,15 +207,21 @@ def replaced(store, workloads, name, instance, containers):
     return found and '%s. Copies on other hosts stay as they are. If the data here is right: ringfleet accept-data %s' % (found, name)
 
 
-def refusal(parts, name, instance):
-    """Why the data of a workload of this host must not move, or ''. Emptied data would look right on another host, and replace its copies."""
+def refusal(parts, name, instance, containers=()):
+    """Why the data of a workload of this host must not move, or ''. Emptied data would look right on another host, and replace its copies.
+
+    :param containers: its inspected containers.
+    """
     data = parts.workloads.data
     damaged = data.refusal(name, instance)
     if damaged:
         return damaged
+    # A running workload was checked when it started.
+    is_stopped = containers and not any(each['State']['Status'] in UP for each in containers)
+    restored = data.restored(name, containers) if is_stopped else data.restores.found(name)
     try:
         # Equal sizes skip the size check, which is slow and which the target makes before its own copies.
-        lost = data.restores.found(name) or data.contents.loss(name, data.places.paths_of(name).values(), size=1, copied=1)
+        lost = restored or data.contents.loss(name, data.places.paths_of(name).values(), size=1, copied=1)
     except OSError as exc:
         return 'its data cannot be read: %s' % exc
     newest = copies_of(parts.store, name).newest if lost else None

@@ -10,14 +10,17 @@ example for uploads, but only while they run.
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Callable, Iterable
 from typing import Any, Protocol
 
 from ..engine.layer import ns_of
+from ..errors import FilesError
 from ..files.record import Record, RecordFiles
 from ..names import LABEL_MOVE, UP
 
 _RECORD = 'restores'
+_FOUND = 'files were restored while it was stopped, such as %s'
 _NEVER = '0001-01-01T00:00:00Z'
 # Older engines note the time of a start when the process is already running.
 _START_NS = 200 * 10**6
@@ -60,7 +63,8 @@ class Restores:
         """
         known = self._record.entries().get(name)
         if known is None:
-            self.accept(name)
+            with contextlib.suppress(FilesError):
+                self.accept(name)
         elif not known['found']:
             found, checked = '', known['checked']
             for path in sorted(paths):
@@ -72,17 +76,22 @@ class Restores:
                     found = found or self._files.restored_file(path, from_ns, to_ns)
             # A person may have accepted the data meanwhile.
             if self._record.entries()[name] == known:
-                self._record.put(name, dict(known, found=found, checked=checked))
+                try:
+                    self._record.put(name, dict(known, found=found, checked=checked))
+                except FilesError:
+                    # A full disk must not pin the workload. The next check searches again.
+                    return found and _FOUND % found
         return self.found(name)
 
     def found(self, name: str) -> str:
         """What was restored into the data of a workload, or ''."""
         path = self._record.entries().get(name, {'found': ''})['found']
-        return str(path and 'files were restored while it was stopped, such as %s' % path)
+        return str(path and _FOUND % path)
 
     def accept(self, name: str) -> None:
         """Take the present data of a workload as the right one."""
         now = self._clock.wall() * 10**6
+        self._ended.pop(name, None)
         self._record.put(name, {'found': '', 'checked': now, 'accepted': now})
 
     def _last_stop(self, name: str, path: str, containers: list[dict[str, Any]]) -> tuple[int, int]:

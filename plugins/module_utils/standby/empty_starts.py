@@ -13,11 +13,13 @@ from __future__ import annotations
 from typing import Any
 
 from ..errors import NoSuchContainer
+from ..files.record import Record
 from ..names import UP
 from ..workloads.host_files import is_below
 
+_RECORD = 'empty-starts'
 # These folders are meant to be empty after a boot.
-_TEMPORARY = ('/dev/shm', '/run', '/tmp', '/var/run', '/var/tmp')
+_TEMPORARY = ('/tmp', '/var/tmp')
 
 
 class EmptyStarts:
@@ -29,6 +31,8 @@ class EmptyStarts:
     def __init__(self, core: Any) -> None:
         self._core = core
         self._unchecked: set[str] = set(core.last_run.before_boot)
+        # {workload: wall-clock millisecond of the first boot without its data}
+        self._since = Record(core.records, _RECORD)
 
     def run(self) -> None:
         """Raises as the engine does; the next call then does the rest."""
@@ -53,13 +57,19 @@ class EmptyStarts:
         if not data.places.lineage_of(workload.name, workload.id):
             return []
         replaced = [each for each in data.places.replaced(workload.name)
-                    if not is_below(core.records.real(each), _TEMPORARY)]
+                    if not self._is_temporary(core.records.real(each))]
         if replaced:
             # Older files show that a person has copied the data, for example to a larger disk.
-            booted_ns = core.last_run.booted_at() * 10**6
+            since = self._since.entries().get(workload.name, core.last_run.booted_at())
             inside = (each for path in replaced for each in core.records.children(path))
-            is_new = all(core.records.created_ns(each) >= booted_ns for each in inside)
-            return replaced if is_new else []
+            if any(core.records.created_ns(each) < since * 10**6 for each in inside):
+                return []
+            self._since.put(workload.name, since)
+            return replaced
+        self._since.drop(workload.name)
         containers = core.workloads.inspect(workload.id)
         return [path for path in data.places.paths_of(workload.name).values()
                 if data.is_covered(path, containers)]
+
+    def _is_temporary(self, path: str) -> bool:
+        return bool(is_below(path, _TEMPORARY) or self._core.records.is_in_memory(path))

@@ -145,20 +145,23 @@ class LocalData:
         wrong = self.places.settle(name, instance, self._places_of(data, containers), copied, is_moved) if data else ''
         # A folder that is gone is no data any more.
         wrong = wrong or '; '.join(self.places.damaged(name, instance))
-        return wrong or self._restored(name, instance, data, containers, copied is not None)
-
-    def _restored(self, name, instance, data, containers, has_copies):
-        """What was restored into the Data of a workload, if that would replace its copies. Old data on former hosts is kept from then on."""
-        def starts(path):
-            runs = self.runs([each for each in data if each.on_host(containers) == path], containers, with_readers=False)
-            return [started for is_up, started in runs.values() if is_up]
-
         is_sealed = self.ancestry.of(name, self.places.lineage_of(name, instance))
-        if (has_copies or is_sealed) and self.restores.check(name, self.places.paths_of(name).values(), containers, starts):
-            self.ancestry.forget(name)
-        if self.restores.found(name) and not has_copies:
+        restored = self.restored(name, containers) if not wrong and (copied is not None or is_sealed) else ''
+        if copied is None and self.restores.found(name):
             self.restores.accept(name)
-        return self.restores.found(name)
+        return wrong or (restored if copied is not None else '')
+
+    def restored(self, name, containers):
+        """What was restored into the data of a workload, or ''. Old data on former hosts is kept from then on. Slow with many files."""
+        def starts(path):
+            data = [each for each in self.sort(containers).data if each.on_host(containers) == path]
+            return [started for is_up, started in self.runs(data, containers, with_readers=False).values() if is_up]
+
+        paths = self.places.paths_of(name).values()
+        found = self.restores.check(name, paths, containers, starts) if paths else ''
+        if found:
+            self.ancestry.forget(name)
+        return found
 
     def accept(self, name, instance, containers, copied):
         """Take the present data of a workload of this host as the right one. :param containers: () if it has none. :param copied: as for Places.settle."""

@@ -95,8 +95,22 @@ def test_data_that_was_copied_to_a_new_disk_keeps_running() -> None:
     assert state(host) == "running"
 
 
-def test_a_temporary_folder_may_be_empty() -> None:
-    host = database("/tmp/transcode")
-    reboot(host, "/tmp/transcode")
+def test_it_is_stopped_again_at_the_next_boot_without_its_disk() -> None:
+    host = database()
+    reboot(host)
+    host.fleet.run(8)
+    power_off(host)
+    host.fleet.run(2)
+    power_on(host)
+    host.engine.start("db")
+    host.fleet.run(8)
+    assert state(host) == "exited"
+
+
+@pytest.mark.parametrize("folder", ["/tmp/transcode", "/mnt/ramdisk"])
+def test_a_temporary_folder_may_be_empty(folder: str) -> None:
+    host = database(folder)
+    host.host_files.is_in_memory = "/mnt/ramdisk".__eq__
+    reboot(host, folder)
     host.fleet.run(8)
     assert state(host) == "running"

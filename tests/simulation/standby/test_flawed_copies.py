@@ -83,6 +83,17 @@ def test_a_changed_copy_is_replaced_although_the_data_is_the_same() -> None:
     assert fleet[damaged].host_files.content[copies(fleet)[-1]["folder"] + "/volume rows/rows"] == "row 1"
 
 
+def test_a_copy_stays_good_when_the_clock_of_its_host_is_set_back() -> None:
+    fleet = fleet_with()
+    for name in ("h2", "h3"):
+        fleet[name].clock.jump(-7200_000)
+        folder = "/var/lib/docker/ringfleet/standby/db/0"
+        # The next transfer finds nothing to change.
+        fleet[name].watcher.migrations.note_arrival("an id", folder + "/volume rows")
+        fleet[name].watcher.standby.clean()
+    assert [each["usable"] for each in fleet["h1"].call("standby.info")["copies"]] == [True, True]
+
+
 def test_a_copy_that_was_changed_just_before_the_failure_does_not_start() -> None:
     fleet = fleet_with()
     fleet.run(1)

@@ -72,6 +72,16 @@ def test_the_copies_stay_until_a_person_accepts_the_backup(way: Way) -> None:
     assert (kept(fleet), "restored" in problems(fleet)) == ({"backup"}, False)
 
 
+def test_a_workload_that_is_still_stopped_does_not_move_after_a_restore() -> None:
+    fleet = fleet_with()
+    fleet["h1"].engine.stop("db", 1)
+    fleet.run(12)
+    fleet["h1"].host_files.restore(VOLUME, "backup")
+    fleet.run(1)
+    move(fleet, "h2")
+    assert fleet.row("db").owner == "h1"
+
+
 def test_old_files_that_the_application_creates_are_no_restore() -> None:
     fleet = fleet_with(**{"ringfleet.standby": "1m"})
     host = fleet["h1"]

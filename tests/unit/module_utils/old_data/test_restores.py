@@ -8,6 +8,7 @@ from __future__ import annotations
 from datetime import UTC, datetime, timedelta
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
 from ansible_collections.ringfleet.core.plugins.module_utils.old_data.restores import Restores
 
 DATA = '/srv/shop/data'
@@ -115,3 +116,21 @@ def test_a_restore_is_remembered_until_a_person_accepts_it(host, files, clock):
 def test_data_that_is_accepted_during_the_search_stays_accepted(host, monkeypatch):
     monkeypatch.setattr(host.files, 'restored_file', lambda *_search: host.restores.accept('shop') or DATA + '/rows')
     assert host.check(30_000, container(ended=10_000)) == ''
+
+
+def test_a_restore_is_found_although_the_record_cannot_be_written(host, monkeypatch):
+    def refuse(_name, _content):
+        raise FilesError('the disk is full')
+
+    host.restore(15_000)
+    monkeypatch.setattr(host.files, 'write_record', refuse)
+    assert host.check(30_000, container(ended=10_000, started=20_000)) == FOUND
+    assert host.restores.check('blog', [DATA], [], lambda _path: ()) == ''
+
+
+def test_data_that_a_move_has_brought_back_does_not_inherit_an_earlier_stop(host):
+    host.restores.note_end('shop', int(BEGIN.timestamp()) + 10)
+    host.clock.ms = 12_000
+    host.restores.accept('shop')
+    host.restore(15_000)
+    assert host.check(30_000, container(started=20_000)) == ''
