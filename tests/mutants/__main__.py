@@ -105,7 +105,8 @@ def _noticed(path: Path, planted: Planted, tests: list[Test], work: Path) -> tup
     _copy(work, {path: planted.source})
     (work / "chosen.json").write_text(json.dumps(chosen), encoding="utf-8")
     files = sorted({each.partition("::")[0] for each in chosen})
-    done = _pytest(work, ["-x", "-p", "mutants.probes", *files], {probes.CHOSEN: str(work / "chosen.json")}, "prlimit", f"--cpu={4 * _BUDGET_S}")
+    done = _pytest(work, ["-x", f"--timeout={4 * _BUDGET_S}", "-p", "mutants.probes", *files], {probes.CHOSEN: str(work / "chosen.json")},
+                   "prlimit", f"--cpu={4 * _BUDGET_S}")
     shutil.rmtree(work)
     if not done.returncode:
         return False, f"NOT NOTICED by {len(chosen)} of the {len(reaching)} tests that reach it"

@@ -35,7 +35,7 @@ def _job(chance, at, _hosts, names, _left):
 
 def _job_on_target(chance, at, _hosts, names, _left):
     name = chance.choice(names)
-    return [*(Event(at + chance.uniform(0, 4), 'user overwrites copy', name=name) for _try in range(4)), Event(at, 'migrate', '', name)]
+    return [*(Event(at + chance.uniform(0, 4), 'user overwrites copy', name=name) for _try in range(30)), Event(at, 'migrate', '', name)]
 
 
 def _neighbour(chance, at, _hosts, names, _left):

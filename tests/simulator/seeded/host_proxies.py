@@ -59,7 +59,7 @@ class HostEvents:
     """Events of the engine, like engine.events.Events.
 
     ``take`` returns the events since the last one that was handled, even after a restart of the watcher. If the stream broke, it returns None at that
-    point, and then the events of the last second again.
+    point, and then the events of the last second again, unless the engine has restarted.
     """
 
     def __init__(self, host):
@@ -77,7 +77,7 @@ class HostEvents:
             return fresh + ([None] if broke else [])
         if self._broken:
             self._broken = False
-            while self._at > 0 and queue[self._at - 1].at >= self._since:
+            while self._at > self._host.engine.first_event and queue[self._at - 1].at >= self._since:
                 self._at -= 1
         fresh = queue[self._at:]
         self._at = len(queue)
