@@ -287,7 +287,7 @@ RULES = (
     Rule(mark_of_a_lease_that_was_not_watched, ('lease_and_freeze_at_claim',), 40, 'as expired while'),
     Rule(takeover_of_a_row_that_was_not_watched, ('lease_and_freeze_at_claim',), 40, 'runs twice'),
     Rule(failed_start_left_to_docker, ('boot_and_refuse',), 40, 'does not run on'),
-    Rule(failover_that_waits_for_a_host_that_is_gone, ('loss_for_good',), 40, 'which is dead', first=344),
+    Rule(failover_that_waits_for_a_host_that_is_gone, ('loss_of_successor',), 200, 'which is dead', first=53),
     Rule(claim_that_ignores_a_lock, ('lock',), 40, 'the container is locked'),
     Rule(reboot_that_passes_for_a_death, ('reboot',), 40, 'it is in maintenance'),
     Rule(exit_before_the_failover_ended, ('loss_for_good',), 10, 'is still in move', first=17),

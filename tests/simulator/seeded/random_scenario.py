@@ -32,7 +32,7 @@ def scenario_of(seed, about=()):
     # Each seed uses few kinds of events, so that some seeds test one thing thoroughly. Moves are always included, because they fail most often.
     if tuple(about) == ('data',):
         about = [each.__name__[1:] for each in (*chance.sample(ABOUT_DATA, 2), chance.choice((*ABOUT_MOVES, _loss, _clock)))]
-    chosen = [each for each in (*makers, *ABOUT_DATA) if each.__name__[1:] in about] or [
+    chosen = [each for each in (*makers, *ABOUT_DATA, _loss_of_successor) if each.__name__[1:] in about] or [
         chance.choice(ABOUT_MOVES), *(chance.choices(makers, weights)[0] for _each in range(chance.randint(0, 3)))]
     events = []
     for _each in range(chance.randint(3, 5 + int(seconds / 9))):
@@ -113,6 +113,12 @@ def _loss_for_good(chance, at, _hosts, names, _left):
     """The owner of a container dies and never returns. If the ring allows it, the next owner does so, too."""
     name = chance.choice(names)
     return [Event(when, 'loss for good', OWNER, name, value=chance.choice(('old', 'old', 're-imaged'))) for when in (at, at + chance.uniform(5, 16))]
+
+
+def _loss_of_successor(chance, at, _hosts, names, _left):
+    """The same, but the next owner dies as soon as it has the container. Only on request."""
+    name = chance.choice(names)
+    return [Event(at + tenths / 10, 'loss for good', OWNER, name, value='old') for tenths in (0, *range(50, 160, 3))]
 
 
 def _loss_unobserved(chance, at, hosts, _names, left):
