@@ -118,15 +118,13 @@ def test_a_one_off_container_on_the_target_ends_the_move(fleet, labels, is_remov
 
 
 def test_a_change_by_a_person_on_the_target_ends_the_move(fleet):
-    h2 = fleet['h2']
-
     def edit():
         fleet.time.now += 0.01
-        h2.host_files.edit(ROWS, 'an import')
+        fleet['h2'].host_files.edit(ROWS, 'an import')
 
     assert move_while(fleet, edit) == 'row 1'
     fleet.run(130)
-    assert (fleet.row('shop').owner, 'an import' in h2.host_files.content.values()) == ('h1', True)
+    assert (fleet.row('shop').owner, 'an import' in fleet['h2'].host_files.content.values()) == ('h1', True)
 
 
 @pytest.mark.parametrize('after_commit', [False, True])
