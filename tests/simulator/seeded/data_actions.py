@@ -98,6 +98,9 @@ class DataUsers(Users):
         # From then on the target may commit at any moment, and the job would be a person's work on the data.
         if self._fleet.tables.moves[row.move].source_step == STOPPED:
             return
+        # The target knows the end of a transfer only to the millisecond. A real job runs for longer, so the watcher sees its container.
+        if host.host_files.changed_since(path, (host.clock.wall() - 2) * 10**6):
+            return
         ident = self._run_beside(host, event.name, "job")
         if ident:
             host.host_files.write(path, "0")
