@@ -21,6 +21,8 @@ _KINDS = {0: 'changed', 1: 'added', 2: 'deleted'}
 _ORDER = ('added', 'changed', 'deleted')
 _SECRETS = '/run/secrets/'
 _SECOND = 10 ** 9
+# When containers that have never run ended.
+NEVER = '0001-01-01T00:00:00Z'
 _STAMP = re.compile(r'(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d+))?(Z|[+-]\d\d:\d\d)')
 _SHOWN = 100
 

@@ -24,7 +24,8 @@ def has_changes(path: str, at_ns: int) -> bool:
     :param at_ns: nanoseconds since the epoch.
     :raises FilesError: it cannot be read.
     """
-    return bool(search(path, ['-newermt', _time(at_ns), '-o', '-newerct', _time(at_ns)]))
+    since = find_time(at_ns)
+    return bool(search(path, ['-newermt', since, '-o', '-newerct', since]))
 
 
 def changed_here_since(path: str, at_ns: int, most: int | None = None) -> bool:
@@ -34,8 +35,8 @@ def changed_here_since(path: str, at_ns: int, most: int | None = None) -> bool:
     :param most: check only so many files.
     """
     # After the clock was set back, unchanged files have times in the future.
-    soon = _time(time.time_ns() + 10**9)
-    return bool(search(path, ['-newerct', _time(at_ns), '!', '-newerct', soon], most))
+    soon = find_time(time.time_ns() + 10**9)
+    return bool(search(path, ['-newerct', find_time(at_ns), '!', '-newerct', soon], most))
 
 
 def search(path: str, condition: list[str], most: int | None = None) -> bool | None:
@@ -63,5 +64,6 @@ def search(path: str, condition: list[str], most: int | None = None) -> bool | N
     return False
 
 
-def _time(at_ns: int) -> str:
+def find_time(at_ns: int) -> str:
+    """Nanoseconds since the epoch, as an argument of "find"."""
     return '@%d.%09d' % divmod(at_ns, 10**9)

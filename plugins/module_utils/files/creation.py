@@ -10,6 +10,8 @@ from __future__ import annotations
 
 import subprocess
 
+from .changes import find_time
+
 _FORMAT = '--printf=%.9W %n\\n'
 
 
@@ -25,7 +27,7 @@ def restored_file(path: str, from_ns: int, to_ns: int) -> str:
 
     :param from_ns: nanoseconds since the epoch, like ``to_ns``.
     """
-    since = '@%d.%09d' % divmod(from_ns, 10**9)
+    since = find_time(from_ns)
     command = ['find', '-H', path, '-type', 'f', '-newerct', since, '!', '-newermt', since,
                '-exec', 'stat', _FORMAT, '--', '{}', '+']
     # Files of a running application may vanish meanwhile, so errors do not count.

@@ -12,6 +12,7 @@ from dataclasses import replace
 from functools import partial
 
 from ..cluster.spec_store import kept
+from ..engine.layer import NEVER
 from ..errors import EngineError, MoveRefused, NotMovable, RingfleetError, StoreError
 from ..files.changes import QUICK
 from ..files.record import Record
@@ -20,8 +21,8 @@ from ..model import WorkloadRow
 from ..names import LABEL_PROJECT
 from ..workloads import layers
 from ..workloads.data import LAYER, LOG, data_in, moved_with, project_in
-from ..workloads.host_files import FILE, MISSING, is_below
-from ..workloads.local_data import NEVER
+from ..workloads.host_files import FILE, MISSING
+from ..workloads.local_data import overlap
 from . import state_machine
 from .request import plan_of
 from .standby_data import BUILD_FILES, arriving_path, is_copied, now_ns, project_data
@@ -163,7 +164,7 @@ class ArrivingData:
         if path in self._parts.workloads.data.places.paths():
             known, real = self._arrivals.entries().get(ident, {}), self._parts.records.real
             # The transfer has also changed data that is around this one, or inside it.
-            nested = [each for each in known if is_below(real(each), (real(path),)) or is_below(real(path), (real(each),))]
+            nested = [each for each in known if overlap(real(each), real(path))]
             self._arrivals.put(ident, {**known, **dict.fromkeys([path, *nested], now_ns(self._parts))})
 
     def checked(self, plan, row, move, copy):

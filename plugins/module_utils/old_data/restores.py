@@ -14,14 +14,13 @@ import contextlib
 from collections.abc import Callable, Iterable
 from typing import Any, Protocol
 
-from ..engine.layer import ns_of
+from ..engine.layer import NEVER, ns_of
 from ..errors import FilesError
 from ..files.record import Record, RecordFiles
 from ..names import LABEL_MOVE, UP
 
 _RECORD = 'restores'
 _FOUND = 'files were restored while it was stopped, such as %s'
-_NEVER = '0001-01-01T00:00:00Z'
 # Older engines note the time of a start when the process is already running.
 _START_NS = 200 * 10**6
 
@@ -110,7 +109,7 @@ class Restores:
 
     def _end_of(self, name: str, container: dict[str, Any]) -> int:
         """When a container or its predecessor ended; 0 if that is unknown."""
-        if container['State'].get('FinishedAt', _NEVER) != _NEVER:
+        if container['State'].get('FinishedAt', NEVER) != NEVER:
             return int(ns_of(container['State']['FinishedAt']))
         # A move creates old files itself.
         is_moved = LABEL_MOVE in (container['Config'].get('Labels') or {})

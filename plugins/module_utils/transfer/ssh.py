@@ -20,6 +20,7 @@ import time
 from urllib.parse import quote
 
 from ..errors import EngineError
+from ..files.changes import find_time
 from ..lib.ssh import USER, known_host, refusal, ssh_command
 from ..names import NOT_DATA
 from ..rpc import envelope
@@ -239,7 +240,7 @@ def _list_modified(folder, at_ns, stream, ends_at):
 
     :raises EngineError: the folder cannot be read, or there was not enough time.
     """
-    since = '@%d.%09d' % divmod(at_ns - 1, 10 ** 9)
+    since = find_time(at_ns - 1)
     with subprocess.Popen(['find', folder, '-ignore_readdir_race', '!', '-type', 'd', '-newermt', since, '-printf', '%P\\0'],
                           stdin=subprocess.DEVNULL, stdout=stream, stderr=subprocess.PIPE) as find, _limited(find, ends_at):
         errors = find.stderr.read().decode('utf-8', 'replace')

@@ -9,7 +9,7 @@ import posixpath
 import re
 import threading
 
-from ..engine.layer import ns_of
+from ..engine.layer import NEVER, ns_of
 from ..errors import EngineError, FilesError, NoSuchVolume
 from ..files.record import Record
 from ..names import UP, is_one_off, workload_of
@@ -31,8 +31,6 @@ _REMEMBERED = 1000
 _LEFT = 'left'
 # Name of the record of large project folders: {path: {move: the one that brings it here, at_ns: when its content was last that of another host}}.
 _PROJECTS = 'projects'
-# When containers that have never run ended.
-NEVER = '0001-01-01T00:00:00Z'
 _VOLUME = re.compile('/volumes/([^/]+)/_data')
 
 
@@ -220,7 +218,7 @@ class LocalData:
             if each.id in mine or any(self._mounts(each, path) for path in paths):
                 inspected = self._engine.inspect(each.id)
                 state, writable = inspected['State'], [one['Source'] for one in inspected.get('Mounts') or () if one.get('RW') and one.get('Source')]
-                if with_readers or any(_overlap(path, self._real(one)) for one in writable if one not in WIDE for path in paths):
+                if with_readers or any(overlap(path, self._real(one)) for one in writable if one not in WIDE for path in paths):
                     found[each.name] = (state['Status'] in UP, state.get('StartedAt', ''))
         return found
 
@@ -293,7 +291,7 @@ class LocalData:
 
     def _mounts(self, summary, path):
         """Whether a container mounts a real path, or something above or below it, under whatever name. A monitoring tool mounts the whole disk."""
-        return any(_overlap(path, self._real(each)) for each in summary.mounts if each not in WIDE)
+        return any(overlap(path, self._real(each)) for each in summary.mounts if each not in WIDE)
 
     def _real(self, path):
         """A path without symbolic links. A volume may be a mount of another folder."""
@@ -307,6 +305,6 @@ class LocalData:
         return self._files.real(path)
 
 
-def _overlap(path, other):
+def overlap(path, other):
     """Whether two paths are equal, or one is below the other."""
     return is_below(path, (other,)) or is_below(other, (path,))
