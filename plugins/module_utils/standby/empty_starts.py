@@ -17,7 +17,7 @@ from ..files.record import Record
 from ..names import UP
 from ..workloads.host_files import is_below
 
-_RECORD = 'empty-starts'
+_RECORD = 'empty-folders'
 # These folders are meant to be empty after a boot.
 _TEMPORARY = ('/tmp', '/var/tmp')
 
@@ -31,7 +31,7 @@ class EmptyStarts:
     def __init__(self, core: Any) -> None:
         self._core = core
         self._unchecked: set[str] = set(core.last_run.before_boot)
-        # {workload: wall-clock millisecond of the first boot without its data}
+        # {workload: {identities of its empty folders: wall-clock millisecond of their first boot}}
         self._since = Record(core.records, _RECORD)
 
     def run(self) -> None:
@@ -60,11 +60,13 @@ class EmptyStarts:
                     if not self._is_temporary(core.records.real(each))]
         if replaced:
             # Older files show that a person has copied the data, for example to a larger disk.
-            since = self._since.entries().get(workload.name, core.last_run.booted_at())
+            folders = ', '.join(map(core.records.identity, replaced))
+            known = self._since.entries().get(workload.name, {})
+            since = known.get(folders, core.last_run.booted_at())
             inside = (each for path in replaced for each in core.records.children(path))
             if any(core.records.created_ns(each) < since * 10**6 for each in inside):
                 return []
-            self._since.put(workload.name, since)
+            self._since.put(workload.name, {folders: since})
             return replaced
         self._since.drop(workload.name)
         containers = core.workloads.inspect(workload.id)

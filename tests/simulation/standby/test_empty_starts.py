@@ -95,6 +95,17 @@ def test_data_that_was_copied_to_a_new_disk_keeps_running() -> None:
     assert state(host) == "running"
 
 
+def test_a_copy_that_was_made_after_a_boot_without_the_disk_keeps_running() -> None:
+    host = database()
+    reboot(host)
+    host.fleet.run(8)
+    mount(host)
+    host.fleet.run_until(lambda: state(host) == "running", 70)
+    reboot(host, while_off=lambda: host.host_files.restore(FOLDER + "/table", "copied"))
+    host.fleet.run(8)
+    assert state(host) == "running"
+
+
 def test_it_is_stopped_again_at_the_next_boot_without_its_disk() -> None:
     host = database()
     reboot(host)
