@@ -17,6 +17,8 @@ TRACE ?=
 ABOUT ?=
 # Benchmarks to run, for example BENCH="score move"; all if empty.
 BENCH ?=
+# Commit of a released version that the benchmarks on the lab measure instead, for example RELEASE=f63470f.
+RELEASE ?=
 # Faults that "make chaos" injects, for example FAULTS="killed cut"; all if empty.
 FAULTS ?=
 
@@ -54,7 +56,7 @@ molecule: bootstrap ## run all Molecule scenarios, from create to destroy
 	@molecule test --all
 
 bench: bootstrap ## run and print benchmarks (BENCH="score balance": only these, which need no lab)
-	@$(PY) -m bench $(BENCH)
+	@$(PY) -m bench $(BENCH) $(if $(RELEASE),--release $(RELEASE))
 
 chaos: bootstrap ## inject faults on real hosts and check the fleet after each one (FAULTS="killed cut": only these)
 	@$(PY) -m chaos $(FAULTS)

@@ -8,11 +8,12 @@ from __future__ import annotations
 import argparse
 import sys
 from collections.abc import Callable
+from contextlib import nullcontext
 from dataclasses import dataclass
 
 from bench import (
-    ambassadors, balance, corpus, corpus_moves, decide, downtime, drain, failover, false_loss, fencing, fleet, freezes, join, move, proxy, replicas,
-    sampling, scale, score, standby, through, watcher,
+    ambassadors, balance, corpus, corpus_moves, decide, downtime, drain, failover, false_loss, fencing, fleet, freezes, join, move, proxy, release,
+    replicas, sampling, scale, score, standby, through, watcher,
 )
 
 
@@ -53,7 +54,13 @@ def main() -> int:
     """Run the benchmarks and print their results. Starts the lab if one needs it. Returns 1 if a measurement failed."""
     parser = argparse.ArgumentParser(prog="bench", description=__doc__)
     parser.add_argument("names", nargs="*", choices=[*BENCHMARKS, []], metavar="NAME", help=", ".join(BENCHMARKS))
-    chosen = {name: BENCHMARKS[name] for name in parser.parse_args().names or BENCHMARKS}
+    parser.add_argument("--release", metavar="COMMIT", help="measure this version instead, on a new lab")
+    arguments = parser.parse_args()
+    with release.installed(arguments.release) if arguments.release else nullcontext():
+        return _run({name: BENCHMARKS[name] for name in arguments.names or BENCHMARKS})
+
+
+def _run(chosen: dict[str, Benchmark]) -> int:
     try:
         hosts: list[str] = []
         for name, each in chosen.items():

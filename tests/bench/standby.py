@@ -39,9 +39,10 @@ CLEAN = f"docker rm -f {NAME}; docker volume rm -f {VOLUME}; rm -rf /tmp/{VOLUME
 
 
 def run(hosts: list[str]) -> list[str]:
-    """One line for each size, and one for the power failure."""
+    """One line for each size, and one for the power failure unless many files are measured."""
     downtime.trust(*hosts[:2])
-    return [*(measured(hosts, size) for size in SIZES_MB), outage(hosts)]
+    pauses = [measured(hosts, size) for size in SIZES_MB]
+    return pauses if downtime.SMALL_FILES else [*pauses, outage(hosts)]
 
 
 def outage(hosts: list[str]) -> str:
