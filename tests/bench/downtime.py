@@ -54,7 +54,8 @@ CLEAN = f"docker rm -f {NAME}-clerk-1; docker volume rm -f {VOLUME}; docker netw
 
 def run(hosts: list[str]) -> list[str]:
     """One line for each way."""
-    home, away = hosts[:2]
+    # The first release cannot move a writable layer to the second host, whose Docker uses containerd's image store.
+    home, away = hosts[0], hosts[-1]
     trust(home, away)
     found = []
     for way, move, managed in (("ringfleet", by_ringfleet, "true"), ("by hand", by_hand, "false")):
