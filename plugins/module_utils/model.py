@@ -233,6 +233,7 @@ class MovePlan(FromDict):
     An ``exclusive`` workload starts after the commit, under the target's lease. ``containers``: {name: id}, those in ``idle`` stay stopped. ``images``:
     {name: ImageIdentity as a dictionary}. ``changed_files`` are not copied. ``replacement``: what differs for the target (migration/request.py).
     ``data``: names of what only the source has. ``lineage``, ``seals``: which data that is (old_data/ancestry.py). ``data_size``: in bytes, with layers.
+    ``source_digest``: of a large project folder from which images are built (files/source_digest.py).
     """
     id: str
     name: str
@@ -261,6 +262,7 @@ class MovePlan(FromDict):
     source_lives: bool = False
     planned_at: int = 0
     replacement: dict = field(default_factory=dict)
+    source_digest: str = ''
 
 
 @dataclass(frozen=True)

@@ -272,3 +272,24 @@ def test_a_copy_with_a_time_from_a_fast_clock_has_not_changed_here(tmp_path):
 
 def test_a_ram_disk_is_told_from_other_disks(host):
     assert [host.files.is_in_memory(each) for each in ('/dev/shm/cache', '/usr')] == [True, False]
+
+
+def test_a_project_with_a_link_that_is_not_utf8_can_be_packed(tmp_path):
+    (tmp_path / 'project').mkdir()
+    os.symlink(b'/nowhere/\xff', os.fsencode(tmp_path / 'project' / 'link'))
+    files = HostFiles(str(tmp_path))
+    archive, digest = files.pack([str(tmp_path / 'project')]), files.source_digest([str(tmp_path / 'project')])
+    files.remember(archive)
+    (tmp_path / 'project' / 'link').unlink()
+    files.unpack(archive)
+    assert (os.readlink(os.fsencode(tmp_path / 'project' / 'link')), files.source_digest([str(tmp_path / 'project')])) == (b'/nowhere/\xff', digest)
+
+
+@pytest.mark.parametrize(('name', 'text', 'is_same'), [
+    ('src/app.py', 'old', True), ('.git/HEAD', 'main', True), ('.env', 'A=1', True), ('src/app.py', 'new', False), ('src/empty', '', False)])
+def test_only_names_and_content_of_the_source_change_its_digest(host, tmp_path, name, text, is_same):
+    folder = str(tmp_path / 'project')
+    host.write(folder + '/src/app.py', 'old')
+    before = host.files.source_digest([folder, folder + '/gone'])
+    host.restore(folder + '/' + name, text)
+    assert (host.files.source_digest([folder]) == before) is is_same

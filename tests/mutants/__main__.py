@@ -70,7 +70,7 @@ def main() -> int:
 
 def _chosen(seed: int, at_most: int) -> list[tuple[Path, int]]:
     """Modules, and the number of the error to plant in each."""
-    modules = [path for folder in TESTS for path in sorted((ROOT / UTILS / folder).glob("*.py"))]
+    modules = [path for folder in TESTS for path in sorted((ROOT / UTILS / folder).rglob("*.py"))]
     places = [
         (path.relative_to(ROOT), number)
         for path in modules

@@ -18,7 +18,8 @@ from ansible_collections.ringfleet.core.plugins.module_utils.guard.fence import 
 from ansible_collections.ringfleet.core.plugins.module_utils.guard.orders import NEVER
 from ansible_collections.ringfleet.core.plugins.module_utils.leases import lease_rules
 from ansible_collections.ringfleet.core.plugins.module_utils.leases.failsafe import Failsafe, verified
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.copy_data import ArrivingData, DataCopier
+from ansible_collections.ringfleet.core.plugins.module_utils.migration.copy_data import DataCopier
+from ansible_collections.ringfleet.core.plugins.module_utils.migration.data.arriving import ArrivingData
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.planner import Planner
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.source import Source
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.target import Target
@@ -210,14 +211,14 @@ def start_before_the_commit(patch):
 def stop_without_the_last_copy(patch):
     """The source copies the data only while the workload runs."""
     copy = DataCopier.copy
-    patch.setattr(DataCopier, 'copy', lambda self, plan, data, since_ns=0: 0 if since_ns else copy(self, plan, data))
+    patch.setattr(DataCopier, 'copy', lambda self, plan, data, since_ns=0, is_last=False: 0 if since_ns else copy(self, plan, data))
 
 
 def old_data_that_is_not_put_aside(patch):
     """The old data stays where it was, and a workload that returns uses it."""
     patch.setattr(LocalData, 'put_aside', lambda self, ident: None)
     patch.setattr(LocalData, 'conflicts', lambda self, data: [])
-    patch.setattr(DataCopier, 'copy', lambda self, plan, data, since_ns=0: 0)
+    patch.setattr(DataCopier, 'copy', lambda self, plan, data, since_ns=0, is_last=False: 0)
 
 
 def empty_volume_after_a_lost_disk(patch):

@@ -4,11 +4,13 @@
 """The configuration files of a simulated host, in memory. Passes the same contract tests as the files of a real host."""
 from __future__ import annotations
 
+import hashlib
 import json
 
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
 from ansible_collections.ringfleet.core.plugins.module_utils.files.databases import SQLITE
 from ansible_collections.ringfleet.core.plugins.module_utils.files.disk import Room
+from ansible_collections.ringfleet.core.plugins.module_utils.files.source_digest import IGNORED
 from ansible_collections.ringfleet.core.plugins.module_utils.names import ASIDE
 from ansible_collections.ringfleet.core.plugins.module_utils.files.moved_note import is_note
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import FILE, FOLDER, LARGE, LIMIT, MISSING, is_below
@@ -127,8 +129,12 @@ class FakeHostFiles:
     def changed_since(self, path, at_ns):
         return any(self._changed[each] > at_ns for each in self._below(path))
 
-    def changed_here_since(self, path, at_ns, most=None):
-        return any(at_ns < self._changed[each] <= (self._clock.wall() + 1000) * _NS for each in self._below(path)[:most])
+    def changed_here_since(self, path, at_ns):
+        return any(at_ns < self._changed[each] <= (self._clock.wall() + 1000) * _NS for each in self._below(path))
+
+    def source_digest(self, paths):
+        found = [each for path in sorted(paths) for each in self._below(path) if not set(IGNORED) & set(each.split('/'))]
+        return hashlib.sha256(json.dumps([(each, self.content[each]) for each in found]).encode()).hexdigest()
 
     def children(self, folder):
         return sorted({'/'.join(each.split('/')[:folder.count('/') + 2]) for each in self._below(folder) if each != folder})

@@ -10,7 +10,7 @@ import posixpath
 from dataclasses import replace
 from fnmatch import fnmatch
 
-from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, MoveRefused
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.copy_data import path_of_data
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc import envelope
 from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore
@@ -51,6 +51,10 @@ class FakeTransfer:
         workloads = Workloads(target.engine, target.host_files, one_after_the_other, target.clock, target.name)
         parts = replace(target.watcher.move_context, store=MemoryStore(self.host.fleet.tables), engine=target.engine, workloads=workloads)
         there, content = path_of_data(parts, self.host.name, move, number), self.host.host_files.content
+        try:
+            target.watcher.migrations.checked_path(move, there)
+        except MoveRefused as exc:
+            raise EngineError('Data could not be copied to %s: %s' % (row.host, exc)) from exc
         found = {each[len(path):]: text for each, text in content.items() if each == path or each.startswith(path + '/')}
         found = {each: text for each, text in found.items() if not any(fnmatch(posixpath.basename(path + each), pattern) for pattern in without)}
         target.host_files.replace(there, found)

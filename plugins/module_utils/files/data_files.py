@@ -16,6 +16,7 @@ from .creation import created_ns, restored_file
 from .deletion import delete
 from .mount_table import is_in_memory
 from .moved_note import LONGEST
+from .source_digest import source_digest
 
 # Folders of a container whose content nobody misses.
 _TEMPORARY = ('run', 'tmp', 'var/run', 'var/tmp')
@@ -29,6 +30,7 @@ class DataFiles:
     delete = staticmethod(delete)
     is_in_memory = staticmethod(is_in_memory)
     restored_file = staticmethod(restored_file)
+    source_digest = staticmethod(source_digest)
 
     @staticmethod
     def read_text(path: str) -> str:

@@ -18,7 +18,7 @@ from .mount_table import mount_of, mounts
 # Constants of linux/fanotify.h.
 _CLOEXEC, _NONBLOCK, _UNLIMITED_QUEUE = 0x1, 0x2, 0x10
 _ADD, _REMOVE, _MOUNT = 0x1, 0x2, 0x10
-_MODIFY = 0x2
+_MODIFY, _CLOSE_WRITE = 0x2, 0x8
 # Length, version, length of these fields, mask, file descriptor, process.
 _EVENT = struct.Struct('=IBxHQii')
 
@@ -33,7 +33,8 @@ class WriteWatch:
             import ctypes
 
             self._libc = ctypes.CDLL(None, use_errno=True)
-            self._mask = ctypes.c_uint64(_MODIFY)
+            # Empty files and writes to mapped memory show only when the file is closed.
+            self._mask = ctypes.c_uint64(_MODIFY | _CLOSE_WRITE)
             flags = _CLOEXEC | _NONBLOCK | _UNLIMITED_QUEUE
             self._group = int(self._libc.fanotify_init(flags, os.O_RDONLY | os.O_LARGEFILE))
         except (ImportError, MemoryError, OSError, AttributeError):

@@ -16,7 +16,8 @@ from ..cluster.spec_store import kept
 from ..cluster.standby_copies import copies_of
 from ..errors import EngineError, EngineUnavailable, MoveRefused, StoreError
 from ..locks.lock import lock_of
-from ..migration.copy_data import PROGRESS, size_text
+from ..lib.texts import size_text
+from ..migration.copy_data import PROGRESS
 from ..migration.standby_data import vanished
 from ..model import MovePlan, WorkloadRow
 from ..workloads.data import bound_to_host, data_in, moved_with

@@ -37,3 +37,11 @@ def listed(names, most=5):
     """Names as an enumeration: "shop, wiki and 3 more"."""
     shown = list(names[:most]) + (['%d more' % (len(names) - most)] if len(names) > most else [])
     return ' and '.join([', '.join(shown[:-1]), shown[-1]] if len(shown) > 1 else shown)
+
+
+def size_text(count: float) -> str:
+    """A number of bytes with its unit, such as ``1.5 GB``."""
+    units, unit = ('bytes', 'KB', 'MB', 'GB', 'TB'), 0
+    while count >= 1000 and unit < len(units) - 1:
+        count, unit = count / 1000.0, unit + 1
+    return '%.*f %s' % (1 if unit and count < 100 else 0, count, units[unit])

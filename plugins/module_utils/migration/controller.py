@@ -64,8 +64,10 @@ class MigrationController:
 
     def event(self, event):
         """Take note of an engine's event."""
+        for ident in self._source.last_copies.note_start() if event.action == 'start' else ():
+            self._checked.drop(ident)
         if event.action == 'start' and LABEL_MOVE not in event.labels and self._target.arriving.is_waiting():
-            self._jobs.start('start of ' + event.id, lambda: self._target.arriving.started(event.id, event.labels))
+            self._jobs.start('start of ' + event.id, lambda: self._target.arriving.started(event.labels))
 
     def stuck(self, ident):
         """Whether an open move has taken no step on this host for three minutes."""
@@ -191,7 +193,12 @@ class MigrationController:
 
     def path_of_data(self, source, ident, number):
         """The path on this host into which ``source`` may copy the data with this number. :raises MoveRefused: see migration.copy_data.path_of_data."""
-        return path_of_data(self._parts, source, ident, number)
+        return self.checked_path(ident, path_of_data(self._parts, source, ident, number))
+
+    def checked_path(self, ident, path):
+        """The path of a transfer. :raises MoveRefused: something else has written there."""
+        self._target.arriving.check_transfer(ident, path)
+        return path
 
     def note_arrival(self, ident, path):
         """A transfer into a path from ``path_of_data`` has ended."""

@@ -33,7 +33,7 @@ from ..workloads.data import bound_to_host, data_in, mode_of, moved_with
 from ..workloads.workloads import stop_timeout_s
 from . import state_machine
 from .context import Recorder, idle_of
-from .copy_data import check_project
+from .data.project_folder import check_project
 from .request import open_move_of
 from .standby_data import refusal
 
@@ -94,7 +94,6 @@ class Planner:
         if reasons:
             raise NotMovable('Workload %s cannot move: %s' % (name, '; '.join(reasons)), 'It stays on %s.' % parts.host)
         spec = spec_of(parts.workloads, parts.key, workload, containers)
-        check_project(parts, spec.request, containers)
         version = kept(parts.store, parts.key, name, request.version) if request.version else None
         reason = misfit(spec.request, version.request) if version is not None else ''
         if reason:
@@ -108,7 +107,7 @@ class Planner:
                          idle=idle_of(row, containers) if running else (), changed_files=tuple(parts.workloads.uncopied_files(workload, containers)),
                          planned_at=parts.clock.wall(), containers={name_of(each): each['Id'] for each in containers},
                          data=tuple(map(str, data_in(spec.request))), lineage=lineage,
-                         seals=parts.workloads.data.seals(name, lineage))
+                         seals=parts.workloads.data.seals(name, lineage), source_digest=check_project(parts, spec.request, containers))
         if is_replica(name):
             plan = replace(plan, mode=START_FIRST)
         elif plan.mode == STOP_FIRST:

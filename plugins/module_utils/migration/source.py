@@ -12,14 +12,14 @@ from ..cluster.host_states import DOWN
 from ..cluster.spec_store import kept
 from ..engine.images import saved_as
 from ..errors import Conflict, EngineError, EngineUnavailable, MoveRefused, NoSuchContainer, NotAdopted, RingfleetError, StoreError
-from ..lib.clock import STEP_MS, offset_ms
 from ..lib.turns import Turns
 from ..model import FAILOVER, RUNNING, START_FIRST, WorkloadRow, HostRow
 from ..old_data.seals import remove
-from ..workloads.data import data_in
 from . import state_machine
 from .context import Recorder, Watch
 from .copy_data import DataCopier
+from .data.last_copy import LastCopies
+from .data.project_folder import copy_project
 from .planner import Planner
 from .request import as_target, move_request, plan_of, send_next_best
 from .standby_data import keep_note
@@ -48,12 +48,13 @@ class Source:
         self._watch = Watch(parts)
         self._planner = Planner(parts)
         self._copier = DataCopier(parts)
+        self.last_copies = LastCopies(parts)
         self.stops = UnreportedStops(parts.workloads, parts.records)
         self.turns = Turns(parts.clock, parts.snapshot.cores)
         # {id of a move: ((source step, target step), since when)}
         self._progress = {}
-        # {id of a move: when the first attempt to restart the old copy failed}, and {the same: lib.clock.offset_ms at the first copy of its data}
-        self._restoring, self._offsets = {}, {}
+        # {id of a move: when the first attempt to restart the old copy failed}
+        self._restoring = {}
         self._act = {
             state_machine.SEND_IMAGE: self._send_image, state_machine.COPY: self._copy, state_machine.STOP: self._stop,
             state_machine.RECORD_STOPPED: self._record_stopped, state_machine.GIVE_AWAY: self._give_away, state_machine.ABORT: self._abort,
@@ -84,9 +85,12 @@ class Source:
         row = self._parts.store.recent_workload(plan)
         self._parts.mesh.update(row)
         copy = self._watch.copy(plan.instance, plan)
+        overdue = self._overdue(plan, move, copy)
         if not state_machine.claimed(plan, row) or state_machine.committed(plan, row):
             self.turns.end(move.id)
-        action = state_machine.source_action(plan, row, move, copy, self._overdue(plan, move, copy))
+        elif not overdue and plan.mode != FAILOVER and copy.state != 'absent':
+            overdue = self.last_copies.outdated(plan, move)
+        action = state_machine.source_action(plan, row, move, copy, overdue)
         # If all workloads of a drained host stopped at once, each would be down until all of them have started elsewhere.
         if action.name == state_machine.STOP and not self.turns.take(plan.id, plan.target):
             # The target is ready: its deadline must not run meanwhile.
@@ -118,7 +122,8 @@ class Source:
         limit = {state_machine.TO_ADMIT: _ADMISSION_S, state_machine.TO_GET_IMAGE: settings.transfer_s,
                  state_machine.TO_CREATE: _CREATION_S + (plan.data_size / _COPIED_PER_S if plan.mode == FAILOVER else 0),
                  state_machine.TO_START: settings.health_wait_s + plan.health_grace + settings.settle_s + _MARGIN_S,
-                 state_machine.TO_COMMIT: _COMMIT_S + plan.stop_timeout}[what]
+                 # The target searches all files for changes, which is faster than their last copy.
+                 state_machine.TO_COMMIT: _COMMIT_S + plan.stop_timeout + self.last_copies.took_s(move.id)}[what]
         if now - since <= limit:
             return ''
         return '%s did not %s within %d s' % (plan.target, what, limit)
@@ -135,7 +140,7 @@ class Source:
     def _copy(self, plan, row, move, copy, why):
         """Copy the data while the workload runs, until little is left for the time in which it is stopped."""
         request = self._request_of(plan)
-        self._offsets[plan.id] = offset_ms(self._parts.clock)
+        self.last_copies.expect(plan.id)
         try:
             for _round in range(_ROUNDS):
                 # The time of this step tells the last copy which files it must compare.
@@ -185,19 +190,13 @@ class Source:
         waits = self._parts.gate.ensure_stopped(plan.instance) if plan.exclusive else ''
         if waits:
             return waits
-        # If somebody has set the clock since the first copy, the times of files do not tell what has changed.
-        same_clock = abs(offset_ms(self._parts.clock) - self._offsets.get(plan.id, 0)) < STEP_MS
-        runs, began_ns = self._runs(plan, request), self._parts.clock.wall() * 10 ** 6
         try:
-            self._copier.copy(plan, request, move.source_times.get(state_machine.COPYING, 0) * 10 ** 6 * same_clock)
-            now, changed = self._runs(plan, request), self._copier.changed_since(plan, request, began_ns)
+            waits = self.last_copies.make(plan, move, request)
         except EngineError as exc:
             return self._abort(plan, row, move, copy, str(exc)) or ''
-        if now != runs or any(is_up for is_up, _started in now.values()):
-            # A person, a systemd unit or a scheduled job has started something. The next pass stops the workload, and copies again.
-            return 'containers to end that may have changed its data: %s' % ', '.join(sorted(now))
-        if changed:
-            return 'the changes of %s to end' % changed
+        if waits:
+            # The next pass stops the workload, and copies again.
+            return waits
         if self._parts.workloads.files_differ(request):
             # The target has the files as they were when the move was planned.
             return self._abort(plan, row, move, copy, 'files of the project changed during the move') or ''
@@ -205,9 +204,6 @@ class Source:
         self.stops.drop(plan.id)
         self._record.step(move, state_machine.STOPPED)
         return ''
-
-    def _runs(self, plan, request):
-        return self._parts.workloads.data.runs(data_in(request), self._parts.workloads.inspect(plan.instance))
 
     def _check_ring(self, plan):
         """Start the workload again if the ring went out of reach during the last copy. Otherwise it would stay down until the ring returns."""
@@ -294,7 +290,7 @@ class Source:
         if row.owner != parts.host and plan.source == parts.host and not kept_here:
             parts.store.drop_placement(parts.host, plan.name)
         parts.events.send(MOVED, plan.name, plan.id, '%s to %s' % (plan.source, plan.target))
-        self._record.step(move, state_machine.CLEANED, self._copier.copy_project(plan))
+        self._record.step(move, state_machine.CLEANED, copy_project(self._parts, plan))
         self._parts.ended(plan, state_machine.UNHEALTHY if move.target_step == state_machine.UNHEALTHY else state_machine.DONE)
         self._leave(move, plan)
 
@@ -313,7 +309,8 @@ class Source:
     def _leave(self, move, plan):
         """Remove the move from this host's open moves, unless this host is also the target, whose side ends later."""
         self.stops.drop(plan.id)
-        for notes in (self._progress, self._restoring, self._offsets):
+        self.last_copies.forget(plan.id)
+        for notes in (self._progress, self._restoring):
             notes.pop(move.id, None)
         if plan.target != self._parts.host:
             self._parts.store.unindex_move(self._parts.host, move.id)

@@ -20,7 +20,8 @@ from ..workloads.data import data_in
 from . import state_machine
 from .admission import Reservations, as_new_version, deployed_copy, leftover_copies, reasons_against, reasons_to_decline, renamed_leftovers
 from .context import Recorder, Watch
-from .copy_data import ArrivingData, expect_project, replaceable_project
+from .data.arriving import ArrivingData
+from .data.project_folder import expect_project, other_source, replaceable_project
 from .request import as_target
 from .standby_data import is_copied, lineage_of, restore, restore_project, seals_of
 from .target_backoff import StuckMoves
@@ -153,7 +154,7 @@ class Target:
             # Its data has not moved away. A placeholder would keep the user from another try.
             parts.workloads.data.aside.mark_replaced(plan.replacement.get('deployed'))
         parts.workloads.data.placeholders.remove_unstarted(plan.name)
-        reasons = reasons_against(parts, self._reservations, plan, request, leftovers)
+        reasons = reasons_against(parts, self._reservations, plan, request, leftovers) or other_source(parts, plan, request)
         if reasons:
             self._record.step(move, state_machine.DECLINED, '; '.join(reasons))
             return ''

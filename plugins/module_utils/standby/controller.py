@@ -18,7 +18,7 @@ from ..engine.labels import standby_max_age_s, standby_s
 from ..errors import EngineError, MoveRefused, RingfleetError
 from ..lib.clock import STEP_MS, offset_ms
 from ..lib.notes import Notes
-from ..migration.copy_data import LARGEST_PROJECT
+from ..migration.data.project_folder import LARGEST_PROJECT
 from ..migration.standby_data import BUILD_FILES, copied_data, folder_of, next_slot, project_data, replaced
 from ..model import RUNNING, WorkloadRow
 from ..store.encryption import spec_hash

@@ -35,7 +35,7 @@ class Files(RecordFiles, Protocol):
         """Paths directly in a folder, sorted."""
 
     def kind(self, path: str) -> str:
-        """'folder' for a folder."""
+        """'folder' for a folder, '' if there is nothing."""
 
     def identity(self, path: str) -> str:
         """Tells a folder from a later one at the same path."""
@@ -52,8 +52,8 @@ class Contents:
 
     The record of a workload has the identities of the folders with its data ("data") and of those
     directly in them ("inside"). "volumes" has more about each one: {path: {identity, folders:
-    {name: identity}, databases: {name: bytes}}}. The record is None after a person has accepted
-    whatever is there.
+    {name: identity}, databases: {name: bytes}, names: some of all entries}}. The record is None
+    after a person has accepted whatever is there.
     """
 
     def __init__(self, files: Files) -> None:
@@ -79,6 +79,8 @@ class Contents:
         if copied and isinstance(before, dict) and before['data'] == now['data']:
             if before['inside'] and not set(before['inside']) & set(now['inside']):
                 return 'all folders in its data are new'
+            if self._has_lost_all(before, now, size <= copied // 2):
+                return 'none of its files are left'
         return _emptied(before, now, False) if copied else ''
 
     def emptied(self, name: str, paths: Iterable[str]) -> str:
@@ -99,6 +101,13 @@ class Contents:
         """Take whatever is there as right until the next copy."""
         self._record.put(name, None)
 
+    def _has_lost_all(self, before: Any, now: dict[str, Any], has_shrunk: bool) -> bool:
+        """Other files of about the same size are usual, for example in a folder of dumps."""
+        former = [posixpath.join(path, name) for path, each in before.get('volumes', {}).items()
+                  for name in each.get('names', ())]
+        is_empty = not any(each['names'] for each in now['volumes'].values())
+        return bool(former) and (is_empty or has_shrunk) and not any(map(self._files.kind, former))
+
     def _seen(self, paths: Iterable[str]) -> dict[str, Any]:
         volumes = {path: self._volume(path) for path in sorted(paths)}
         return {
@@ -110,7 +119,8 @@ class Contents:
 
     def _volume(self, path: str) -> dict[str, Any]:
         files, folders, databases = self._files, dict[str, str](), {}
-        for each in files.children(path):
+        children = files.children(path)
+        for each in children:
             name = posixpath.basename(each)
             if files.kind(each) == 'folder':
                 if len(folders) < _MOST_FOLDERS:
@@ -120,7 +130,10 @@ class Contents:
                 databases[name] = 0
             elif _SQLITE.search(name) and files.has_database(each):
                 databases[name] = files.size(each)
-        return {'identity': files.identity(path), 'folders': folders, 'databases': databases}
+        # Names often begin with a date, so take some of every age.
+        names = children[::1 + len(children) // _MOST_FOLDERS]
+        return {'identity': files.identity(path), 'folders': folders, 'databases': databases,
+                'names': [posixpath.basename(each) for each in names]}
 
 
 def _emptied(before: Any, now: dict[str, Any], in_any_volume: bool) -> str:

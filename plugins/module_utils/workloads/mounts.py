@@ -61,8 +61,8 @@ def sort_mounts(containers, host_files, volume, may_be_data):
                 of_the_host.update({path: storage} if mount['Type'] == 'bind' else {})
                 shared.update(['%s (%s)' % (path if mount['Type'] == 'bind' else 'volume %s' % mount['Name'], storage)] if mount.get('RW') else ())
             elif mount.get('Type') == 'volume':
-                # Several containers may mount the same volume.
-                data.setdefault(mount['Name'], _volume(each, mount))
+                # A volume that several containers mount starts empty only if all of them allow that.
+                data[mount['Name']] = data.get(mount['Name']) or _volume(each, mount)
             elif mount.get('Type') == 'bind' and posixpath.basename(path) == _ENGINE_SOCKET and word(labels_of(each).get(LABEL_DOCKER, '')) != _ANY:
                 reasons.append('it controls the Docker engine of its host through %s' % path)
             elif mount.get('Type') == 'bind' and (is_below(path, _OF_THE_HOST) or host_files.kind(path) == SPECIAL):
@@ -124,6 +124,11 @@ def without(path, data, host_files):
     if not any(is_below(each, (path,)) for each in data):
         return [path]
     return [found for each in host_files.children(path) for found in without(each, data, host_files)]
+
+
+def working_dir(containers):
+    """The folder of the Compose project of inspected containers, or ''."""
+    return next(filter(None, (labels_of(each).get(_COMPOSE + 'working_dir') for each in containers)), '')
 
 
 def project_files(containers, host_files, data):

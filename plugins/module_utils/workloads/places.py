@@ -120,6 +120,12 @@ class Places:
         now = [(path, identity, self._files.identity(path)) for path, identity in places]
         return [path for path, identity, found in now if identity and found not in ('', identity)]
 
+    def is_replaced(self, path: str) -> bool:
+        """Whether a recorded path has other data now than any record names."""
+        known = {identity for each in self._record.entries().values()
+                 for place, identity in each['places'].values() if place == path}
+        return bool(known) and known.isdisjoint(('', self._files.identity(path)))
+
     def paths(self) -> list[str]:
         """All recorded paths."""
         entries = self._record.entries().values()

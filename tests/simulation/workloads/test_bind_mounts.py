@@ -6,15 +6,12 @@
 from __future__ import annotations
 
 import datetime
-from typing import Any
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.files.databases import SQLITE
-from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, MoveRefused
-from ansible_collections.ringfleet.core.plugins.module_utils.migration import copy_data
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import MoveRefused
 from simulator.fake_images import image_of
 from simulator.fixtures.exclusive import power_off
-from simulator.fixtures.project import FOLDER, up
 from simulator.fleet import Fleet, SimulatedHost
 
 ROWS, NOTES = "/srv/vault/db.sqlite3", "/srv/vault/notes.txt"
@@ -65,6 +62,9 @@ def test_a_small_database_waits_for_its_host(vault: Fleet) -> None:
     assert [each[:2] for each in vault.copies("vault")] == [("h1", "running")]
     (waits,) = vault["h2"].call("fleet.info")["failover"]["pending"]
     assert "only its host has folder /srv/vault" in waits["reason"]
+    vault["h1"].alive = True
+    vault.run(60)
+    assert (vault.row("vault").owner, vault["h1"].host_files.content[ROWS]) == ("h1", NEW)
 
 
 def test_a_small_database_moves_there_and_back(vault: Fleet) -> None:
@@ -157,111 +157,6 @@ def test_only_an_empty_volume_of_the_same_name_is_replaced(fleet: Fleet, content
     fleet.run(10)
     assert ("volume vault exists on h2 already" in move(fleet, "h1", "h2")) == bool(content)
     assert fleet["h2"].host_files.content[volume] == (content or "row 1")
-
-
-def _source_moved(fleet: Fleet, target: str) -> dict[str, str]:
-    """Move the project shop, and return the files in its folder on the new host."""
-    fleet.run(6)
-    fleet["h1"].call("move.ask", name="shop", target=target)
-    fleet.run_until(lambda: fleet.row("shop").owner == target and fleet.open_moves() == [])
-    return {path.removeprefix(FOLDER + "/"): text for path, text in fleet[target].host_files.content.items() if path.startswith(FOLDER)}
-
-
-def _build(fleet: Fleet, size: int, **more: Any) -> None:
-    """Start the project shop, whose image is built from its folder."""
-    fleet["h1"].host_files.edit(FOLDER + "/Dockerfile", "COPY . /app")
-    fleet["h1"].host_files.edit(FOLDER + "/assets/film", "x" * size)
-    up(fleet["h1"], **more)
-    fleet.run_until(lambda: fleet.row("shop") is not None)
-
-
-def _refuse_large_folders(host: Any) -> None:
-    """The first host can copy data, but not the rest of a large project folder."""
-    copy = host.transfer.copy
-
-    def fails(*words: Any, **options: Any) -> int:
-        if "without" in options:
-            raise EngineError("the connection was lost")
-        return int(copy(*words, **options))
-
-    host.transfer.copy = fails
-
-
-@pytest.mark.parametrize("size", [1000, 5 << 20])
-def test_an_image_can_be_built_on_the_new_host(fleet: Fleet, size: int) -> None:
-    _build(fleet, size)
-    assert set(_source_moved(fleet, "h2")) == {"compose.yaml", "Dockerfile", "assets/film"}
-    fleet["h2"].host_files.edit(FOLDER + "/Dockerfile", "COPY assets /app")
-    assert _source_moved(fleet, "h1")["Dockerfile"] == "COPY assets /app"
-
-
-@pytest.mark.parametrize("is_built", [True, False])
-def test_a_project_stays_if_its_images_need_a_folder_that_is_too_large(fleet: Fleet, is_built: bool, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(copy_data, "LARGEST_PROJECT", 1 << 20)
-    _build(fleet, 5 << 20)
-    fleet["h1"].engine.images["web:1"]["Config"]["Labels"] = {"com.docker.compose.project": "shop" if is_built else "other"}
-    ident = fleet["h1"].call("move.ask", name="shop", target="h2")["id"]
-    fleet.run_until(lambda: fleet.open_moves() == [])
-    assert fleet.row("shop").owner == ("h1" if is_built else "h2")
-    assert "has more than 1.0 MB" in fleet.tables.moves[ident].source_note
-
-
-def test_an_image_is_never_built_from_half_of_its_source(fleet: Fleet) -> None:
-    """If the rest of a large folder cannot be copied, a build on the new host must fail."""
-    _build(fleet, 5 << 20)
-    _refuse_large_folders(fleet["h1"])
-    assert set(_source_moved(fleet, "h2")) == {"compose.yaml"}
-    assert "no image can be built on h2" in next(iter(fleet.tables.moves.values())).source_note
-
-
-def test_a_project_folder_with_other_files_stays_as_it_is(fleet: Fleet) -> None:
-    fleet["h2"].host_files.edit(FOLDER + "/assets/other film", "y")
-    _build(fleet, 5 << 20)
-    assert set(_source_moved(fleet, "h2")) == {"compose.yaml", "assets/other film"}
-
-
-def test_an_incomplete_copy_does_not_return(fleet: Fleet) -> None:
-    """The Dockerfile comes last. If only that failed, the first host still has it."""
-    _build(fleet, 5 << 20)
-    copy, begun = fleet["h1"].transfer.copy, []
-
-    def fails(*words: Any, **options: Any) -> int:
-        if begun:
-            raise EngineError("the connection was lost")
-        begun.extend(["without"] if "without" in options else [])
-        return int(copy(*words, **options))
-
-    fleet["h1"].transfer.copy = fails
-    assert set(_source_moved(fleet, "h2")) == {"compose.yaml", "assets/film"}
-    assert "Dockerfile" in _source_moved(fleet, "h1")
-
-
-def _copied(fleet: Fleet) -> None:
-    """Run the project shop with a database, until both other hosts have a copy of its data."""
-    services = {"db": ("vault:1", "", {"Binds": ["rows:/var/lib/db"]})}
-    fleet["h1"].host_files.write("/var/lib/docker/volumes/rows/_data/rows", "row 1")
-    _build(fleet, 5 << 20, services=services, labels={"db": {"ringfleet.standby": "1m"}})
-    fleet.run_until(lambda: len(fleet["h3"].call("standby.info")["copies"]) == 2, 120)
-
-
-def test_data_is_copied_even_if_its_project_folder_cannot_be(fleet: Fleet) -> None:
-    _refuse_large_folders(fleet["h1"])
-    _copied(fleet)
-
-
-@pytest.mark.parametrize("there", [{}, {"assets/other film": "y"}])
-def test_a_large_project_folder_fails_over_with_the_copies_of_the_data(fleet: Fleet, there: dict[str, str]) -> None:
-    for path, text in there.items():
-        for name in ("h2", "h3"):
-            fleet[name].host_files.edit(f"{FOLDER}/{path}", text)
-    _copied(fleet)
-    power_off(fleet["h1"])
-    fleet.run_until(lambda: fleet.row("shop").owner != "h1" and not fleet.row("shop").move, 400)
-    fleet.run(10)
-    content = fleet[fleet.row("shop").owner].host_files.content
-    found = {path.removeprefix(FOLDER + "/"): text for path, text in content.items() if path.startswith(FOLDER)}
-    assert content["/var/lib/docker/volumes/rows/_data/rows"] == "row 1"
-    assert set(found) == ({"compose.yaml", *there} if there else {"compose.yaml", "Dockerfile", "assets/film"})
 
 
 SOCKET = "/var/run/docker.sock"

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.migration import copy_data
 from simulator.fake_images import image_of
 from simulator.fixtures.exclusive import power_off
 from simulator.fixtures.project import SHOP, states, up
@@ -83,6 +82,7 @@ def test_a_start_on_the_target_ends_the_move(fleet, keeps_running):
     def start():
         if states(h2).get('shop-db-1') == 'created':
             h2.engine.start('shop-db-1')
+            fleet.time.now += 0.01
             h2.host_files.write(ROWS, 'repaired')
             if not keeps_running:
                 h2.engine.stop('shop-db-1', 1)
@@ -295,22 +295,18 @@ def test_a_copy_that_has_written_and_was_removed_does_not_return_to_older_data(f
     fleet.run_until(lambda: not fleet.open_moves() and set(states(h2).values()) == {'running'})
 
 
-@pytest.mark.parametrize('has_job', [False, True])
-def test_many_files_are_searched_to_their_end_only_after_a_container_that_was_gone_at_once(fleet, has_job, monkeypatch):
-    monkeypatch.setattr(copy_data, 'QUICK', 0)
-    h2, copies = fleet['h2'], []
+def test_a_clock_that_is_set_back_and_corrected_hides_no_changes(fleet):
+    h1 = fleet['h1']
+    h1.host_files.write(VOLUME + '/large', 'x' * (2 << 20))
+    fleet.run(70)
 
-    def run():
-        copies.append(True)
-        fleet.time.now += 0.01
-        if len(copies) < 3:
-            fleet['h1'].host_files.write(ROWS, 'row 1')
-        h2.host_files.edit(VOLUME + '/import', 'x')
-        if has_job:
-            h2.engine.remove_running(h2.engine.run('job', 'db:1', Binds=['shop_db:/var/lib/db']))
+    def write_in_the_past():
+        if set(states(h1).values()) == {'running'}:
+            h1.clock.jump(-5000)
+            h1.host_files.write(ROWS, 'row 2')
+            h1.clock.jump(5000)
 
-    move_while(fleet, run)
-    assert fleet.row('shop').owner == ('h1' if has_job else 'h2')
+    assert (move_while(fleet, write_in_the_past), fleet.row('shop').owner) == ('row 2', 'h2')
 
 
 def test_a_long_copy_does_not_show_what_the_move_waited_for_before(fleet):

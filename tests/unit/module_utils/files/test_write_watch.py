@@ -8,6 +8,7 @@ The process has its own mounts, like a container."""
 from __future__ import annotations
 
 import subprocess
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -58,6 +59,14 @@ def test_only_writes_of_the_container_are_reported(container: Container) -> None
     assert watch.written() == {"web"}
     container.run(f"echo row >> {container.mounted_at}/rows")
     assert watch.written() == set()
+
+
+@pytest.mark.parametrize("code", ["open('lock', 'w')", "import mmap; file = open('config', 'r+b'); mmap.mmap(file.fileno(), 0)[0] = 98"])
+def test_an_empty_file_and_a_write_to_mapped_memory_are_reported(container: Container, code: str) -> None:
+    watch = WriteWatch()
+    assert watch.add(container.pid, str(container.mounted_at), str(container.path), "web")
+    container.run(f'cd {container.mounted_at} && {sys.executable} -c "{code}"')
+    assert watch.written() == {"web"}
 
 
 def test_the_last_write_before_the_end_of_a_container_is_reported(container: Container) -> None:

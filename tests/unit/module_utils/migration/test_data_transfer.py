@@ -11,7 +11,9 @@ from unittest.mock import ANY, Mock, call
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.spec_store import kept
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, MoveRefused, StoreUnavailable
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.copy_data import DataCopier, path_of_data, replaceable_project, size_text
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.texts import size_text
+from ansible_collections.ringfleet.core.plugins.module_utils.migration.copy_data import DataCopier, path_of_data
+from ansible_collections.ringfleet.core.plugins.module_utils.migration.data.project_folder import copy_project, replaceable_project
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.standby_data import BUILD_FILES
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import LIMIT
 from simulator.fixtures.project import FOLDER, up
@@ -104,7 +106,7 @@ def test_a_move_fails_if_another_container_could_write_to_the_arriving_data(ring
     assert h2.target.arriving.is_waiting()
     h2.engine.run('visitor', 'web:1', Binds=[bind])
     if is_removed:
-        h2.target.arriving.started('gone', {})
+        h2.target.arriving.started({})
         h2.engine.remove_running('visitor')
     move.target()
     assert move.record.target_step == step
@@ -115,7 +117,7 @@ def test_a_move_fails_if_another_container_could_write_to_the_arriving_data(ring
 @pytest.mark.parametrize('project, step', [('web', 'failed'), ('blog', 'committed')])
 def test_a_move_fails_if_a_container_of_its_project_starts_on_the_target(ring, h2, project, step):
     move = ring.run(data=True).ask().until('stopped')
-    h2.target.arriving.started('gone', {'com.docker.compose.project': project})
+    h2.target.arriving.started({'com.docker.compose.project': project})
     move.target()
     assert move.record.target_step == step
 
@@ -159,14 +161,14 @@ def test_a_project_does_not_move_if_its_images_are_built_from_a_folder_that_woul
 
 @pytest.mark.parametrize('changes', [{'replacement': {'idle': ()}}, {'mode': 'failover', 'lineage': ''}])
 def test_the_project_folder_is_not_sent_for_another_version_or_a_failover(shop, h1, changes):
-    assert DataCopier(h1.parts).copy_project(replace(shop.ask('shop').plan, **changes)) == ''
+    assert copy_project(h1.parts, replace(shop.ask('shop').plan, **changes)) == ''
     h1.others.transfer.copy.assert_not_called()
 
 
 def test_the_copy_of_a_project_folder_is_repeated_if_the_ring_is_out_of_reach(shop, h1):
     plan, h1.store.spec = shop.ask('shop').plan, Mock(side_effect=StoreUnavailable('out of reach'))
     with pytest.raises(StoreUnavailable):
-        DataCopier(h1.parts).copy_project(plan)
+        copy_project(h1.parts, plan)
 
 
 def test_the_target_accepts_the_parts_of_a_project_folder_that_replace_nothing_if_it_has_room(shop, h1, h2):

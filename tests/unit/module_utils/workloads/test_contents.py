@@ -115,3 +115,18 @@ def test_accepted_data_is_right_until_its_next_copy():
     assert (data.loss(0, 100 * MIB), data.emptied()) == ('', '')
     data.contents.record('shop', PATHS)
     assert data.loss(0, 100 * MIB)
+
+
+@pytest.mark.parametrize('left, size, loss', [
+    ({}, 4096, 'none of its files are left'),
+    ({'/db/new': ''}, 4096, 'none of its files are left'),
+    ({'/db/dump of today': ''}, 8192, ''),
+    ({'/db/stays': ''}, 4096, ''),
+])
+def test_small_data_must_not_lose_all_its_files(left, size, loss):
+    data = Data({'/uploads/2026': None})
+    # A simulated folder vanishes with its last file.
+    data.files.identity = lambda path: path
+    data.contents.record('shop', PATHS)
+    data.write({'/db': None, '/uploads': None, **left})
+    assert data.loss(size, 8192) == loss

@@ -85,6 +85,12 @@ def test_an_anonymous_volume_is_known_by_its_container_and_may_be_left_empty():
     assert sort(host_with({}), container(volume('a' * 64), labels={'ringfleet.volumes': 'empty'})) == Mounts()
 
 
+@pytest.mark.parametrize('order', [1, -1])
+def test_a_volume_is_data_unless_all_of_its_services_let_it_start_empty(order):
+    containers = [container(volume('db'), labels={'ringfleet.volumes': 'empty'}), container(volume('db'))]
+    assert sort(host_with({}), *containers[::order]).data == (Data(VOLUME, '/data', 'web', 'db'),)
+
+
 def test_network_storage_must_be_mounted_on_the_new_host_too():
     files = host_with({})
     files.network_storage = {'/mnt/films': 'nfs4, nas:/films'}.get

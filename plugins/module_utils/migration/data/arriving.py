@@ -1,0 +1,143 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Notices what happens to the data of a move while it arrives on this host.
+
+A container or a person may use it, or a disk may be mounted over it. The move must neither
+overwrite such changes nor start the workload with them.
+"""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Iterable
+from dataclasses import replace
+from functools import partial
+from typing import Any
+
+from ...cluster.spec_store import kept
+from ...engine.layer import NEVER
+from ...errors import EngineError, MoveRefused, RingfleetError
+from ...files.record import Record
+from ...lib.notes import Notes
+from ...model import MovePlan, MoveRow, WorkloadRow
+from ...names import LABEL_PROJECT
+from ...workloads.data import data_in
+from ...workloads.local_data import overlap
+from ..standby_data import is_copied, now_ns
+from ..state_machine import COMMIT, CREATED, START, STOPPED, Action, Copy, committed
+
+
+class ArrivingData:
+    """The data of all open moves to this host.
+
+    :param parts: migration.context.Context.
+    """
+
+    def __init__(self, parts: Any) -> None:
+        self._parts = parts
+        # {id of a move: (name of its workload, a call of LocalData.runs, its first answer)}
+        self._watched = Notes()
+        # {id of a move: True} after something else has used its data
+        self._used = Notes()
+        # {id of a move: {path: nanosecond since the epoch at which its last transfer ended}}
+        self._arrivals = Record(parts.records, 'arrivals')
+        # {id of a move: True}
+        self._recreated = Record(parts.records, 'recreated')
+
+    def prepare_recreation(self, plan: MovePlan, request: dict[str, Any]) -> None:
+        """The copy of a move has vanished after the commit.
+
+        :raises EngineError: its data has vanished too.
+        """
+        lost = self._parts.workloads.data.lost(plan.name, data_in(request))
+        if lost:
+            raise EngineError('The copy vanished, and a new one would not get its data back: '
+                              '%s' % '; '.join(lost))
+        if plan.data:
+            self._recreated.put(plan.id, True)
+
+    def is_recreated(self, plan: MovePlan) -> bool:
+        """Whether a former copy of a move may have changed the data.
+
+        Then the workload must not return to the older data of its source.
+        """
+        return plan.id in self._recreated.entries()
+
+    def check_transfer(self, ident: str, path: str) -> None:
+        """:raises MoveRefused: a transfer of a move would overwrite data of somebody else."""
+        if self._parts.workloads.data.places.is_replaced(path):
+            raise MoveRefused('on %s, %s has other data than before' % (self._parts.host, path))
+        changed = self._changed(ident, [path])
+        if changed:
+            raise MoveRefused('on %s, %s' % (self._parts.host, changed[0]))
+
+    def _changed(self, ident: str, paths: Iterable[str]) -> list[str]:
+        arrivals, is_changed = self._arrived(ident), self._parts.records.changed_here_since
+        found = [path for path in paths if path in arrivals and is_changed(path, arrivals[path])]
+        if found:
+            # What was written there must not be deleted as an unused copy.
+            self._used.put(ident, True)
+        return ['something has changed %s since it was copied' % path for path in found]
+
+    def _arrived(self, ident: str) -> dict[str, int]:
+        return self._arrivals.entries().get(ident, {})
+
+    def note_arrival(self, ident: str, path: str) -> None:
+        """A transfer of a move into a path has ended."""
+        if path in self._parts.workloads.data.places.paths():
+            known, real = self._arrived(ident), self._parts.records.real
+            # The transfer has also changed data that is around this one, or inside it.
+            nested = [each for each in known if overlap(real(each), real(path))]
+            arrived = dict.fromkeys([path, *nested], now_ns(self._parts))
+            self._arrivals.put(ident, {**known, **arrived})
+
+    def checked(self, plan: MovePlan, row: WorkloadRow, move: MoveRow, copy: Copy) -> Copy:
+        """The Copy of a move, which has run if another container has started with its data."""
+        is_waiting = move.target_step == CREATED and copy.state == 'created'
+        if committed(plan, row) or not plan.data or not is_waiting:
+            self._watched.drop(move.id)
+        elif self._watched.get(move.id) is None and (is_copied(plan) or plan.source_lives):
+            parts = self._parts
+            data = data_in(kept(parts.store, parts.key, plan.name, plan.spec_hash).request)
+            runs = partial(parts.workloads.data.runs, data, parts.workloads.inspect(copy.id),
+                           with_readers=False)
+            self._watched.put(move.id, (plan.name, runs, runs()))
+        elif move.source_step == STOPPED:
+            self._compare(move.id)
+        is_used = self._used.get(move.id) and not committed(plan, row)
+        return replace(copy, ran=True) if self.is_recreated(plan) or is_used else copy
+
+    def check_places(self, plan: MovePlan, action: Action, copy: Copy) -> None:
+        """:raises EngineError: an Action would use data that is gone, replaced or changed."""
+        if action.name not in (COMMIT, START) or not plan.data or copy.ran:
+            return
+        found = self._parts.workloads.data.places.damaged(plan.name, copy.id)
+        if action.name == COMMIT and not found:
+            found = self._changed(plan.id, self._arrived(plan.id))
+        if found:
+            raise EngineError('on %s, %s' % (self._parts.host, '; '.join(found)))
+
+    def is_waiting(self) -> bool:
+        """Whether data is arriving."""
+        return bool(self._watched.all())
+
+    def started(self, labels: dict[str, str]) -> None:
+        """Check a started container immediately, because "docker run --rm" removes it soon."""
+        for ident, (name, _runs, _before) in self._watched.all().items():
+            if labels.get(LABEL_PROJECT) == name:
+                self._used.put(ident, True)
+            # The search before the commit finds what a container has changed that is gone already.
+            with contextlib.suppress(RingfleetError):
+                self._compare(ident)
+
+    def _compare(self, ident: str) -> None:
+        _name, runs, before = self._watched.get(ident, ('', dict, {}))
+        for name, (_is_up, started) in runs().items():
+            if started != before.get(name, (False, NEVER))[1]:
+                self._used.put(ident, True)
+
+    def forget(self, ident: str) -> None:
+        """A move has ended."""
+        for notes in (self._watched, self._used, self._arrivals, self._recreated):
+            notes.drop(ident)

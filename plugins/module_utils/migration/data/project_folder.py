@@ -1,0 +1,132 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Moves a project folder that is too large for the ring, so that images can be built on the target.
+
+``parts`` is a migration.context.Context, and ``request`` the creation request of a workload.
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ...cluster.spec_store import kept
+from ...errors import EngineError, MoveRefused, NotMovable, RingfleetError, StoreError
+from ...lib.texts import size_text
+from ...model import MovePlan
+from ...names import LABEL_PROJECT
+from ...workloads.data import project_in
+from ...workloads.host_files import FILE, MISSING
+from ...workloads.mounts import is_wide, working_dir
+from ..standby_data import BUILD_FILES, is_copied, project_data
+
+LARGEST_PROJECT = 1 << 30
+# Other hosts look for this text, so it must not change.
+_SAME_SOURCE = 'the project folder has the same source already'
+
+
+def check_project(parts: Any, request: dict[str, Any], containers: list[Any]) -> str:
+    """On the source: returns MovePlan.source_digest, '' if no image is built from a large folder.
+
+    :param containers: inspected containers.
+    :raises NotMovable: a build needs the folder, and a move would leave that behind.
+    """
+    def is_built(container: Any) -> bool:
+        # Compose gives the images that it builds the label of their project.
+        config = parts.workloads.used_images.known(container).get('Config') or {}
+        return (config.get('Labels') or {}).get(LABEL_PROJECT) == request['name']
+
+    folder, paths = working_dir(containers), [each.path for each in project_in(request)]
+    if not (paths or is_wide(folder)) or not any(map(is_built, containers)):
+        return ''
+    refusal = 'Workload %s cannot move: its images are built from ' % request['name']
+    if is_wide(folder):
+        raise NotMovable(refusal + '%s, which holds more than this project' % folder,
+                         'Put the project into a folder of its own.')
+    if sum(map(parts.records.disk_usage, paths)) > LARGEST_PROJECT:
+        raise NotMovable(refusal + 'its folder, which has more than ' + size_text(LARGEST_PROJECT),
+                         'Take what the build does not need out of the folder.')
+    return parts.records.source_digest(paths)
+
+
+def replaceable_project(parts: Any, request: dict[str, Any]) -> list[str]:
+    """On the target: the paths that are missing, or unchanged since they left with the project.
+
+    Ask before the workload is created, which writes its small files there.
+    """
+    records, known = parts.records, parts.workloads.data.projects.entries()
+
+    def is_replaceable(path: str) -> bool:
+        if records.kind(path) == MISSING or records.is_remembered(path):
+            return True
+        return path in known and not records.changed_since(path, known[path]['at_ns'])
+
+    return [each.path for each in project_in(request) if is_replaceable(each.path)]
+
+
+def other_source(parts: Any, plan: MovePlan, request: dict[str, Any]) -> list[str]:
+    """On the target: reasons why a build would make other images. A checkout is never replaced."""
+    if not plan.source_digest or plan.replacement:
+        return []
+    paths = [each.path for each in project_in(request)]
+    own = sorted(set(paths) - set(replaceable_project(parts, request)))
+    if not own or parts.records.source_digest(paths) == plan.source_digest:
+        return []
+    return ['its images are built from a folder that has other files on %s: update or rename %s'
+            ' there' % (parts.host, ', '.join(own[:3]))]
+
+
+def expect_project(parts: Any, ident: str, paths: list[str]) -> None:
+    """On the target: let the source of a move replace these paths."""
+    for path in paths:
+        parts.workloads.data.projects.put(
+            path, {'move': ident, 'at_ns': parts.clock.wall() * 10**6})
+
+
+def project_path(parts: Any, plan: MovePlan, request: dict[str, Any], number: int) -> str:
+    """On the target: the path of a part of the folder.
+
+    :raises MoveRefused: it must not be written.
+    """
+    found = project_in(request)
+    if number >= len(found):
+        raise MoveRefused('Project %s has no folder with the number %d' % (plan.name, number))
+    path = found[number].path
+    if parts.workloads.data.projects.entries().get(path, {}).get('move') != plan.id:
+        other = '%s on %s has other content' % (path, parts.host)
+        raise MoveRefused(_SAME_SOURCE if plan.source_digest else other)
+    if parts.free_disk() < parts.settings.disk_reserve + LARGEST_PROJECT:
+        raise MoveRefused('the disk of %s is nearly full' % parts.host)
+    parts.records.create_empty(path, found[number].kind)
+    return path
+
+
+def copy_project(parts: Any, plan: MovePlan) -> str:
+    """On the source, once the workload runs on its target. Returns why the copy failed, or ''."""
+    if not is_copied(plan) or plan.replacement:
+        # A version that was deployed on the target has its own folder there.
+        return ''
+    try:
+        _copy(parts, plan)
+    except StoreError:
+        raise
+    except RingfleetError as exc:
+        if _SAME_SOURCE not in str(exc):
+            return 'the project folder was not copied, so no image can be built on %s: %s' % (
+                plan.target, exc)
+    return ''
+
+
+def _copy(parts: Any, plan: MovePlan) -> None:
+    numbered = project_data(kept(parts.store, parts.key, plan.name, plan.spec_hash).request)
+    if sum(parts.records.disk_usage(each.path) for _number, each in numbered) > LARGEST_PROJECT:
+        raise EngineError('it has more than %s' % size_text(LARGEST_PROJECT))
+    for number, each in numbered:
+        if each.kind != FILE:
+            parts.transfer.copy(parts.host_row(plan.target), plan.id, number, each.path,
+                                without=BUILD_FILES)
+    for number, each in numbered:
+        at_ns = parts.clock.wall() * 10**6
+        parts.transfer.copy(parts.host_row(plan.target), plan.id, number, each.path)
+        # Only now, because an incomplete copy must not replace this folder on a move back.
+        parts.workloads.data.projects.put(each.path, {'move': '', 'at_ns': at_ns})
