@@ -21,7 +21,7 @@ PER_TEST = 20
 REPLAYED = 47
 # Kinds of events in the seeds with data.
 DATA = (('moves', 'move_and_crash'), ('move_and_freeze_at_call', 'move_and_lose_answers'), ('loss', 'move', 'drain'), ('disk_lost', 'prune', 'restore', 'move'),
-        ('job', 'neighbour', 'down', 'up', 'late_disk', 'clock'), ('job_on_target',))
+        ('job', 'neighbour', 'down', 'up', 'late_disk', 'clock'), ('job_on_target', 'namesake'))
 # All kinds of events. A new kind whose weight is too small to occur would otherwise go unnoticed.
 FAULTS = (
     'crash migrate freeze_at_call freeze_at_claim refuse_start loss loss_for_good reboot freeze_host freeze_watcher cut cut_off reads_fail '

@@ -30,6 +30,8 @@ class FakeResources:
     """``nets`` and ``volumes``: {name: request}. ``boxes``: the containers of the engine. ``host``: the name of its host."""
 
     host = ''
+    # Paths of this host that are files, although images have a folder where they are mounted.
+    files = ()
 
     def __init__(self):
         super().__init__()
@@ -59,6 +61,8 @@ class FakeResources:
     def unmountable(self, box):
         """Why Docker cannot mount the volumes of a container, or ''."""
         for mount in box['Mounts']:
+            if mount['Source'] in self.files:
+                return 'error mounting "%s" to rootfs at "%s": not a directory' % (mount['Source'], mount['Destination'])
             device = self.volumes.get(mount.get('Name'), {'DriverOpts': {}})['DriverOpts'].get('device', '')
             if device.startswith(MISSING_FOLDER):
                 return "error while mounting volume '%s': failed to mount local volume: mount %s:%s, flags: 0x1000: no such file or directory" % (

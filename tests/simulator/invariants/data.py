@@ -30,7 +30,8 @@ def folder_of_volume(name):
 def create_folders(host, container):
     """Like Docker, create the folders of the volumes of a new container. In the simulator, a folder needs a file."""
     for mount in host.engine.inspect(container)['Mounts']:
-        host.host_files.write_new(mount['Source'] + '/count', '0')
+        if mount['Source'] not in host.host_files.content:
+            host.host_files.write_new(mount['Source'] + '/count', '0')
 
 
 class DataRule:
@@ -46,12 +47,18 @@ class DataRule:
         self._stranded = set()
         # {workload: its row when it counted last}
         self._rows = {}
+        # {workload: its last number before its user started it during a move}
+        self._at_stop = {}
+        # {(host, workload): the number in its standby copy}
+        self._in_copy = {}
 
-    def _in_copy(self, host, name):
-        """The number in the complete standby copy on a host, or None."""
-        copy = copies_of(MemoryStore(self._fleet.tables), name).hosts.get(host.name)
-        text = host.host_files.content.get('%s/volume %s/count' % (folder_of(host.engine, name, copy.slot), volume_of(name))) if copy is not None else None
-        return None if text is None else int(text)
+    def _note_copies(self, name):
+        """Remember the number in the complete standby copy on each host. The copy may be lost after a failover has used it."""
+        for host, copy in copies_of(MemoryStore(self._fleet.tables), name).hosts.items():
+            files = self._fleet[host].host_files
+            for folder in files.children(folder_of(self._fleet[host].engine, name, copy.slot)):
+                if folder + '/count' in files.content:
+                    self._in_copy[host, name] = int(files.content[folder + '/count'])
 
     def _is_chosen(self, row):
         """Whether a user has just deployed a workload again, after removing it from another host or deleting its data."""
@@ -78,6 +85,7 @@ class DataRule:
         self.counted.update(self._fleet.safety.restored)
         self._fleet.safety.restored.clear()
         for name in self._names:
+            self._note_copies(name)
             row = self._fleet.tables.rows[WorkloadRow].get(name)
             host = self._fleet.hosts.get(row.owner) if row is not None else None
             box = host.engine.boxes.get(row.instance) if host is not None and host.alive and not host.frozen else None
@@ -85,17 +93,22 @@ class DataRule:
                 continue
             path = box['Mounts'][0]['Source'] + '/count'
             number = int(host.host_files.content.get(path, '0'))
-            failed_over = self._hosts.get(name) != host.name and number == self._in_copy(host, name)
-            # Its user started the old copy again in the middle of a move. What that copy wrote is lost.
+            failed_over = self._hosts.get(name) != host.name and number == self._in_copy.get((host.name, name))
+            # Its user has started the old copy again in the moment of the commit. What that wrote must stay on its host.
+            is_late = self._hosts.get(name) != host.name and name in self._fleet.safety.started and number >= self._at_stop.get(name, 0)
             # After the loss of the newest data, the latest that is left is right. But never none.
             is_left = number > 0 and (self._hosts.get(name), volume_of(name)) in deleted
             if self._is_chosen(row):
                 self.counted[name] = number
             self._rows[name] = row
-            if number < self.counted.get(name, 0) and not failed_over and not is_left and name not in self._fleet.safety.started:
+            if number < self.counted.get(name, 0) and not (failed_over or is_late or is_left):
                 raise Violation('%s runs on %s with its data of %d s ago' % (name, host.name, self.counted[name] - number))
-            if failed_over and number < self.counted.get(name, 0):
+            if (failed_over or is_late) and number < self.counted.get(name, 0):
                 self._stranded.add((self._hosts[name], name, str(self.counted[name])))
+            if not row.move:
+                self._fleet.safety.started.discard(name)
+            if name not in self._fleet.safety.started:
+                self._at_stop[name] = number + 1
             deleted.discard((host.name, volume_of(name)))
             self.counted[name], self._hosts[name] = number + 1, host.name
             host.host_files.write(path, str(number + 1))

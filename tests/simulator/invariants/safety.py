@@ -19,6 +19,7 @@ from simulator.invariants.exclusive import ExclusiveRule, exclusive
 LOST_AFTER_S = 5.0
 # Until a dead host is marked down, other hosts may take it for healthy.
 UNKNOWN_S = 10.0
+LABEL_FOLDER = 'com.docker.compose.project.working_dir'
 
 
 class Violation(AssertionError):
@@ -43,7 +44,7 @@ class SafetyRules:
         self.stopped = set()
         self.deleted = set()
         self.may_run_twice = set()
-        # Names of the workloads that a user has started.
+        # Names of the workloads that a user has started during their present move.
         self.started = set()
         # {workload: the number in the backup that its user has restored}
         self.restored = {}
@@ -257,8 +258,13 @@ def _may_be_adopted(host, box, row):
 
 
 def _is_duplicate(host, box, row):
-    """Whether a container has data that may differ from that of the workload on another host. Such a duplicate is stopped."""
-    return bool(box['Mounts']) and row is not None and row.owner not in ('', host.name)
+    """Whether a container has data that may differ from that of the workload on another host. Such a duplicate is stopped, but not a project of the same name
+    in another folder.
+    """
+    if row is None or row.owner in ('', host.name):
+        return False
+    folders = {each['Config']['Labels'].get(LABEL_FOLDER) for each in (box, host.fleet[row.owner].engine.boxes.get(row.instance, box))}
+    return len(folders) == 1 and any(each['Mounts'] for each in host.fleet.together(host, box))
 
 
 def may_be_stopped(rules, box):

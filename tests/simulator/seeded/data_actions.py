@@ -10,9 +10,9 @@ import itertools
 
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.state_machine import STOPPED
-from ansible_collections.ringfleet.core.plugins.module_utils.names import UP
+from ansible_collections.ringfleet.core.plugins.module_utils.names import LABEL_PROJECT, LABEL_SERVICE, UP
 
-from simulator.invariants.data import create_folders, folder_of_volume, volume_of
+from simulator.invariants.data import create_folders, volume_of
 from simulator.invariants.exclusive import exclusive
 from simulator.seeded.user_actions import IMAGE, Users
 
@@ -24,11 +24,21 @@ class DataUsers(Users):
         super().__init__(fleet, kinds, lasts)
         self._numbers = itertools.count(1)
 
-    def run(self, host, name):
-        super().run(host, name)
+    def run(self, host, name, home="/srv"):
+        super().run(host, name, home)
         ident = host.engine.inspect(self._kinds[name].containers(name)[0])["Id"]
         create_folders(host, ident)
         self._fleet.safety.deployed.add(ident)
+
+    def user_deploys_namesake(self, event):
+        """``docker compose up`` in another folder of the same name. The files of that project must stay in place."""
+        host, kind = self._fleet[event.host], self._kinds[event.name]
+        if not kind.services or not self._is_free(host, event.name):
+            return
+        self._run_if_free(host, event.name, "/opt")
+        path = f"/opt/{event.name}/notes-{next(self._numbers)}"
+        host.host_files.edit(path, "x")
+        self._fleet.safety.foreign[host.name, host.engine.inspect(kind.containers(event.name)[0])["Id"]] = path
 
     def user_prunes(self, event):
         """``docker container prune``, and then ``docker volume prune --all``."""
@@ -61,12 +71,20 @@ class DataUsers(Users):
             host.engine.start(box["Id"])
 
     def user_deletes(self, event):
-        """``docker compose down -v``."""
+        """``docker compose down -v``, and ``rm -rf`` for a folder."""
         host = self.user_removes(event)
-        if host is not None:
+        if host is not None and self._kinds[event.name].in_folder:
+            self._remove_folder(host, event.name)
+        elif host is not None:
             # Docker keeps a volume that another container uses.
             with contextlib.suppress(EngineError):
                 self._remove_volume(host, volume_of(event.name))
+
+    def _remove_folder(self, host, name):
+        folder = self._kinds[name].folder(name)
+        if not any(mount["Source"] == folder for each in host.engine.boxes.values() for mount in each["Mounts"]):
+            host.host_files.delete(folder)
+            self._fleet.safety.deleted.add((host.name, volume_of(name)))
 
     def _remove_volume(self, host, volume):
         host.engine.remove_volume(volume)
@@ -76,7 +94,7 @@ class DataUsers(Users):
     def user_restarts(self, event):
         """``docker compose restart``. The workload writes a row at once."""
         host, boxes = self._here(event.name)
-        if boxes and event.name not in host.engine.refuses_start:
+        if boxes and not host.engine.refuses_start.intersection(self._kinds[event.name].containers(event.name)):
             self.user_stops(event)
             self.user_starts(event)
             self._write_row(host, event.name)
@@ -92,7 +110,7 @@ class DataUsers(Users):
         """A one-off container damages the data that a move has brought to its target. The workload must never start with that."""
         row = self._fleet.row(event.name)
         host = self._fleet.hosts.get(row.move_to) if row is not None and row.owner != row.move_to else None
-        path = folder_of_volume(event.name) + "/count"
+        path = self._kinds[event.name].folder(event.name) + "/count"
         if host is None or not self._reachable(host) or path not in host.host_files.content or IMAGE not in host.engine.images:
             return
         # From then on the target may commit at any moment, and the job would be a person's work on the data.
@@ -107,7 +125,7 @@ class DataUsers(Users):
             host.engine.remove_running(ident)
 
     def user_shares(self, event):
-        """A second application, which the fleet does not manage, keeps a file in the same volume."""
+        """A second application, which the fleet does not manage, keeps a file in the same volume or folder."""
         host, ident = self._beside(event.name, "neighbour")
         if ident:
             self._fleet.safety.foreign[host.name, ident] = self._write_row(host, event.name)
@@ -123,7 +141,9 @@ class DataUsers(Users):
     def _run_beside(self, host, name, job):
         container = f"{job}-{next(self._numbers)}"
         try:
-            return host.engine.run(container, IMAGE, Binds=[f"{volume_of(name)}:/data"])
+            # A job is a single container, and a neighbour a project of its own.
+            labels = {LABEL_PROJECT: container, LABEL_SERVICE: "app"} if job == "neighbour" else {}
+            return host.engine.run(container, IMAGE, labels, Binds=[f"{self._kinds[name].source(name)}:/data"])
         except EngineError:
             # The volume is a placeholder, so the job fails.
             host.engine.remove(container)
@@ -131,7 +151,7 @@ class DataUsers(Users):
 
     def _write_row(self, host, name):
         row = f"row-{next(self._numbers)}"
-        path = f"{folder_of_volume(name)}/{row}"
+        path = f"{self._kinds[name].folder(name)}/{row}"
         host.host_files.write(path, "x")
         self._fleet.safety.rows[row] = name
         return path

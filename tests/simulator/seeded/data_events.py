@@ -50,8 +50,12 @@ def _up(chance, at, hosts, names, _left):
     return _around_move(chance, at, names, 'user duplicates', chance.choice(hosts))
 
 
+def _namesake(chance, at, hosts, names, _left):
+    return _around_move(chance, at, names, 'user deploys namesake', chance.choice(hosts))
+
+
 def _late_disk(chance, at, _hosts, names, left):
     return _around_move(chance, at, names, 'late disk', OWNER, min(chance.uniform(5, 40), left))
 
 
-ABOUT_DATA = (_disk_lost, _prune, _restore, _job, _job_on_target, _neighbour, _down, _up, _late_disk)
+ABOUT_DATA = (_disk_lost, _prune, _restore, _job, _job_on_target, _neighbour, _down, _up, _namesake, _late_disk)

@@ -8,7 +8,6 @@ from dataclasses import replace
 
 from simulator.fake_images import image_of
 from simulator.seeded.user_actions import IMAGE
-from simulator.invariants.data import folder_of_volume
 from simulator.seeded.data_actions import DataUsers
 from simulator.seeded.ring import CHANNELS, copies_of
 from simulator.seeded.scenario import OWNER, KINDS, LEASE_HOST
@@ -128,17 +127,18 @@ class Faults:
     def _late_disk(self, event):
         """The host restarts, and the disk with the data of a workload is mounted only later. Until then, Docker cannot start its container."""
         (host,) = self._hosts(event)
-        files, path = host.host_files, folder_of_volume(event.name)
-        if not host.alive or not files.children(path) or event.name in host.engine.refuses_start:
+        kind = self._kinds[event.name]
+        files, path, container = host.host_files, kind.folder(event.name), kind.containers(event.name)[0]
+        if not host.alive or not files.children(path) or container in host.engine.refuses_start:
             return
         host.die()
         files.rename(path, '/unmounted' + path)
-        host.engine.refuses_start.add(event.name)
+        host.engine.refuses_start.add(container)
         self.power_on(host, 'old')
 
         def mount():
             files.rename('/unmounted' + path, path)
-            host.engine.refuses_start.discard(event.name)
+            host.engine.refuses_start.discard(container)
         self._for(event, mount)
 
     def _loss_for_good(self, event):

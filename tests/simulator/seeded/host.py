@@ -66,6 +66,7 @@ class SeededHost(SimulatedHost):
         self.more_settings = {}
         super().__init__(fleet, name, number)
         self.boots = 1
+        self.engine.files = self.host_files.content
 
     # -- overrides of SimulatedHost -----------------------------------------------------------------------------------
 

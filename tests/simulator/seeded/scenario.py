@@ -7,6 +7,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 
 from simulator.fake_engine import LABEL_LIFE
+from simulator.invariants.data import folder_of_volume, volume_of
 
 ALWAYS = {'Name': 'always', 'MaximumRetryCount': 0}
 UNLESS_STOPPED = {'Name': 'unless-stopped', 'MaximumRetryCount': 0}
@@ -25,7 +26,7 @@ LEASE_HOST = 'the host with a lease'
 @dataclass(frozen=True)
 class Kind:
     """How a user runs a workload. ``pinned``: it cannot run on another host. ``services``: of its Compose project; none for a single container.
-    ``data``: it writes to a volume, so it moves, but may wait for its host if that is down.
+    ``data``: it writes to a volume, so it moves, but may wait for its host if that is down. ``in_folder``: to a folder of its project instead.
     """
     name: str
     labels: dict = field(default_factory=dict)
@@ -35,10 +36,19 @@ class Kind:
     pinned: bool = False
     services: tuple = ()
     data: bool = False
+    in_folder: bool = False
 
     def containers(self, workload):
         """Names of the containers of a workload of this kind, in the order of their start."""
         return ['%s-%s-1' % (workload, service) for service in self.services] or [workload]
+
+    def source(self, workload, home='/srv'):
+        """What a workload of this kind mounts, as ``docker run --volume`` names it. :param home: the folder with all projects."""
+        return '%s/%s/%s' % (home, workload, volume_of(workload)) if self.in_folder else volume_of(workload)
+
+    def folder(self, workload, home='/srv'):
+        """The folder with the data of a workload of this kind."""
+        return self.source(workload, home) if self.in_folder else folder_of_volume(workload)
 
 
 # The last one ignores SIGTERM.
@@ -56,7 +66,11 @@ KINDS = {each.name: each for each in (
     Kind('exclusive deaf', {'ringfleet.exclusive': 'true', 'simulator.term': 'ignore'}, restart=NEVER),
     Kind('database', {}, PASSING, data=True),
     Kind('exclusive database', {'ringfleet.exclusive': 'true'}, PASSING, data=True),
-    Kind('exclusive database with copies', {'ringfleet.exclusive': 'true', 'ringfleet.standby': '1m'}, PASSING, data=True))}
+    Kind('exclusive database with copies', {'ringfleet.exclusive': 'true', 'ringfleet.standby': '1m'}, PASSING, data=True),
+    Kind('project with a volume', {}, PASSING, services=('db', 'web'), data=True),
+    Kind('project with a folder', {}, PASSING, services=('db', 'web'), data=True, in_folder=True),
+    Kind('exclusive project with copies', {'ringfleet.exclusive': 'true', 'ringfleet.standby': '1m'}, PASSING, services=('db', 'web'), data=True,
+         in_folder=True))}
 
 
 @dataclass(frozen=True)

@@ -12,8 +12,8 @@ from ansible_collections.ringfleet.core.plugins.module_utils.cluster.host_states
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
 from ansible_collections.ringfleet.core.plugins.module_utils.names import LABEL_DEPENDS_ON, LABEL_PROJECT, LABEL_SERVICE, UP
 
-from simulator.invariants.data import volume_of
 from simulator.invariants.exclusive import exclusive
+from simulator.invariants.safety import LABEL_FOLDER
 
 IMAGE = 'web:1'
 # So small that ten containers fit on every host.
@@ -36,11 +36,11 @@ class Users:
         # {workload: the host of its first deployment}
         self.homes = {}
 
-    def run(self, host, name):
-        """``docker run`` or ``docker compose up``."""
+    def run(self, host, name, home='/srv'):
+        """``docker run`` or ``docker compose up``. :param home: the folder with all projects."""
         self.homes.setdefault(name, host)
         kind, depends_on = self._kinds[name], ''
-        options = {'Binds': ['%s:/data' % volume_of(name)]} if kind.data else {}
+        options, binds = {}, {'Binds': ['%s:/data' % kind.source(name, home)]} if kind.data else {}
         for service, container in zip(kind.services or ('',), kind.containers(name), strict=True):
             labels = dict(_LIGHT, **{'ringfleet.managed': 'true'}, **kind.labels)
             if service:
@@ -48,7 +48,12 @@ class Users:
                 host.engine.nets.setdefault(network, {'Name': network, 'Driver': 'bridge', 'Labels': {LABEL_PROJECT: name}})
                 labels.update({LABEL_PROJECT: name, LABEL_SERVICE: service, LABEL_DEPENDS_ON: depends_on})
                 depends_on, options = '%s:service_started:false' % service, {'NetworkMode': network}
-            ident = host.engine.run(container, IMAGE, labels, kind.check, kind.restart, stop_timeout=1, **dict(kind.options, **options))
+            if service and kind.data:
+                labels[LABEL_FOLDER] = '%s/%s' % (home, name)
+                host.host_files.edit('%s/compose.yaml' % labels[LABEL_FOLDER], 'services: db, web')
+            ident = host.engine.run(container, IMAGE, labels, kind.check, kind.restart, stop_timeout=1, **kind.options, **options, **binds)
+            # Only the first service has data.
+            binds = {}
             if service:
                 host.engine.boxes[ident]['NetworkSettings']['Networks'] = {options['NetworkMode']: {'Aliases': [service]}}
 
@@ -73,7 +78,8 @@ class Users:
 
     def user_starts(self, event):
         host, boxes = self._here(event.name)
-        self._fleet.safety.started.add(event.name)
+        if boxes and self._fleet.row(event.name).move:
+            self._fleet.safety.started.add(event.name)
         for box in boxes:
             # Docker refuses to start a paused container, for example during a copy of its data.
             if box['Name'].lstrip('/') in host.engine.refuses_start or box['State']['Status'] == 'paused':
@@ -83,7 +89,9 @@ class Users:
                 self._fleet.safety.exclusive.started_by_user[box['Id']] = self._fleet.time.now
             else:
                 self._fleet.safety.may_run_twice.add(event.name)
-            host.engine.start(box['Id'])
+            # Docker refuses if a placeholder stands where the data was.
+            if not host.engine.unmountable(box):
+                host.engine.start(box['Id'])
 
     def user_pauses(self, event):
         host, boxes = self._here(event.name)
@@ -120,11 +128,11 @@ class Users:
         if self._is_free(host, event.name):
             host.engine.run(self._kinds[event.name].containers(event.name)[0], IMAGE, _LIGHT)
 
-    def _run_if_free(self, host, name):
+    def _run_if_free(self, host, name, home='/srv'):
         if self._is_free(host, name):
             # Docker refuses if a placeholder stands where the data was. The new containers stay, as people leave them.
             with contextlib.suppress(EngineError):
-                self.run(host, name)
+                self.run(host, name, home)
 
     def _is_free(self, host, name):
         """Whether a container of this name can be created on a host now."""
