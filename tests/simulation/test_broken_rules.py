@@ -29,6 +29,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.standby.proven_dele
 from ansible_collections.ringfleet.core.plugins.module_utils.store.interface import Store
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.aside import Aside
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.local_data import LocalData
+from ansible_collections.ringfleet.core.plugins.module_utils.workloads.places import Places
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.workloads import Workloads
 from simulator.fake_host_files import FakeHostFiles
 from simulator.seeded.ring import RingStore
@@ -237,7 +238,7 @@ def deletion_without_proof(patch):
 
 def move_without_the_disk(patch):
     """A workload moves although the disk with its data is not mounted."""
-    patch.setattr(LocalData, 'refusal', lambda self, name, instance: '')
+    patch.setattr(Places, 'damaged', lambda self, name, instance: [])
 
 
 def changes_on_the_target_that_are_overlooked(patch):

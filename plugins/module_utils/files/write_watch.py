@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import os
 import struct
+import time
 
 from ..errors import FilesError
 from .mount_table import mount_of, mounts
@@ -19,6 +20,8 @@ from .mount_table import mount_of, mounts
 _CLOEXEC, _NONBLOCK, _UNLIMITED_QUEUE = 0x1, 0x2, 0x10
 _ADD, _REMOVE, _MOUNT = 0x1, 0x2, 0x10
 _MODIFY, _CLOSE_WRITE = 0x2, 0x8
+# The clock of file times (linux/time.h).
+_REALTIME_COARSE = 5
 # Length, version, length of these fields, mask, file descriptor, process.
 _EVENT = struct.Struct('=IBxHQii')
 
@@ -39,8 +42,8 @@ class WriteWatch:
             self._group = int(self._libc.fanotify_init(flags, os.O_RDONLY | os.O_LARGEFILE))
         except (ImportError, MemoryError, OSError, AttributeError):
             self._group = -1
-        # {id of a mount: (process of its container, path in the container, owner)}
-        self._watched: dict[int, tuple[int, str, str]] = {}
+        # {id of a mount: (process of its container, path in the container, owner, since when)}
+        self._watched: dict[int, tuple[int, str, str, int]] = {}
 
     def add(self, pid: int, mounted_at: str, path: str, owner: str) -> bool:
         """Watch a folder or file of this host that a container has mounted.
@@ -61,7 +64,7 @@ class WriteWatch:
             is_theirs = any(each.number == mount for each in mounts(str(pid)))
             if not is_theirs or not os.path.samestat(os.fstat(found), os.stat(path)):
                 return False
-            self._watched[mount] = (pid, mounted_at, owner)
+            self._watched[mount] = (pid, mounted_at, owner, time.clock_gettime_ns(_REALTIME_COARSE))
             if self._mark(_ADD, found):
                 return True
             del self._watched[mount]
@@ -85,20 +88,25 @@ class WriteWatch:
             except OSError as exc:
                 raise FilesError('The writes of containers cannot be read: %s' % exc) from exc
             while events:
-                length, _version, _length, _mask, file, _pid = _EVENT.unpack_from(events)
+                length, _version, _length, mask, file, _pid = _EVENT.unpack_from(events)
                 events = events[length:]
                 if file >= 0:
-                    found.update(self._owner_of(file))
+                    found.update(self._owner_of(file, mask))
         return found
 
-    def _owner_of(self, file: int) -> list[str]:
-        """The owner of the mount of an open file, which is closed and not watched any more."""
-        mount = mount_of(file)
-        os.close(file)
-        known = self._watched.pop(mount, None)
-        if known is None:
+    def _owner_of(self, file: int, mask: int) -> list[str]:
+        """Close the file of an event. If it was written, stop watching and return the owner."""
+        try:
+            mount, changed_ns = mount_of(file), os.fstat(file).st_ctime_ns
+        finally:
+            os.close(file)
+        if mount not in self._watched:
             return []
-        pid, mounted_at, owner = known
+        pid, mounted_at, owner, since_ns = self._watched[mount]
+        if not mask & _MODIFY and changed_ns < since_ns:
+            # Programs also open a file for writing only to read or lock it.
+            return []
+        del self._watched[mount]
         try:
             there = os.open('/proc/%d/root%s' % (pid, mounted_at), os.O_PATH | os.O_CLOEXEC)
         except OSError:

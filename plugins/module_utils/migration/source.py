@@ -27,6 +27,8 @@ from .unreported_stops import UnreportedStops, restart
 
 _ADMISSION_S, _CREATION_S, _COMMIT_S, _MARGIN_S = 20.0, 60.0, 30.0, 10.0
 _COPIED_PER_S = 10 << 20
+# The target may have to read its own checkout of the project, of up to 1 GiB.
+_CHECKOUT_S = 120.0
 # After an abort, retry for so long to restart the old copy.
 _RESTORE_S = 60.0
 # Data is copied while the workload runs until one round sends fewer bytes, but not more often than that.
@@ -119,7 +121,7 @@ class Source:
             self._progress[move.id] = (steps, now)
             return ''
         what = state_machine.waiting_for(plan, move)
-        limit = {state_machine.TO_ADMIT: _ADMISSION_S, state_machine.TO_GET_IMAGE: settings.transfer_s,
+        limit = {state_machine.TO_ADMIT: _ADMISSION_S + (_CHECKOUT_S if plan.source_digest else 0), state_machine.TO_GET_IMAGE: settings.transfer_s,
                  state_machine.TO_CREATE: _CREATION_S + (plan.data_size / _COPIED_PER_S if plan.mode == FAILOVER else 0),
                  state_machine.TO_START: settings.health_wait_s + plan.health_grace + settings.settle_s + _MARGIN_S,
                  # The target searches all files for changes, which is faster than their last copy.

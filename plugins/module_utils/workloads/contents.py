@@ -53,7 +53,7 @@ class Contents:
     The record of a workload has the identities of the folders with its data ("data") and of those
     directly in them ("inside"). "volumes" has more about each one: {path: {identity, folders:
     {name: identity}, databases: {name: bytes}, names: some of all entries}}. The record is None
-    after a person has accepted whatever is there.
+    after a person has accepted whatever is there. "may_be_empty": that was nothing.
     """
 
     def __init__(self, files: Files) -> None:
@@ -95,7 +95,10 @@ class Contents:
 
     def record(self, name: str, paths: Iterable[str]) -> None:
         """Note what has arrived, or has been copied."""
-        self._record.put(name, self._seen(paths))
+        before, now = self._record.entries().get(name, {}), self._seen(paths)
+        # Otherwise a queue would need "accept-data" each time it has been worked off.
+        may_be_empty = _is_empty(now) if before is None else before.get('may_be_empty', False)
+        self._record.put(name, dict(now, may_be_empty=may_be_empty))
 
     def accept(self, name: str) -> None:
         """Take whatever is there as right until the next copy."""
@@ -105,8 +108,9 @@ class Contents:
         """Other files of about the same size are usual, for example in a folder of dumps."""
         former = [posixpath.join(path, name) for path, each in before.get('volumes', {}).items()
                   for name in each.get('names', ())]
-        is_empty = not any(each['names'] for each in now['volumes'].values())
-        return bool(former) and (is_empty or has_shrunk) and not any(map(self._files.kind, former))
+        if before.get('may_be_empty') or not (_is_empty(now) or has_shrunk):
+            return False
+        return bool(former) and not any(map(self._files.kind, former))
 
     def _seen(self, paths: Iterable[str]) -> dict[str, Any]:
         volumes = {path: self._volume(path) for path in sorted(paths)}
@@ -134,6 +138,10 @@ class Contents:
         names = children[::1 + len(children) // _MOST_FOLDERS]
         return {'identity': files.identity(path), 'folders': folders, 'databases': databases,
                 'names': [posixpath.basename(each) for each in names]}
+
+
+def _is_empty(seen: dict[str, Any]) -> bool:
+    return not any(each['names'] for each in seen['volumes'].values())
 
 
 def _emptied(before: Any, now: dict[str, Any], in_any_volume: bool) -> str:

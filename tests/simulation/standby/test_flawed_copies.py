@@ -102,3 +102,14 @@ def test_a_copy_that_was_changed_just_before_the_failure_does_not_start() -> Non
     fleet[last["host"]].boot()
     power_off(fleet["h1"])
     assert read(fail_over(fleet)) == "row 1"
+
+
+def test_the_copies_survive_a_long_stop_of_their_application() -> None:
+    fleet = fleet_with(**{"ringfleet.standby": "1m"})
+    fleet["h1"].engine.stop("db", 1)
+    fleet.run(600)
+    assert [fleet[each["host"]].host_files.content[each["folder"] + "/volume rows/rows"] for each in copies(fleet)] == ["row 1", "row 1"]
+    fleet["h1"].engine.start("db")
+    fleet.run(20)
+    power_off(fleet["h1"])
+    assert read(fail_over(fleet)) == "row 1"

@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
+from ansible_collections.ringfleet.core.plugins.module_utils.files.databases import SQLITE
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.data import project_folder
 from simulator.fake_images import image_of
 from simulator.fixtures.exclusive import power_off
@@ -111,8 +112,13 @@ def test_a_project_that_builds_images_moves_only_to_a_checkout_of_the_same_sourc
 
 
 def test_a_project_that_builds_images_moves_there_and_back(fleet: Fleet) -> None:
-    _build(fleet, 5 << 20)
+    """With data in the folder, its other parts move one by one. A "git fetch" on the first host changes only one of them."""
+    fleet["h1"].host_files.edit(FOLDER + "/.git/HEAD", "main")
+    fleet["h1"].host_files.edit(FOLDER + "/data/rows", SQLITE.decode())
+    _build(fleet, 5 << 20, services={"web": ("web:1", "", {"Binds": [FOLDER + "/data:/data"]})})
     assert _ask_for_built(fleet) == ""
+    fleet.run(1)
+    fleet["h1"].host_files.edit(FOLDER + "/.git/FETCH_HEAD", "main")
     fleet["h2"].host_files.edit(FOLDER + "/Dockerfile", "COPY assets /app")
     for image in fleet["h2"].engine.images.values():
         image["Config"]["Labels"] = {"com.docker.compose.project": "shop"}

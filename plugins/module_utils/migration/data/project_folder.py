@@ -8,10 +8,12 @@
 
 from __future__ import annotations
 
+import posixpath
 from typing import Any
 
 from ...cluster.spec_store import kept
 from ...errors import EngineError, MoveRefused, NotMovable, RingfleetError, StoreError
+from ...files.source_digest import IGNORED
 from ...lib.texts import size_text
 from ...model import MovePlan
 from ...names import LABEL_PROJECT
@@ -70,6 +72,7 @@ def other_source(parts: Any, plan: MovePlan, request: dict[str, Any]) -> list[st
         return []
     paths = [each.path for each in project_in(request)]
     own = sorted(set(paths) - set(replaceable_project(parts, request)))
+    own = [each for each in own if posixpath.basename(each) not in IGNORED]
     if not own or parts.records.source_digest(paths) == plan.source_digest:
         return []
     return ['its images are built from a folder that has other files on %s: update or rename %s'
@@ -111,9 +114,8 @@ def copy_project(parts: Any, plan: MovePlan) -> str:
     except StoreError:
         raise
     except RingfleetError as exc:
-        if _SAME_SOURCE not in str(exc):
-            return 'the project folder was not copied, so no image can be built on %s: %s' % (
-                plan.target, exc)
+        return 'the project folder was not copied, so no image can be built on %s: %s' % (
+            plan.target, exc)
     return ''
 
 
@@ -123,10 +125,17 @@ def _copy(parts: Any, plan: MovePlan) -> None:
         raise EngineError('it has more than %s' % size_text(LARGEST_PROJECT))
     for number, each in numbered:
         if each.kind != FILE:
-            parts.transfer.copy(parts.host_row(plan.target), plan.id, number, each.path,
-                                without=BUILD_FILES)
+            _send(parts, plan, number, each.path, without=BUILD_FILES)
     for number, each in numbered:
         at_ns = parts.clock.wall() * 10**6
-        parts.transfer.copy(parts.host_row(plan.target), plan.id, number, each.path)
+        _send(parts, plan, number, each.path)
         # Only now, because an incomplete copy must not replace this folder on a move back.
         parts.workloads.data.projects.put(each.path, {'move': '', 'at_ns': at_ns})
+
+
+def _send(parts: Any, plan: MovePlan, number: int, path: str, **options: Any) -> None:
+    try:
+        parts.transfer.copy(parts.host_row(plan.target), plan.id, number, path, **options)
+    except RingfleetError as exc:
+        if _SAME_SOURCE not in str(exc):
+            raise

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import subprocess
 import sys
+import time
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -66,6 +67,17 @@ def test_an_empty_file_and_a_write_to_mapped_memory_are_reported(container: Cont
     watch = WriteWatch()
     assert watch.add(container.pid, str(container.mounted_at), str(container.path), "web")
     container.run(f'cd {container.mounted_at} && {sys.executable} -c "{code}"')
+    assert watch.written() == {"web"}
+
+
+def test_a_file_that_is_only_opened_for_writing_is_not_reported(container: Container) -> None:
+    watch = WriteWatch()
+    # File times advance only with the ticks of the kernel.
+    time.sleep(0.02)
+    assert watch.add(container.pid, str(container.mounted_at), str(container.path), "web")
+    container.run(f"true >> {container.mounted_at}/config")
+    assert watch.written() == set()
+    container.run(f"echo b >> {container.mounted_at}/config")
     assert watch.written() == {"web"}
 
 

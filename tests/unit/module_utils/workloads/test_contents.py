@@ -130,3 +130,15 @@ def test_small_data_must_not_lose_all_its_files(left, size, loss):
     data.contents.record('shop', PATHS)
     data.write({'/db': None, '/uploads': None, **left})
     assert data.loss(size, 8192) == loss
+
+
+@pytest.mark.parametrize('accepted, loss', [({}, ''), ({'/db/other': ''}, 'none of its files are left')])
+def test_a_queue_may_be_empty_after_a_person_has_accepted_that_once(accepted, loss):
+    data = Data({})
+    data.files.identity = lambda path: path
+    data.contents.accept('shop')
+    for content in ({'/db': None, '/uploads': None, **accepted}, {'/db/job': ''}):
+        data.write(content)
+        data.contents.record('shop', PATHS)
+    data.write({'/db': None})
+    assert data.loss() == loss
