@@ -11,3 +11,5 @@ bugfixes:
   - moves - a project that builds images does not move if its folder would stay behind, or if the target has a checkout with other files.
   - ringfleet.volumes - a volume that several services mount starts empty only if all of them have the label.
   - standby copies - small data that has lost all its files does not replace its copies.
+  - moves - a service that a prune removes on the target before its start is created again.
+  - moves - a service no longer stays stopped if the watcher crashes right after an aborted move.

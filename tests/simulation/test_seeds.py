@@ -43,6 +43,11 @@ def test_data_is_never_lost_and_never_old(seeds):
     assert sum(dict(each.counts)['moves'] for each in outcomes) > len(seeds) + 1
 
 
+@pytest.mark.parametrize('seed', [12260249, 12260672], ids=['a prune removes a service before its start', 'a crash after the abort of a move'])
+def test_no_service_of_a_project_stays_down_after_a_move(seed):
+    assert simulate(seed, about=('data',)).problem == ''
+
+
 def test_a_user_starts_a_container_that_is_paused():
     assert simulate(77120594).problem == ''
 

@@ -100,6 +100,7 @@ class LeaseController:
         self._fencing.sync(_ids(foreign), [each.id for workload in exclusive for each in workload.containers if each.state in UP],
                            self._core.reconciler.last_run_at)
         self._forget(set(_ids(view.managed)))
+        self._gate.confirm_stops([each.id for workload in view.managed for each in workload.containers if each.state not in UP])
         self._block_foreign(foreign)
         self._refused = {}
         for workload in exclusive:

@@ -13,6 +13,7 @@ from .fencing import Fencing
 from .giving_away import GivingAway
 from .lease import Lease
 from .start_alone import StartAlone
+from .own_stops import OwnStops
 from .start_gate import StartGate
 from .without_docker import WithoutDocker
 
@@ -28,7 +29,7 @@ def install(core):
 
     core.lease = Lease(core.store, core.clock, core.settings, fencing, few, core.look_again, core.log)
     core.lease_watch = ExpiryWatch(core)
-    core.start_gate = StartGate(core.host, core.store, core.workloads, core.lease, fencing, core.log)
+    core.start_gate = StartGate(core.host, core.store, core.workloads, core.lease, fencing, OwnStops(core.records, core.log), core.log)
     core.leases = LeaseController(core, fencing, core.pool('exclusive', 8))
     core.without_docker = WithoutDocker(core, fencing)
     core.giving_away = GivingAway(core, core.without_docker)

@@ -41,17 +41,17 @@ class StartGate:
 
     ``ident`` is the id of a Workload. The guard knows its containers only.
 
-    :param lease: leases.lease.Lease. :param fencing: leases.fencing.Fencing.
+    :param lease: leases.lease.Lease. :param fencing: leases.fencing.Fencing. :param own_stops: leases.own_stops.OwnStops.
     """
 
-    def __init__(self, host, store, workloads, lease, fencing, log):
+    def __init__(self, host, store, workloads, lease, fencing, own_stops, log):
         self._host = host
         self._store = store
         self._workloads = workloads
         self._lease = lease
         self._fencing = fencing
         self._log = log
-        self._stopped = set()
+        self._stopped = own_stops
 
     def ready(self):
         """Why this host cannot run exclusive workloads now, or ''. Also requests the lease."""
@@ -135,7 +135,7 @@ class StartGate:
 
             if not allowed():
                 return self._lease.blocking_reason() or GUARD
-            self._stopped.difference_update(self._containers(ident))
+            self._stopped.remove(self._containers(ident))
             return start(allowed)
 
     def stop(self, ident):
@@ -146,11 +146,15 @@ class StartGate:
 
     def note_stop(self, ident):
         """This host is about to stop a workload itself, exclusive or not. The stop must not count as its user's."""
-        self._stopped.update(self._containers(ident))
+        self._stopped.add(self._containers(ident))
 
     def forget_stop(self, ident):
         """The container was started again or removed."""
-        self._stopped.discard(ident)
+        self._stopped.remove((ident,))
+
+    def confirm_stops(self, stopped):
+        """As leases.own_stops.OwnStops.confirm."""
+        self._stopped.confirm(stopped)
 
     def stopped(self, ident):
         """Whether this host stopped a container itself."""

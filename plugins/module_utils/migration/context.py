@@ -147,7 +147,7 @@ class Watch:
         checks = [health.check for _each, health in found]
         check = next((each for each in ('unhealthy', 'starting', 'healthy') if each in checks), 'none')
         return Copy(ref, state, check, self._all_healthy(found, plan), any(ran), all(health.status in UP for _each, health in found),
-                    tuple(sorted(each['Id'] for each in containers)))
+                    tuple(sorted(each['Id'] for each in containers)), new and len(containers) < len(plan.containers))
 
     def _all_healthy(self, found, plan):
         """Copy.healthy of a workload, from its inspected containers with their Health."""

@@ -18,7 +18,7 @@ from ..old_data.seals import remove
 from . import state_machine
 from .context import Recorder, Watch
 from .copy_data import DataCopier
-from .data.last_copy import LastCopies
+from .data.last_copy import LastCopies, sealed_at
 from .data.project_folder import copy_project
 from .planner import Planner
 from .request import as_target, move_request, plan_of, send_next_best
@@ -286,7 +286,7 @@ class Source:
                 # The target was healthy once but may be gone by now, so this may be the last copy. Leave it to the garbage collector.
                 kept_here = plan.mode == FAILOVER or self._is_down(plan.target) or bool(self._copier.keep_uncopied(plan))
                 if not kept_here:
-                    remove(parts.workloads, plan, state_machine.sealed_at(plan, move))
+                    remove(parts.workloads, plan, sealed_at(plan, move))
             except NoSuchContainer:
                 pass  # Already removed.
         if row.owner != parts.host and plan.source == parts.host and not kept_here:

@@ -71,6 +71,7 @@ class Copy:
     ``state``: absent, created, running (also restarting or paused), exited. ``health``: the health check's status: none, starting, healthy, unhealthy.
     ``healthy``: None until it is known. True if the health check passed or, without a health check, the copy has been running long enough.
     ``ran``: whether any of its processes has ever been started. ``complete``: whether all containers that should run do. ``containers``: their ids.
+    ``is_partial``: somebody has removed some containers of a new copy.
     """
     id: str = ''
     state: str = 'absent'
@@ -79,6 +80,7 @@ class Copy:
     ran: bool = False
     complete: bool = False
     containers: tuple = ()
+    is_partial: bool = False
 
 
 @dataclass(frozen=True)
@@ -121,13 +123,6 @@ def returned(plan, row):
 def took_effect(move):
     """Whether the MoveRow records that the copy became the workload. False if the target crashed between the commit and its record."""
     return not {COMMITTED, HEALTHY, UNHEALTHY, DONE}.isdisjoint(move.target_times)
-
-
-def sealed_at(plan, move):
-    """When the target had all data of the stopped workload, in wall-clock milliseconds of the source. 0 if its copy has not become healthy with it."""
-    if plan.mode != STOP_FIRST or HEALTHY not in move.target_times or UNHEALTHY in move.target_times:
-        return 0
-    return move.source_times.get(STOPPED, 0)
 
 
 def claimed(plan, row):
@@ -225,6 +220,8 @@ def target_action(plan, row, move, copy, image_there, image_arrived, again=False
     if move.target_step in (ADMITTED, IMAGE_WANTED, IMAGE_READY) or not move.instance:
         # The target crashed after it created the copy and before it recorded that. CREATE checks the copy again and records it.
         return Action(CREATE)
+    if copy.is_partial:
+        return Action(FAIL, 'a container of the new copy was removed')
     if plan.mode == START_FIRST:
         if copy.state == 'created':
             return Action(START)
@@ -256,9 +253,12 @@ def _after_commit(plan, row, move, copy, again, hopeless):
     if copy.state == 'absent' and move.target_step == STUCK and hopeless and move.source_step != CLEANED:
         # The source may still have its copy, and would wait forever for the health of the new one.
         return Action(GIVE_UP, move.target_note)
-    if copy.state == 'absent' and (move.target_step != STUCK or again):
-        # The copy was removed during the move. Recreate it, because the source's copy may be gone too.
+    is_partial = copy.is_partial and not reported
+    if (copy.state == 'absent' or is_partial) and (move.target_step != STUCK or again):
+        # The copy was removed during the move, or a prune has removed a service that waited for its start. The source's copy may be gone too.
         return Action(CREATE)
+    if is_partial:
+        return Action(RECORD_UNHEALTHY, move.target_note) if hopeless else Action(WAIT, 'the next attempt to recreate a container, which vanished')
     if copy.state != 'absent' and copy.id != row.instance:
         return Action(COMMIT)
     if copy.state == 'created' and plan.running and move.target_step == STUCK and not again and move.source_step != CLEANED:

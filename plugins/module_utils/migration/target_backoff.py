@@ -76,7 +76,7 @@ class StuckMoves:
 
     def is_hopeless(self, move, copy):
         """Whether a copy that vanished after the commit could not be recreated for too long."""
-        if move.target_step != state_machine.STUCK or copy.state != 'absent':
+        if move.target_step != state_machine.STUCK or copy.state != 'absent' and not copy.is_partial:
             self._since.pop(move.id, None)
             return False
         now = self._clock.monotonic()

@@ -89,7 +89,8 @@ class DataRule:
             row = self._fleet.tables.rows[WorkloadRow].get(name)
             host = self._fleet.hosts.get(row.owner) if row is not None else None
             box = host.engine.boxes.get(row.instance) if host is not None and host.alive and not host.frozen else None
-            if box is None or box['State']['Status'] not in UP:
+            # A prune may have removed the stopped service with the data.
+            if box is None or not box['Mounts'] or box['State']['Status'] not in UP:
                 continue
             path = box['Mounts'][0]['Source'] + '/count'
             number = int(host.host_files.content.get(path, '0'))

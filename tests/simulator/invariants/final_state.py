@@ -127,8 +127,9 @@ def _owned_container(fleet, row, kind, name):
     for host, box, is_current in copies:
         if box['State']['Status'] in UP and not is_current:
             yield 'container %s also runs on %s, as copy %s' % (name, host.name, box['Id'][:6])
+    is_given_up = kind.services and name in fleet.safety.pruned
     if not current:
-        if row.desired_state == RUNNING and not ((kind.pinned or kind.data) and row.instance in fleet.safety.gone):
+        if row.desired_state == RUNNING and not ((kind.pinned or kind.data) and row.instance in fleet.safety.gone or is_given_up):
             yield 'workload %s: copy %s is missing on %s' % (name, row.instance[:6], row.owner)
     elif row.desired_state == RUNNING and current[0]['State']['Status'] not in UP and not may_be_stopped(fleet.safety, current[0]):
         yield 'workload %s does not run on %s' % (name, row.owner)

@@ -41,6 +41,8 @@ class SafetyRules:
         self.instances = {}
         self.gone = {}
         self.removed = set()
+        # Names of the stopped containers that a prune has taken out of a workload that was not arriving on their host.
+        self.pruned = set()
         self.stopped = set()
         self.deleted = set()
         self.may_run_twice = set()

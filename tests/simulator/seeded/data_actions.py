@@ -48,6 +48,10 @@ class DataUsers(Users):
         ended = [each["Id"] for each in host.engine.boxes.values() if each["State"]["Status"] not in UP]
         safety.gone.update(dict.fromkeys(ended, self._fleet.time.now))
         safety.removed.update(ended)
+        for name, kind in self._kinds.items():
+            row = self._fleet.row(name)
+            if row is not None and row.owner == host.name != row.move_to:
+                safety.pruned.update(set(kind.containers(name)) & {host.engine.boxes[each]["Name"][1:] for each in ended})
         host.engine.prune()
         used = {mount.get("Name") for each in host.engine.boxes.values() for mount in each["Mounts"]}
         for volume in set(host.engine.volumes) - used:

@@ -10,10 +10,19 @@ from typing import Any, NamedTuple
 from ...cluster.spec_store import kept
 from ...lib.clock import STEP_MS, offset_ms
 from ...lib.notes import Notes
-from ...model import MovePlan, MoveRow
+from ...model import STOP_FIRST, MovePlan, MoveRow
 from ...workloads.data import data_in
 from ..copy_data import DataCopier
-from ..state_machine import COPYING, STOPPED
+from ..state_machine import COPYING, HEALTHY, STOPPED, UNHEALTHY
+
+
+def sealed_at(plan: MovePlan, move: MoveRow) -> int:
+    """When the target had all data of the stopped workload, in the source's wall-clock
+    milliseconds. 0 if its copy has not become healthy with it.
+    """
+    if plan.mode != STOP_FIRST or HEALTHY not in move.target_times:
+        return 0
+    return 0 if UNHEALTHY in move.target_times else move.source_times.get(STOPPED, 0)
 
 
 class _Made(NamedTuple):

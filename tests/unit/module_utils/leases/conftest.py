@@ -13,6 +13,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.cluster.workload_st
 from ansible_collections.ringfleet.core.plugins.module_utils.leases.controller import LeaseController
 from ansible_collections.ringfleet.core.plugins.module_utils.leases.fencing import Fencing
 from ansible_collections.ringfleet.core.plugins.module_utils.leases.lease import Lease
+from ansible_collections.ringfleet.core.plugins.module_utils.leases.own_stops import OwnStops
 from ansible_collections.ringfleet.core.plugins.module_utils.leases.start_gate import StartGate
 from ansible_collections.ringfleet.core.plugins.module_utils.model import RELEASED, HostRow, WorkloadRow
 from ansible_collections.ringfleet.core.plugins.module_utils.store.interface import new_nonce
@@ -86,7 +87,7 @@ class Host:
     def restart_watcher(self):
         self.fencing = Fencing(self.files, self.boot_id, self.clock)
         self.lease = Lease(self.store, self.clock, self.settings, self.fencing, lambda: self.too_few, self.look_again, self.log)
-        self.start_gate = StartGate('h1', self.store, self.workloads, self.lease, self.fencing, self.log)
+        self.start_gate = StartGate('h1', self.store, self.workloads, self.lease, self.fencing, OwnStops(self.records, self.log), self.log)
         self.reconciler = SimpleNamespace(last_run_at=None, view=None, dirty=False, stopping=lambda _name: False)
 
     def look_again(self):

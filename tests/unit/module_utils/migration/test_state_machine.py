@@ -11,6 +11,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.detector import liv
 from ansible_collections.ringfleet.core.plugins.module_utils.migration import state_machine
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.admission import Capacity, reasons_to_decline
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.state_machine import Copy
+from ansible_collections.ringfleet.core.plugins.module_utils.migration.data.last_copy import sealed_at
 from ansible_collections.ringfleet.core.plugins.module_utils.model import WorkloadRow, MovePlan, MoveRow
 from ansible_collections.ringfleet.core.plugins.module_utils.reconcile import adoption
 
@@ -217,7 +218,7 @@ def test_a_workload_was_returned_only_if_its_old_copy_is_current_right_after_the
     (STOP_FIRST, {'stopped': 77}, ['healthy'], 77), (STOP_FIRST, {'stopped': 77}, ['unhealthy', 'healthy'], 0), (STOP_FIRST, {'stopped': 77}, [], 0),
     (STOP_FIRST, {}, ['healthy'], 0), (GIVEN_AWAY, {'stopped': 77}, ['healthy'], 0)])
 def test_old_data_is_sealed_only_if_the_new_copy_was_healthy_at_once_after_a_clean_stop(plan, source_times, health, at):
-    assert state_machine.sealed_at(plan, MoveRow('m', source_times=source_times, target_times=dict.fromkeys(health, 1))) == at
+    assert sealed_at(plan, MoveRow('m', source_times=source_times, target_times=dict.fromkeys(health, 1))) == at
 
 
 @pytest.mark.parametrize('size, target_times', [((1 << 20) + 1, {}), (1, {'image wanted': 1})])
