@@ -201,3 +201,26 @@ def test_after_a_crash_at_any_write_of_a_move_the_project_runs_once(host, at):
     move(fleet, 'h2')
     assert fleet[host].crashes == 1
     assert_project_runs_once(fleet)
+
+
+def test_a_service_that_a_prune_removes_before_its_start_is_created_again():
+    """The anonymous volume of the other service is still there."""
+    fleet = Fleet()
+    up(fleet['h1'], {'db': ('db:1', '', {}), 'web': ('web:1', 'db:service_started:false', {})})
+    box = fleet['h1'].engine._box('shop-db-1')
+    box['Config']['Volumes'] = {'/data': {}}
+    (mount,) = box['Mounts'] = fleet['h1'].engine.mounts_of(box['Id'], box['Config'], box['HostConfig'])
+    fleet['h1'].host_files.write(mount['Source'] + '/rows', 'row 1')
+    fleet.run(10)
+    engine, start = fleet['h2'].engine, fleet['h2'].engine.start
+
+    def start_and_prune(ref):
+        start(ref)
+        engine.start = start
+        engine.prune()
+
+    engine.start = start_and_prune
+    fleet['h1'].call('move.ask', name='shop', target='h2')
+    fleet.run_until(lambda: not fleet.open_moves(), 60)
+    assert states(fleet['h2']) == {'shop-db-1': 'running', 'shop-web-1': 'running'}
+    assert fleet['h2'].host_files.content[engine.inspect('shop-db-1')['Mounts'][0]['Source'] + '/rows'] == 'row 1'

@@ -21,7 +21,7 @@ from ...errors import EngineError, MoveRefused, RingfleetError
 from ...files.record import Record
 from ...lib.notes import Notes
 from ...model import MovePlan, MoveRow, WorkloadRow
-from ...names import LABEL_PROJECT
+from ...names import LABEL_MOVE, LABEL_PROJECT
 from ...workloads.data import data_in
 from ...workloads.local_data import overlap
 from ..standby_data import is_copied, now_ns
@@ -46,11 +46,15 @@ class ArrivingData:
         self._recreated = Record(parts.records, 'recreated')
 
     def prepare_recreation(self, plan: MovePlan, request: dict[str, Any]) -> None:
-        """The copy of a move has vanished after the commit.
+        """The copy of a move, or a part of it, has vanished after the commit.
 
         :raises EngineError: its data has vanished too.
         """
-        lost = self._parts.workloads.data.lost(plan.name, data_in(request))
+        left = {each.name for each in self._parts.engine.containers()
+                if each.labels.get(LABEL_MOVE) == plan.id}
+        # A container that is left still has its anonymous volumes.
+        data = [each for each in data_in(request) if each.volume or each.container not in left]
+        lost = self._parts.workloads.data.lost(plan.name, data)
         if lost:
             raise EngineError('The copy vanished, and a new one would not get its data back: '
                               '%s' % '; '.join(lost))
