@@ -90,6 +90,9 @@ def arriving_path(parts, source, instance, number):
 
 def _check_disk(parts, folder, size):
     """:raises MoveRefused: the disk has no room. :param size: bytes of the whole copy. An older one in the folder gives its place to it."""
+    if parts.free_disk() >= parts.settings.disk_reserve + size:
+        # The workload may be paused, and measuring a million files takes ten seconds.
+        return
     there = parts.records.disk_usage(folder) if parts.records.kind(folder) != MISSING else 0
     needed = parts.settings.disk_reserve + max(0, size - there)
     if parts.free_disk() < needed:
