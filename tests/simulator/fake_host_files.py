@@ -129,8 +129,8 @@ class FakeHostFiles:
     def changed_since(self, path, at_ns):
         return any(self._changed[each] > at_ns for each in self._below(path))
 
-    def changed_here_since(self, path, at_ns):
-        return any(at_ns < self._changed[each] <= (self._clock.wall() + 1000) * _NS for each in self._below(path))
+    def changed_here_since(self, path, at_ns, most=None):
+        return any(at_ns < self._changed[each] <= (self._clock.wall() + 1000) * _NS for each in self._below(path)[:most])
 
     def source_digest(self, paths):
         found = [each for path in sorted(paths) for each in self._below(path) if not set(IGNORED) & set(each.split('/'))]

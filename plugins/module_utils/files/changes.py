@@ -28,13 +28,15 @@ def has_changes(path: str, at_ns: int) -> bool:
     return bool(search(path, ['-newermt', since, '-o', '-newerct', since]))
 
 
-def changed_here_since(path: str, at_ns: int) -> bool:
+def changed_here_since(path: str, at_ns: int, most: int | None = None) -> bool:
     """Like ``has_changes`` for copied files. Their times of modification do not count, because
     they are of another host's clock.
+
+    :param most: check only so many files.
     """
     # After the clock was set back, unchanged files have times in the future.
     soon = find_time(time.time_ns() + 10**9)
-    return bool(search(path, ['-newerct', find_time(at_ns), '!', '-newerct', soon]))
+    return bool(search(path, ['-newerct', find_time(at_ns), '!', '-newerct', soon], most))
 
 
 def search(path: str, condition: list[str], most: int | None = None) -> bool | None:

@@ -67,6 +67,7 @@ class StandbyCopier:
 
     def run(self):
         """Start a job for each workload of which a copy is due."""
+        self._quiescer.end_long_pause()
         if self._quiescer.must_tidy:
             self._jobs.start('tidy', self._tidy)
             return

@@ -29,6 +29,8 @@ class Quiescer:
         self._parts = parts
         # A crash of the watcher may have left paused containers and snapshots. Later: whether Docker refused to unpause a container.
         self.must_tidy = True
+        # (monotonic second at which the present pause must end, ids of its containers), or None
+        self._pause = None
 
     @contextlib.contextmanager
     def commands(self, containers):
@@ -54,18 +56,33 @@ class Quiescer:
 
     @contextlib.contextmanager
     def paused(self, ident):
-        """Pause the running containers of a workload while the context is open. :raises EngineError: one of them ran meanwhile."""
+        """Pause the running containers of a workload while the context is open. :raises EngineError: one of them ran meanwhile, or it took too long."""
         self._unpause()
         idents = [each['Id'] for each in self._parts.workloads.inspect(ident) if each['State']['Status'] in ('running', 'restarting')]
         self._parts.records.write_record(_RECORD, {'containers': idents})
+        limit_s = self._parts.settings.standby_pause_s
         try:
             for each in idents:
                 self._parts.engine.pause(each)
+            self._pause = (self._parts.clock.monotonic() + limit_s, idents)
             yield
+            if self._pause is None:
+                raise EngineError('it would have to be paused for more than %d s (standby_pause_s)' % limit_s)
             if any(self._states().get(each) != _PAUSED for each in idents):
                 raise EngineError('a container was started while its data was copied')
         finally:
+            self._pause = None
             self._unpause()
+
+    def end_long_pause(self):
+        """Unpause the containers when their time is over. The thread that paused them may be waiting for a slow disk, and gives its copy up later."""
+        pause = self._pause
+        if pause is not None and self._parts.clock.monotonic() > pause[0]:
+            self._pause = None
+            for each in pause[1]:
+                # The other thread may have unpaused it. Otherwise that thread tries again and reports the error.
+                with contextlib.suppress(EngineError, NoSuchContainer):
+                    self._parts.engine.unpause(each)
 
     def _unpause(self):
         """Unpause all containers that this watcher, or the one before it, has paused. Raises as the engine does, after it has tried all of them."""

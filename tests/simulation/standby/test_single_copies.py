@@ -97,6 +97,26 @@ def test_the_last_changes_are_sent_in_a_pause_of_limited_length(host: SimulatedH
     assert (content(host.fleet), on_h2(host).pause_ms, state(host)) == ("row 3", 2000, "running")
 
 
+@pytest.mark.parametrize(("seconds", "during", "copied"), [(29, "paused", "row 2"), (31, "running", "row 1")])
+def test_a_pause_ends_in_time_even_if_the_disk_hangs(host: SimulatedHost, seconds: int, during: str, copied: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    states = []
+
+    def sync() -> None:
+        if state(host) == "paused":
+            host.fleet.time.pass_(seconds)
+            with monkeypatch.context() as patch:
+                # The job of this copy is still running.
+                patch.setattr(host.watcher.standby._jobs, "start", lambda _key, _call: False)
+                host.watcher.standby.run()
+            states.append(state(host))
+
+    monkeypatch.setattr(host.host_files, "sync", sync)
+    write(host, "row 2")
+    copy_after(host, 300)
+    assert (states, content(host.fleet), state(host)) == ([during] * 2, copied, "running")
+    assert ("paused for more than 30 s" in str(problems(host))) == (during == "running")
+
+
 def test_a_snapshot_is_sent_after_the_pause_and_then_deleted(host: SimulatedHost) -> None:
     host.host_files.has_reflinks = True
     host.host_files.write("/var/lib/docker/ringfleet/snapshots/db/0/_data/stale", "left by a crash")

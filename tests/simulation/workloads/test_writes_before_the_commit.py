@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.migration.data import arriving
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.state_machine import STOPPED
 from simulator.fake_images import image_of
 from simulator.fixtures.standby import read, state, write
@@ -71,3 +72,10 @@ def test_a_container_that_cannot_write_to_the_data_does_not_end_the_move(bind: s
     fleet = copied()
     fleet["h1"].engine.run("job", "db:1", Binds=[bind])
     assert finish(fleet) == ("h2", "running", "row 1")
+
+
+def test_all_files_on_the_target_are_checked_before_the_commit(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(arriving, "QUICK", 0)
+    fleet = copied()
+    write(fleet["h2"], "an import")
+    assert finish(fleet) == ("h1", "running", "row 1")

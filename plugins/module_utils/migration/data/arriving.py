@@ -18,6 +18,7 @@ from typing import Any
 from ...cluster.spec_store import kept
 from ...engine.layer import NEVER
 from ...errors import EngineError, MoveRefused, RingfleetError
+from ...files.changes import QUICK
 from ...files.record import Record
 from ...lib.notes import Notes
 from ...model import MovePlan, MoveRow, WorkloadRow
@@ -72,13 +73,15 @@ class ArrivingData:
         """:raises MoveRefused: a transfer of a move would overwrite data of somebody else."""
         if self._parts.workloads.data.places.is_replaced(path):
             raise MoveRefused('on %s, %s has other data than before' % (self._parts.host, path))
-        changed = self._changed(ident, [path])
+        # The workload may be down. A change that is overlooked here is undone by the transfer.
+        changed = self._changed(ident, [path], QUICK)
         if changed:
             raise MoveRefused('on %s, %s' % (self._parts.host, changed[0]))
 
-    def _changed(self, ident: str, paths: Iterable[str]) -> list[str]:
+    def _changed(self, ident: str, paths: Iterable[str], most: int | None = None) -> list[str]:
         arrivals, is_changed = self._arrived(ident), self._parts.records.changed_here_since
-        found = [path for path in paths if path in arrivals and is_changed(path, arrivals[path])]
+        found = [path for path in paths
+                 if path in arrivals and is_changed(path, arrivals[path], most)]
         if found:
             # What was written there must not be deleted as an unused copy.
             self._used.put(ident, True)
