@@ -25,6 +25,7 @@ from life.released import unpack
 from life.visitors import Visitors
 
 RELEASED = "f63470f"
+MIXED_S = 60 * float(os.environ.get("MIXED_MINUTES", "0"))
 APPLICATIONS = ("up-web", "up-files", "up-moved")
 # A network on which each host has a container that the fleet does not manage.
 NETWORK, GUEST = "up-shared", "up-guest"
@@ -130,8 +131,11 @@ def _work_together(fleet: Fleet, seconds: float) -> None:
         fleet.assert_runs_once("up-moved")
         assert fleet.row("up-web")["owner"] == fleet[1].name
         assert len(_copies(fleet)) == 2
+        # The tasks that clean up run while nothing moves.
+        time.sleep(max(0.0, min(40.0, until - time.monotonic())))
 
 
+@pytest.mark.timeout(1500 + MIXED_S)
 def test_an_upgrade_of_the_released_version_loses_nothing(old_fleet: Fleet) -> None:
     _start_applications(old_fleet)
     # A firewall that does not know the tunnel of the new version.
@@ -139,11 +143,11 @@ def test_an_upgrade_of_the_released_version_loses_nothing(old_fleet: Fleet) -> N
     before = old_fleet.until(lambda: _state(old_fleet), "answers of all hosts")
     assert before["put aside"]["up-moved"] == before["data"]["up-moved"] == "the data of up-moved\n"
     urls = [f"http://{hosts.address(number)}:8080/" for number in (1, 2, 3)]
-    with Visitors(urls) as visitors:
-        if minutes := float(os.environ.get("MIXED_MINUTES", "0")):
+    with Visitors(urls, pause_s=0.5 if MIXED_S else 0.05) as visitors:
+        if MIXED_S:
             code, output = old_fleet.playbook("upgrade", "-e", f"ringfleet_target={old_fleet[2].name}")
             assert code == 0, output
-            _work_together(old_fleet, minutes * 60)
+            _work_together(old_fleet, MIXED_S)
             old_fleet[1].sh("ringfleet", "move", "up-moved", before["rows"]["up-moved"]["owner"], check=False)
             before = old_fleet.until(lambda: _state(old_fleet), "answers of all hosts")
         code, output = old_fleet.playbook("upgrade")

@@ -17,14 +17,15 @@ TIMEOUT_S = 30
 class Visitors:
     """One visitor per address while the context is open. ``failed``: a message per failed request."""
 
-    def __init__(self, urls: list[str]) -> None:
+    def __init__(self, urls: list[str], pause_s: float = PAUSE_S) -> None:
+        self._pause_s = pause_s
         self.visits = dict.fromkeys(urls, 0)
         self.failed: list[str] = []
         self._end = threading.Event()
         self._threads = [threading.Thread(target=self._visit, args=(url,)) for url in urls]
 
     def _visit(self, url: str) -> None:
-        while not self._end.wait(PAUSE_S):
+        while not self._end.wait(self._pause_s):
             try:
                 with urllib.request.urlopen(url, timeout=TIMEOUT_S) as answer:
                     answer.read()
