@@ -18,6 +18,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.guard.fence import 
 from ansible_collections.ringfleet.core.plugins.module_utils.guard.orders import NEVER
 from ansible_collections.ringfleet.core.plugins.module_utils.leases import lease_rules
 from ansible_collections.ringfleet.core.plugins.module_utils.leases.failsafe import Failsafe, verified
+from ansible_collections.ringfleet.core.plugins.module_utils.migration.context import Watch
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.copy_data import DataCopier
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.data.arriving import ArrivingData
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.planner import Planner
@@ -194,8 +195,9 @@ def exit_before_the_failover_ended(patch):
 
 
 def container_forgotten_by_a_move(patch):
-    """A move creates all containers of a project but the last one."""
-    create = Workloads.create
+    """A move creates all containers of a project but the last one, and does not count them."""
+    create, copy = Workloads.create, Watch.copy_of_move
+    patch.setattr(Watch, 'copy_of_move', lambda self, plan: replace(copy(self, plan), is_partial=False))
     patch.setattr(Workloads, 'create', lambda self, request, move: create(self, dict(request, containers=request['containers'][:1]), move))
 
 
