@@ -45,8 +45,8 @@ class DataRule:
         self._hosts = {}
         # {(host, workload, the last number that it wrote there before a failover with an older copy)}
         self._stranded = set()
-        # {workload: its row when it counted last}
-        self._rows = {}
+        # {workload: its row when it counted last}, and {the same: the path of its file}
+        self._rows, self._paths = {}, {}
         # {workload: its last number before its user started it during a move}
         self._at_stop = {}
         # {(host, workload): the number in its standby copy}
@@ -60,11 +60,11 @@ class DataRule:
                 if folder + '/count' in files.content:
                     self._in_copy[host, name] = int(files.content[folder + '/count'])
 
-    def _is_chosen(self, row):
-        """Whether a user has just deployed a workload again, after removing it from another host or deleting its data."""
+    def _is_chosen(self, row, path):
+        """Whether a user has just deployed a workload again: on another host, in another folder, or after deleting its data."""
         safety, before = self._fleet.safety, self._rows.get(row.name, row)
         is_new = row.instance != before.instance and row.instance in safety.deployed
-        return is_new and (row.owner != before.owner or (before.owner, volume_of(row.name)) in safety.deleted)
+        return is_new and (row.owner != before.owner or path != self._paths[row.name] or (before.owner, volume_of(row.name)) in safety.deleted)
 
     def _check_files(self):
         safety, hosts = self._fleet.safety, self._fleet.hosts
@@ -99,9 +99,9 @@ class DataRule:
             is_late = self._hosts.get(name) != host.name and name in self._fleet.safety.started and number >= self._at_stop.get(name, 0)
             # After the loss of the newest data, the latest that is left is right. But never none.
             is_left = number > 0 and (self._hosts.get(name), volume_of(name)) in deleted
-            if self._is_chosen(row):
+            if self._is_chosen(row, path):
                 self.counted[name] = number
-            self._rows[name] = row
+            self._rows[name], self._paths[name] = row, path
             if number < self.counted.get(name, 0) and not (failed_over or is_late or is_left):
                 raise Violation('%s runs on %s with its data of %d s ago' % (name, host.name, self.counted[name] - number))
             if (failed_over or is_late) and number < self.counted.get(name, 0):
