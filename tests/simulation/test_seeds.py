@@ -43,7 +43,7 @@ def test_data_is_never_lost_and_never_old(seeds):
     assert sum(dict(each.counts)['moves'] for each in outcomes) > len(seeds) + 1
 
 
-@pytest.mark.parametrize('seed', [12260249, 12260672], ids=['a prune removes a service before its start', 'a crash after the abort of a move'])
+@pytest.mark.parametrize('seed', [12260249, 12260672, 12280600], ids=['a prune before a start', 'a crash after an abort', 'a prune after the health report'])
 def test_no_service_of_a_project_stays_down_after_a_move(seed):
     assert simulate(seed, about=('data',)).problem == ''
 

@@ -253,7 +253,7 @@ def _after_commit(plan, row, move, copy, again, hopeless):
     if copy.state == 'absent' and move.target_step == STUCK and hopeless and move.source_step != CLEANED:
         # The source may still have its copy, and would wait forever for the health of the new one.
         return Action(GIVE_UP, move.target_note)
-    is_partial = copy.is_partial and not reported
+    is_partial = copy.is_partial and {HEALTHY, UNHEALTHY}.isdisjoint(move.target_times)
     if (copy.state == 'absent' or is_partial) and (move.target_step != STUCK or again):
         # The copy was removed during the move, or a prune has removed a service that waited for its start. The source's copy may be gone too.
         return Action(CREATE)

@@ -9,7 +9,7 @@ import contextlib
 import itertools
 
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.state_machine import STOPPED
+from ansible_collections.ringfleet.core.plugins.module_utils.migration.state_machine import HEALTHY, STOPPED
 from ansible_collections.ringfleet.core.plugins.module_utils.names import LABEL_PROJECT, LABEL_SERVICE, UP
 
 from simulator.invariants.data import create_folders, volume_of
@@ -50,7 +50,7 @@ class DataUsers(Users):
         safety.removed.update(ended)
         for name, kind in self._kinds.items():
             row = self._fleet.row(name)
-            if row is not None and row.owner == host.name != row.move_to:
+            if row is not None and row.owner == host.name and (row.move_to != host.name or HEALTHY in self._fleet.tables.moves[row.move].target_times):
                 safety.pruned.update(set(kind.containers(name)) & {host.engine.boxes[each]["Name"][1:] for each in ended})
         host.engine.prune()
         used = {mount.get("Name") for each in host.engine.boxes.values() for mount in each["Mounts"]}
