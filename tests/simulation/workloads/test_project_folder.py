@@ -107,6 +107,7 @@ def test_a_project_that_builds_images_moves_only_to_a_checkout_of_the_same_sourc
     assert checkout.items() <= fleet["h2"].host_files.content.items()
     if last == "x":
         assert (fleet.row("shop").owner, note) == ("h2", "")
+        assert _source_moved(fleet, "h1")[".git/HEAD"] == "main"
     else:
         assert (fleet.row("shop").owner, f"has other files on h2: update or rename {FOLDER} there" in note) == ("h1", True)
 

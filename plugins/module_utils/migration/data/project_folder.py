@@ -128,14 +128,17 @@ def _copy(parts: Any, plan: MovePlan) -> None:
             _send(parts, plan, number, each.path, without=BUILD_FILES)
     for number, each in numbered:
         at_ns = parts.clock.wall() * 10**6
-        _send(parts, plan, number, each.path)
-        # Only now, because an incomplete copy must not replace this folder on a move back.
-        parts.workloads.data.projects.put(each.path, {'move': '', 'at_ns': at_ns})
+        if _send(parts, plan, number, each.path):
+            # Only a complete copy of this folder may replace it on a move back.
+            parts.workloads.data.projects.put(each.path, {'move': '', 'at_ns': at_ns})
 
 
-def _send(parts: Any, plan: MovePlan, number: int, path: str, **options: Any) -> None:
+def _send(parts: Any, plan: MovePlan, number: int, path: str, **options: Any) -> bool:
+    """Returns False if the target keeps its own checkout instead."""
     try:
         parts.transfer.copy(parts.host_row(plan.target), plan.id, number, path, **options)
     except RingfleetError as exc:
         if _SAME_SOURCE not in str(exc):
             raise
+        return False
+    return True
