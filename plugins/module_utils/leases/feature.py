@@ -12,8 +12,8 @@ from .failsafe import Failsafe
 from .fencing import Fencing
 from .giving_away import GivingAway
 from .lease import Lease
-from .start_alone import StartAlone
 from .own_stops import OwnStops
+from .start_alone import StartAlone
 from .start_gate import StartGate
 from .without_docker import WithoutDocker
 

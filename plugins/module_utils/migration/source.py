@@ -50,7 +50,7 @@ class Source:
         self._watch = Watch(parts)
         self._planner = Planner(parts)
         self._copier = DataCopier(parts)
-        self.last_copies = LastCopies(parts)
+        self.last_copies = LastCopies(parts, self._copier)
         self.stops = UnreportedStops(parts.workloads, parts.records)
         self.turns = Turns(parts.clock, parts.snapshot.cores)
         # {id of a move: ((source step, target step), since when)}

@@ -128,15 +128,20 @@ def without(path, data, host_files):
 
 def working_dir(containers):
     """The folder of the Compose project of inspected containers, or ''."""
-    return next(filter(None, (labels_of(each).get(_COMPOSE + 'working_dir') for each in containers)), '')
+    return _project_labels(containers).get(_COMPOSE + 'working_dir', '')
+
+
+def _project_labels(containers):
+    """The labels of the first container that names the folder of its project, or {}."""
+    return next((labels_of(each) for each in containers if labels_of(each).get(_COMPOSE + 'working_dir')), {})
 
 
 def project_files(containers, host_files, data):
     """Paths that "docker compose" needs on the new host: the project's folder without its data, or the small files of a folder that is too large. And
     what such a folder holds, or [].
     """
-    labels = next((labels_of(each) for each in containers if labels_of(each).get(_COMPOSE + 'working_dir')), None)
-    if labels is None:
+    labels = _project_labels(containers)
+    if not labels:
         return [], []
     folder = labels[_COMPOSE + 'working_dir']
     if host_files.kind(folder) == FOLDER and not is_wide(folder) and not is_below(folder, _OF_THE_HOST):

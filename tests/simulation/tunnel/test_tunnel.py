@@ -6,17 +6,14 @@
 from __future__ import annotations
 
 import pytest
-from simulator.fake_images import image_of
 from simulator.fixtures.exclusive import power_off
+from simulator.fixtures.images import fleet_with_image
 from simulator.fleet import Fleet
 
 
 @pytest.fixture
 def fleet() -> Fleet:
-    made = Fleet()
-    for host in made.hosts.values():
-        host.engine.add_image(image_of("web:1"))
-    made.run(2)
+    made = fleet_with_image("web:1", 2)
     made["h1"].engine.run("web", "web:1", {"ringfleet.managed": "true"}, PortBindings={"80/tcp": [{"HostIp": "", "HostPort": "8080"}]})
     made.run(15)
     return made

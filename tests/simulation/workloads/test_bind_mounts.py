@@ -10,8 +10,8 @@ import datetime
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.files.databases import SQLITE
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import MoveRefused
-from simulator.fake_images import image_of
 from simulator.fixtures.exclusive import power_off
+from simulator.fixtures.images import fleet_with_image
 from simulator.fleet import Fleet, SimulatedHost
 
 ROWS, NOTES = "/srv/vault/db.sqlite3", "/srv/vault/notes.txt"
@@ -37,11 +37,7 @@ def move(fleet: Fleet, source: str, target: str) -> str:
 @pytest.fixture
 def fleet() -> Fleet:
     """Three hosts without containers. Each has the image."""
-    made = Fleet()
-    for host in made.hosts.values():
-        host.engine.add_image(image_of("vault:1"))
-    made.run(5)
-    return made
+    return fleet_with_image("vault:1", 5)
 
 
 @pytest.fixture

@@ -11,19 +11,15 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
 from ansible_collections.ringfleet.core.plugins.module_utils.files.databases import SQLITE
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.data import project_folder
-from simulator.fake_images import image_of
 from simulator.fixtures.exclusive import power_off
+from simulator.fixtures.images import fleet_with_image
 from simulator.fixtures.project import FOLDER, up
 from simulator.fleet import Fleet
 
 
 @pytest.fixture
 def fleet() -> Fleet:
-    made = Fleet()
-    for host in made.hosts.values():
-        host.engine.add_image(image_of("vault:1"))
-    made.run(5)
-    return made
+    return fleet_with_image("vault:1", 5)
 
 
 def _source_moved(fleet: Fleet, target: str) -> dict[str, str]:

@@ -39,9 +39,9 @@ class LastCopies:
     :param parts: migration.context.Context.
     """
 
-    def __init__(self, parts: Any) -> None:
+    def __init__(self, parts: Any, copier: DataCopier) -> None:
         self._parts = parts
-        self._copier = DataCopier(parts)
+        self._copier = copier
         # {id of a move: lib.clock.offset_ms at its first copy}, and {the same: _Made}
         self._offsets, self._made = Notes(), Notes()
         self._starts = 0
