@@ -7,7 +7,8 @@ bugfixes:
   - moves - a new copy that a prune removed while its data arrived was created again without the data, and the move went on.
   - moves - what a container writes that begins and ends during the last copy is copied too.
   - moves - the last copy compares all data, also if the times of its files show no change.
-  - moves - a container that starts with the data on the old host after the last copy ends the move, and no transfer overwrites what somebody has put into its target.
+  - moves - a container that starts with the data on the old host after the last copy ends the move.
+  - moves - no transfer overwrites what somebody has put into its target.
   - moves - a project that builds images does not move if its folder would stay behind, or if the target has a checkout with other files.
   - ringfleet.volumes - a volume that several services mount starts empty only if all of them have the label.
   - standby copies - small data that has lost all its files does not replace its copies.
