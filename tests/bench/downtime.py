@@ -58,7 +58,8 @@ def run(hosts: list[str]) -> list[str]:
     home, away = hosts[0], hosts[-1]
     trust(home, away)
     found = []
-    for way, move, managed in (("ringfleet", by_ringfleet, "true"), ("by hand", by_hand, "false")):
+    # In this order, because a move leaves a placeholder for the volume behind.
+    for way, move, managed in (("by hand", by_hand, "false"), ("ringfleet", by_ringfleet, "true")):
         fleet.run("docker", "exec", "-i", home, "sh", "-c", f"mkdir -p {FOLDER} && cat > {FOLDER}/compose.yaml", text=COMPOSE.replace("MANAGED", managed))
         try:
             fleet.on(home, "docker", "compose", "--project-directory", FOLDER, "up", "-d")
@@ -68,10 +69,10 @@ def run(hosts: list[str]) -> list[str]:
             fleet.until("the service to run", lambda: len(times(away)) > 20)
             found.append((way, max(after - before for before, after in zip(times(away), times(away)[1:]))))
         finally:
-            for host in (home, away):
+            for host in (away, home):
                 fleet.on(host, "sh", "-c", CLEAN)
     ratio = found[1][1] / found[0][1]
-    return [f"{way:<12}{seconds:>6.1f} s down, with {SIZE_MB} MB and {SMALL_FILES} more files" for way, seconds in found] + [f"{'ratio':<12}{ratio:>6.1f}"]
+    return [f"{way:<12}{seconds:>6.1f} s down, with {SIZE_MB} MB and {SMALL_FILES} more files" for way, seconds in found] + [f"{'ratio':<12}{ratio:>6.2f}"]
 
 
 def add_files(host: str, volume: str) -> None:
