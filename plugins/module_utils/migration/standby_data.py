@@ -132,10 +132,11 @@ def next_slot(complete):
     return 1 - complete.slot if complete is not None else 0
 
 
-def restore(parts, name, request, instance):
+def restore(parts, name, request, instance, filled):
     """Fill the volumes, folders and files of new containers that have never run with the complete copy on this host. Can be repeated after a crash.
 
-    :param instance: id of the workload that was created. :raises EngineError: there is no complete and unchanged copy here.
+    :param instance: id of the workload that was created. :param filled: called with the path of each volume, folder or file when it is complete.
+    :raises EngineError: there is no complete and unchanged copy here.
     """
     copies = copies_of(parts.store, name)
     copy = copies.hosts.get(parts.host)
@@ -148,6 +149,8 @@ def restore(parts, name, request, instance):
         path, there = _place_of(parts, folder, each, copied_data(request)), each.on_host(containers)
         if parts.records.kind(path) != MISSING and there:
             parts.transfer.copy_back(path, there)
+            if each.kind != LAYER:
+                filled(there)
         elif each.kind != LAYER:
             raise EngineError('The copy of the data of %s on %s is incomplete: %s is missing' % (name, parts.host, each))
     parts.workloads.data.flush()

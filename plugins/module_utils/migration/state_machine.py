@@ -228,7 +228,7 @@ def target_action(plan, row, move, copy, image_there, image_arrived, again=False
         if copy.healthy is False:
             return Action(FAIL, 'the copy is not healthy (%s, health check: %s)' % (copy.state, copy.health))
         return Action(COMMIT) if copy.healthy else Action(WAIT, 'the copy to become healthy')
-    if plan.data and (plan.mode == STOP_FIRST or plan.source_lives) and (copy.ran or copy.state != 'created'):
+    if plan.data and (plan.mode == STOP_FIRST or plan.source_lives or plan.exclusive) and (copy.ran or copy.state != 'created'):
         return Action(FAIL, 'somebody has started a container that uses its data during the copy')
     if plan.mode == FAILOVER and (plan.exclusive or plan.source_lives):
         return Action(COMMIT) if move.source_step == STOPPED or not plan.source_lives else Action(WAIT_FOR_OTHER, 'the source to give it away')

@@ -23,7 +23,7 @@ from .context import Recorder, Watch
 from .data.arriving import ArrivingData
 from .data.project_folder import expect_project, other_source, replaceable_project
 from .request import as_target
-from .standby_data import is_copied, lineage_of, restore, restore_project, seals_of
+from .standby_data import is_copied, lineage_of, restore_project, seals_of
 from .target_backoff import StuckMoves
 
 _CLAIM_S = 60.0
@@ -192,7 +192,7 @@ class Target:
         instance = parts.workloads.create(request, plan.id)
         expect_project(parts, plan.id, project)
         if plan.data and not is_copied(plan) and not state_machine.committed(plan, row):
-            restore(parts, plan.name, request, instance)
+            self.arriving.restore(plan, request, instance)
         if not state_machine.committed(plan, row):
             parts.workloads.data.record_places(plan.name, instance, data_in(request), parts.workloads.inspect(instance), lineage_of(parts, plan))
             parts.workloads.data.ancestry.record(plan.name, lineage_of(parts, plan) or instance, seals_of(parts, plan))

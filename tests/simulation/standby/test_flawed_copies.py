@@ -10,7 +10,7 @@ from simulator.engine_socket import stop_docker
 from simulator.fake_images import image_of
 from simulator.fixtures.exclusive import power_off
 from simulator.fixtures.standby import LABELS, copies, fail_over, fleet_with, new_fleet, read, write
-from simulator.fleet import Fleet
+from simulator.fleet import Fleet, SimulatedHost
 
 
 @pytest.fixture
@@ -113,3 +113,35 @@ def test_the_copies_survive_a_long_stop_of_their_application() -> None:
     fleet.run(20)
     power_off(fleet["h1"])
     assert read(fail_over(fleet)) == "row 1"
+
+
+@pytest.mark.parametrize("has_container", [False, True])
+def test_a_failover_does_not_start_with_data_that_a_job_has_changed_on_its_target(has_container: bool) -> None:
+    """A container is noticed while the volume is being filled, any other program afterwards."""
+    fleet, hit = fleet_with(), []
+
+    def disturb(host: SimulatedHost) -> None:
+        copy_back, flush = host.transfer.copy_back, host.host_files.sync
+
+        def fill(*args: str) -> None:
+            copy_back(*args)
+            if has_container and not hit:
+                hit.append(host.name)
+                host.engine.run("job", "db:1", {}, Binds=["rows:/var/lib/db"])
+                write(host, "damaged")
+                host.engine.stop("job", 1)
+
+        def write_late(*args: str) -> None:
+            flush(*args)
+            if read(host) and not hit:
+                hit.append(host.name)
+                host.clock.jump(10)
+                write(host, "damaged")
+
+        host.transfer.copy_back, host.host_files.sync = fill, write_late
+
+    disturb(fleet["h2"])
+    disturb(fleet["h3"])
+    power_off(fleet["h1"])
+    assert read(fail_over(fleet)) == "row 1"
+    assert hit

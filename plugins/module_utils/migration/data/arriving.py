@@ -25,7 +25,7 @@ from ...model import MovePlan, MoveRow, WorkloadRow
 from ...names import LABEL_MOVE, LABEL_PROJECT
 from ...workloads.data import data_in
 from ...workloads.local_data import overlap
-from ..standby_data import is_copied, now_ns
+from ..standby_data import is_copied, now_ns, restore
 from ..state_machine import COMMIT, CREATED, START, STOPPED, Action, Copy, committed
 
 
@@ -93,27 +93,41 @@ class ArrivingData:
     def note_arrival(self, ident: str, path: str) -> None:
         """A transfer of a move into a path has ended."""
         if path in self._parts.workloads.data.places.paths():
-            known, real = self._arrived(ident), self._parts.records.real
-            # The transfer has also changed data that is around this one, or inside it.
-            nested = [each for each in known if overlap(real(each), real(path))]
-            arrived = dict.fromkeys([path, *nested], now_ns(self._parts))
-            self._arrivals.put(ident, {**known, **arrived})
+            self._note(ident, path)
+
+    def _note(self, ident: str, path: str) -> None:
+        known, real = self._arrived(ident), self._parts.records.real
+        # The transfer has also changed data that is around this one, or inside it.
+        nested = [each for each in known if overlap(real(each), real(path))]
+        arrived = dict.fromkeys([path, *nested], now_ns(self._parts))
+        self._arrivals.put(ident, {**known, **arrived})
+
+    def restore(self, plan: MovePlan, request: dict[str, Any], instance: str) -> None:
+        """Fill the new containers of a failover from the standby copy on this host.
+
+        :raises EngineError: there is no complete and unchanged copy here.
+        """
+        self._watch(plan, instance)
+        restore(self._parts, plan.name, request, instance, partial(self._note, plan.id))
 
     def checked(self, plan: MovePlan, row: WorkloadRow, move: MoveRow, copy: Copy) -> Copy:
         """The Copy of a move, which has run if another container has started with its data."""
         is_waiting = move.target_step == CREATED and copy.state == 'created'
         if committed(plan, row) or not plan.data or not is_waiting:
             self._watched.drop(move.id)
-        elif self._watched.get(move.id) is None and (is_copied(plan) or plan.source_lives):
-            parts = self._parts
-            data = data_in(kept(parts.store, parts.key, plan.name, plan.spec_hash).request)
-            runs = partial(parts.workloads.data.runs, data, parts.workloads.inspect(copy.id),
-                           with_readers=False)
-            self._watched.put(move.id, (plan.name, runs, runs()))
-        elif move.source_step == STOPPED:
+        elif self._watched.get(move.id) is None:
+            self._watch(plan, copy.id)
+        elif move.source_step == STOPPED or not (is_copied(plan) or plan.source_lives):
             self._compare(move.id)
         is_used = self._used.get(move.id) and not committed(plan, row)
         return replace(copy, ran=True) if self.is_recreated(plan) or is_used else copy
+
+    def _watch(self, plan: MovePlan, instance: str) -> None:
+        parts = self._parts
+        data = data_in(kept(parts.store, parts.key, plan.name, plan.spec_hash).request)
+        runs = partial(parts.workloads.data.runs, data, parts.workloads.inspect(instance),
+                       with_readers=False)
+        self._watched.put(plan.id, (plan.name, runs, runs()))
 
     def check_places(self, plan: MovePlan, action: Action, copy: Copy) -> None:
         """:raises EngineError: an Action would use data that is gone, replaced or changed."""
