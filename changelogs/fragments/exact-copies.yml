@@ -14,3 +14,6 @@ bugfixes:
   - standby copies - small data that has lost all its files does not replace its copies.
   - moves - a service that a prune removes on the target before its start is created again.
   - moves - a service no longer stays stopped if the watcher crashes right after an aborted move.
+  - moves and standby copies - a file is copied also if a program has changed it and set its time back.
+  - failover - an application does not start with data that a job has changed while its volumes were filled.
+  - moves - a container that mounts ``/var/lib/docker/volumes``, such as Portainer's agent, does not count as a user of each volume.

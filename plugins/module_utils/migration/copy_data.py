@@ -82,11 +82,12 @@ class DataCopier:
         """Put aside what the containers of a version that was replaced have in their writable layers. Returns why they must not be removed, or ''."""
         return layers.keep(self._parts.workloads, plan.instance) if plan.replacement else ''
 
-    def copy(self, plan, request, since_ns=0, is_last=False):
+    def copy(self, plan, request, since_ns=0, is_last=False, same_clock=True):
         """Copy everything that moves with a workload to its target. Returns the number of bytes that were sent.
 
         :param request: the creation request of the workload. :param since_ns: when the last copy began, 0 if there was none. The content of files that have
             changed since is compared even if they look equal. :param is_last: compare all that containers can write, even if its times show no change.
+        :param same_clock: whether nobody has set the clock since. Otherwise all data is compared.
         :raises EngineError: the copy failed, or the data is not in its place.
         """
         # An unmounted disk looks like data without any change, and the target would start with that.
@@ -100,7 +101,7 @@ class DataCopier:
                 continue
             path, latest = each.on_host(containers), 0
             is_compared = is_last and not each.read_only and each.kind != LOG and (each.kind != LAYER or path and parts.records.children(path))
-            if not path or not (is_compared or parts.workloads.data.has_changed(each, path, since_ns)):
+            if not path or not (is_compared or parts.workloads.data.has_changed(each, path, since_ns if same_clock else 0)):
                 continue
 
             def progress(count):

@@ -16,6 +16,7 @@ from ..cluster.versions import all_have
 from ..cluster.workload_status import OURS
 from ..engine.labels import standby_max_age_s, standby_s
 from ..errors import EngineError, MoveRefused, RingfleetError
+from ..files.record import Record
 from ..lib.clock import STEP_MS, offset_ms
 from ..lib.notes import Notes
 from ..migration.data.project_folder import LARGEST_PROJECT
@@ -52,6 +53,8 @@ class StandbyCopier:
         self._offsets = Notes()
         # {workload whose data is being copied: True}
         self.copying = Notes()
+        # {workload: {"backup/slot": nanosecond since the epoch at which that folder was last made equal to the data}}
+        self._filled = Record(self._parts.records, 'filled-slots')
         self.changed = ChangedCopies(self._parts)
         self._quiescer = Quiescer(self._parts)
         self._ending = False
@@ -143,8 +146,9 @@ class StandbyCopier:
         deployment = _deployment(parts.key, kept(parts.store, parts.key, row.name, row.spec_hash))
         change_copies(parts.store, row.name, lambda copies: replace(copies, size=expected + self._size(project), deployment=deployment))
         self._copy_project(backup, row, project)
+        slot, filled = '%s/%d' % (backup.host, next_slot(last)), self._filled.entries().get(row.name, {})
         with self._quiescer.commands(containers), self._quiescer.snapshots(row.name) as take_snapshots:
-            since_ns = self._copy_while_running(backup, row.instance, request, containers)
+            since_ns = self._copy_while_running(backup, row.instance, request, containers, filled.get(slot, 0))
             with parts.pausing:
                 now = parts.store.read(WorkloadRow, row.name)
                 if self._ending or (now.owner, now.instance, now.spec_hash, now.move) != (row.owner, row.instance, row.spec_hash, ''):
@@ -161,6 +165,7 @@ class StandbyCopier:
                                parts.settings.standby_pause_s)
                 pause_ms = round((parts.clock.monotonic() - paused_at) * 1000)
             self._send(backup, row.instance, snapshots, since_ns)
+        self._filled.put(row.name, {**filled, slot: taken_at * 10 ** 6})
         # The data may have grown during the copy.
         size, lineage = parts.workloads.data.size(data, containers), parts.workloads.data.lineage(row.name, data_in(request), containers)
         # It may also have been emptied. Until it is recorded, the new copy does not replace the last one.
@@ -193,13 +198,16 @@ class StandbyCopier:
         except EngineError as exc:
             self._core.log.info('workload %s: its project folder was not copied to %s: %s', row.name, backup.host, exc)
 
-    def _copy_while_running(self, backup, instance, request, containers):
-        """Copy the data until little is left for the pause. Returns when the last copy began, in nanoseconds since the epoch."""
+    def _copy_while_running(self, backup, instance, request, containers, filled_ns):
+        """Copy the data until little is left for the pause. Returns when the last copy began, in nanoseconds since the epoch.
+
+        :param filled_ns: when the folder received its last copy; 0 if that is not known.
+        """
         since_ns = 0
         for _round in range(_ROUNDS):
             began_ns = self._parts.clock.wall() * 10 ** 6
             self._parts.workloads.data.flush()
-            sent, since_ns = self._send(backup, instance, self._changed(request, containers, since_ns), since_ns), began_ns
+            sent, since_ns = self._send(backup, instance, self._changed(request, containers, since_ns), since_ns or filled_ns), began_ns
             if sent < _LITTLE:
                 break
         return since_ns

@@ -20,7 +20,7 @@ import time
 from urllib.parse import quote
 
 from ..errors import EngineError
-from ..files.changes import find_time
+from ..files.changes import find_time, has_changes
 from ..lib.ssh import USER, known_host, refusal, ssh_command
 from ..names import NOT_DATA
 from ..rpc import envelope
@@ -90,8 +90,8 @@ class SshTransfer:
     def copy(self, row, move, number, path, since_ns=0, progress=lambda sent: None, limit_s=None, without=()):
         """Make a piece of data on the host of ``row`` equal to a folder or file of this host. Returns the number of bytes that were sent.
 
-        :param number: that of the data in the creation request of the workload. :param since_ns: compare the content of files that were modified after
-            this time, in nanoseconds since the epoch, because writes to mapped files may leave their size and time unchanged.
+        :param number: that of the data in the creation request of the workload. :param since_ns: compare the content of files that have changed after
+            this time, in nanoseconds since the epoch. Writes to mapped files may leave size and time as they are, and some programs set the time back.
         :param progress: called about every second with the number of bytes that this copy has processed so far.
         :param limit_s: longest duration in seconds, or None. :param without: rsync's patterns of names that are neither sent nor deleted.
         :raises EngineError: with the first line that rsync printed.
@@ -107,7 +107,8 @@ class SshTransfer:
                 command.append('--bwlimit=%d' % self._settings.copy_kib_s)
             target = '%s@%s:./' % (USER, '[%s]' % row.address if ':' in row.address else row.address)
             if os.path.isfile(path):
-                return self._rsync(row, [*command, path, target], progress, ends_at)
+                compare = ['--ignore-times'] if since_ns and has_changes(path, since_ns - 1) else []
+                return self._rsync(row, [*command, *compare, path, target], progress, ends_at)
             if since_ns:
                 _list_modified(path, since_ns, modified, ends_at)
             if os.fstat(modified.fileno()).st_size:
@@ -236,12 +237,12 @@ def _limited(process, ends_at):
 
 
 def _list_modified(folder, at_ns, stream, ends_at):
-    """Write the relative paths of the files that were modified since a time into a file, each followed by a null byte, as rsync reads them.
+    """Write the relative paths of the files that have changed since a time into a file, each followed by a null byte, as rsync reads them.
 
     :raises EngineError: the folder cannot be read, or there was not enough time.
     """
     since = find_time(at_ns - 1)
-    with subprocess.Popen(['find', folder, '-ignore_readdir_race', '!', '-type', 'd', '-newermt', since, '-printf', '%P\\0'],
+    with subprocess.Popen(['find', folder, '-ignore_readdir_race', '!', '-type', 'd', '(', '-newermt', since, '-o', '-newerct', since, ')', '-printf', '%P\\0'],
                           stdin=subprocess.DEVNULL, stdout=stream, stderr=subprocess.PIPE) as find, _limited(find, ends_at):
         errors = find.stderr.read().decode('utf-8', 'replace')
     if find.returncode:

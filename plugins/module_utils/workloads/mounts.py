@@ -17,7 +17,7 @@ from .host_files import FILE, FOLDER, LIMIT, MISSING, SPECIAL, is_below
 # Compared before symbolic links are resolved: /etc/localtime leads into /usr/share.
 _OF_THE_HOST = ('/etc/localtime', '/etc/timezone', '/proc', '/sys', '/dev', '/run', '/var/run', '/lib/modules')
 WIDE = frozenset(('/', '/bin', '/boot', '/etc', '/home', '/lib', '/media', '/mnt', '/opt', '/root', '/sbin', '/srv', '/tmp', '/usr', '/var', '/var/lib',
-                  '/var/lib/docker', '/var/log'))
+                  '/var/lib/docker', '/var/lib/docker/volumes', '/var/log'))
 _ENGINE_SOCKET = 'docker.sock'
 _COMPOSE = 'com.docker.compose.project.'
 # Docker names anonymous volumes so.

@@ -8,7 +8,7 @@ import pytest
 from simulator.fake_images import image_of
 from simulator.fixtures.project import SHOP, states, up
 from simulator.fixtures.redeploy import REPLACE, status_and_problem
-from simulator.fixtures.standby import read, state, write
+from simulator.fixtures.standby import fleet_with, read, state, write
 from simulator.fleet import Fleet
 
 BINDS = ['rows:/var/lib/db']
@@ -32,6 +32,15 @@ def test_a_new_database_gets_the_data_of_the_one_that_it_replaces(fleet):
     fleet.run(60)
     assert (fleet.row('db').owner, read(fleet['h2']), state(fleet['h2'])) == ('h2', 'all customers', 'running')
     assert fleet['h1'].engine.containers() == []
+
+
+def test_the_standby_copies_keep_the_data_of_a_database_that_is_replaced():
+    fleet = fleet_with(**REPLACE)
+    fleet['h2'].engine.run('db', 'db:1', {**REPLACE, 'ringfleet.standby': '5m'}, Binds=BINDS)
+    fleet.run(700)
+    assert (fleet.row('db').owner, read(fleet['h2']), state(fleet['h2'])) == ('h2', 'row 1', 'running')
+    found = fleet['h2'].call('standby.info')['copies']
+    assert {each['host']: fleet[each['host']].host_files.content[each['folder'] + '/volume rows/rows'] for each in found} == {'h1': 'row 1', 'h3': 'row 1'}
 
 
 def test_a_version_without_data_does_not_replace_one_with_data(fleet):

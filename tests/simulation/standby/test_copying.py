@@ -157,3 +157,22 @@ def test_the_cleanup_forgets_only_the_copies_of_a_workload_without_the_label():
     fleet.run(10)
     fleet['h1'].watcher.standby.clean()
     assert copies(fleet) == []
+
+
+def test_a_folder_is_compared_by_content_with_all_that_has_changed_since_its_own_last_copy(fleet):
+    """Two folders take turns, and rsync would miss a file whose size and time are the same as two copies ago."""
+    transfer, seen = fleet['h1'].transfer, []
+    copied = transfer.copy
+
+    def copy(row, move, number, path, since_ns=0, **limit):
+        seen.extend([since_ns] if row.host == 'h2' else [])
+        return copied(row, move, number, path, since_ns, **limit)
+
+    write(fleet['h1'], 'row 2')
+    written_ns = fleet['h1'].clock.wall() * 10 ** 6
+    fleet.run(310)
+    fleet['h1'].boot()
+    transfer.copy = copy
+    write(fleet['h1'], 'row 3')
+    fleet.run(310)
+    assert 0 < seen[0] <= written_ns

@@ -145,3 +145,25 @@ def test_a_failover_does_not_start_with_data_that_a_job_has_changed_on_its_targe
     power_off(fleet["h1"])
     assert read(fail_over(fleet)) == "row 1"
     assert hit
+
+
+def test_an_agent_that_mounts_all_volumes_does_not_hinder_a_failover() -> None:
+    """Portainer's agent runs on every host, and may restart at any time."""
+    fleet = fleet_with()
+
+    def add_agent(host: SimulatedHost) -> None:
+        copy_back = host.transfer.copy_back
+        host.engine.run("agent", "db:1", {}, Binds=["/var/lib/docker/volumes:/volumes"])
+
+        def fill(*args: str) -> None:
+            copy_back(*args)
+            host.engine.stop("agent", 1)
+            host.clock.jump(10)
+            host.engine.start("agent")
+
+        host.transfer.copy_back = fill
+
+    add_agent(fleet["h2"])
+    add_agent(fleet["h3"])
+    power_off(fleet["h1"])
+    assert read(fail_over(fleet)) == "row 1"

@@ -57,10 +57,12 @@ class LastCopies:
         """
         clock = self._parts.clock
         # If somebody has set the clock since the first copy, file times do not tell what changed.
-        same_clock = abs(offset_ms(clock) - self._offsets.get(plan.id, 0)) < STEP_MS
-        since_ns = move.source_times.get(COPYING, 0) * 10**6 if same_clock else 0
+        now_ms, first_ms = offset_ms(clock), self._offsets.get(plan.id)
+        same_clock = first_ms is not None and abs(now_ms - first_ms) < STEP_MS
+        back_ms = 0 if first_ms is None else max(0, first_ms - now_ms)
+        since_ns = max(0, move.source_times.get(COPYING, 0) - back_ms) * 10**6
         before, began_ns, began = self._runs(plan, request), clock.wall() * 10**6, clock.monotonic()
-        self._copier.copy(plan, request, since_ns, is_last=True)
+        self._copier.copy(plan, request, since_ns, is_last=True, same_clock=same_clock)
         starts, now = self._starts, self._runs(plan, request)
         if now != before or any(is_up for is_up, _started in now.values()):
             # A person, a systemd unit or a scheduled job has started something.

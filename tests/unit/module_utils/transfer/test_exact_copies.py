@@ -128,3 +128,19 @@ def test_access_lists_and_names_in_any_encoding_arrive_and_follow_changes(
     transfer.copy(TARGET, MOVE, 0, str(source), 1)
     assert (tmp_path / "target" / name).read_text(encoding="utf-8") == "later"
     assert os.getxattr(tmp_path / "target" / "rows", "system.posix_acl_access") == access
+
+
+@pytest.mark.parametrize(("number", "there"), [(0, "rows"), (1, "one file.db")])
+def test_a_file_is_copied_although_its_program_has_set_its_time_back(
+    transfer: SshTransfer, source: Path, tmp_path: Path, number: int, there: str
+) -> None:
+    """VeraCrypt does that with its containers."""
+    rows = source / "rows"
+    path = str(rows if number else source)
+    os.utime(rows, (1, 1))
+    since_ns = time.time_ns() - 10**8
+    transfer.copy(TARGET, MOVE, number, path)
+    rows.write_text("row 2", encoding="utf-8")
+    os.utime(rows, (1, 1))
+    transfer.copy(TARGET, MOVE, number, path, since_ns)
+    assert (tmp_path / "target" / there).read_text() == "row 2"

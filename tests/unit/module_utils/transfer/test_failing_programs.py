@@ -115,7 +115,8 @@ def test_a_finished_copy_leaves_no_timer_that_would_delay_the_end_of_the_watcher
 
 def test_files_that_were_modified_at_the_given_time_or_later_are_compared_by_content(transfer, program, data, tmp_path):
     program('rsync', 'for each; do case $each in --files-from=*) cat "${each#*=}" > compared;; esac; done')
-    since_ns = 1_750_000_000_000_000_005
+    # In the future, because a test cannot set the time of the last change of a file.
+    since_ns = 4_000_000_000_000_000_005
     for name, modified_ns in (('before', since_ns - 1), ('at that time', since_ns)):
         (tmp_path / 'data' / name).touch()
         os.utime(tmp_path / 'data' / name, ns=(0, modified_ns))

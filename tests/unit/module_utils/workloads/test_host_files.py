@@ -113,11 +113,12 @@ def disk(tmp_path):
     subprocess.run(['umount', str(path)], check=True)
 
 
-def test_data_on_a_disk_of_its_own_is_put_aside_and_taken_back(files, disk):
+@pytest.mark.parametrize('volume', [None, {'Name': 'db'}])
+def test_data_on_a_disk_of_its_own_is_put_aside_and_taken_back(files, disk, volume):
     (disk / 'rows').write_text('1')
     (disk / 'base').mkdir()
     aside = Aside(files, SystemClock())
-    aside.plan('shop', 'a' * 64, {str(disk): None})
+    aside.plan('shop', 'a' * 64, {str(disk): volume})
     aside.finish('a' * 64, lambda _path: False, None)
     assert files.children(str(disk)) == []
     (disk / 'rows').write_text('2')
