@@ -51,7 +51,8 @@ def outage(hosts: list[str]) -> str:
     try:
         labels = ("--label", "ringfleet.managed=true", "--label", "ringfleet.standby=1m")
         fleet.on(victim, "docker", "run", "-d", "--name", NAME, *labels, "-p", f"{PORT}:80", "-v", f"{VOLUME}:/rows", fleet.IMAGE)
-        fleet.until("complete copies", lambda: len(copies(first, 0)) == 2, 120)
+        # Those of the workload that had this name before are still listed for a while.
+        fleet.until("complete copies", lambda: {each["host"] for each in copies(first, 0) if each["usable"]} == set(hosts[:-1]), 180)
         fleet.wait_for_ports(first, [PORT], fleet.PREFIX)
         crash = until_answer(first, "docker", "exec", victim, "docker", "kill", NAME)
         power = until_answer(first, "docker", "kill", victim)
