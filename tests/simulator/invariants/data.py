@@ -68,8 +68,6 @@ class DataRule:
 
     def _check_files(self):
         safety, hosts = self._fleet.safety, self._fleet.hosts
-        deleted = {volume for _host, volume in safety.deleted}
-        safety.rows = {row: name for row, name in safety.rows.items() if volume_of(name) not in deleted}
         for row, name in safety.rows.items():
             if not any(path.endswith('/' + row) for host in hosts.values() for path in host.host_files.content):
                 raise Violation('%s of %s exists nowhere' % (row, name))

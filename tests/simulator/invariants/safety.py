@@ -65,6 +65,11 @@ class SafetyRules:
         self.failovers = 0
         self.takeovers = 0
 
+    def forget_rows(self, host, folder):
+        """A folder of a host is about to be deleted by a user, or lost with its disk. The rows in it need not exist any more."""
+        lost = {path.rpartition('/')[2] for path in host.host_files.content if path.startswith(folder + '/')}
+        self.rows = {row: name for row, name in self.rows.items() if row not in lost}
+
     def _violated(self, what, *args):
         raise Violation(what % args)
 

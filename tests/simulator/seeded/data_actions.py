@@ -9,7 +9,9 @@ import contextlib
 import itertools
 
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.state_machine import HEALTHY, STOPPED
+from ansible_collections.ringfleet.core.plugins.module_utils.migration.request import plan_of
+from ansible_collections.ringfleet.core.plugins.module_utils.migration.state_machine import CREATED, HEALTHY, STOPPED
+from ansible_collections.ringfleet.core.plugins.module_utils.model import FAILOVER
 from ansible_collections.ringfleet.core.plugins.module_utils.names import LABEL_PROJECT, LABEL_SERVICE, UP
 
 from simulator.invariants.data import create_folders, volume_of
@@ -87,13 +89,18 @@ class DataUsers(Users):
     def _remove_folder(self, host, name):
         folder = self._kinds[name].folder(name)
         if not any(mount["Source"] == folder for each in host.engine.boxes.values() for mount in each["Mounts"]):
-            host.host_files.delete(folder)
-            self._fleet.safety.deleted.add((host.name, volume_of(name)))
+            self._delete(host, folder, volume_of(name))
 
     def _remove_volume(self, host, volume):
         host.engine.remove_volume(volume)
-        host.host_files.delete(f"/var/lib/docker/volumes/{volume}")
-        self._fleet.safety.deleted.add((host.name, volume))
+        self._delete(host, f"/var/lib/docker/volumes/{volume}", volume)
+
+    def _delete(self, host, folder, volume):
+        """A placeholder has no data, so its removal excuses no loss."""
+        if host.host_files.children(folder):
+            self._fleet.safety.deleted.add((host.name, volume))
+        self._fleet.safety.forget_rows(host, folder)
+        host.host_files.delete(folder)
 
     def user_restarts(self, event):
         """``docker compose restart``. The workload writes a row at once."""
@@ -118,7 +125,9 @@ class DataUsers(Users):
         if host is None or not self._reachable(host) or path not in host.host_files.content or IMAGE not in host.engine.images:
             return
         # From then on the target may commit at any moment, and the job would be a person's work on the data.
-        if self._fleet.tables.moves[row.move].source_step == STOPPED:
+        move = self._fleet.tables.moves[row.move]
+        is_failover = plan_of(move).mode == FAILOVER and not plan_of(move).source_lives
+        if move.source_step == STOPPED or is_failover and move.target_step == CREATED:
             return
         # The target knows the end of a transfer only to the millisecond. A real job runs for longer, so the watcher sees its container.
         if host.host_files.changed_since(path, (host.clock.wall() - 2) * 10**6):

@@ -253,6 +253,7 @@ class SeededHost(SimulatedHost):
         self.clock.boot()
         if disks == 'empty':
             self.fleet.safety.deleted.update((self.name, volume) for volume in self.engine.volumes)
+            self.fleet.safety.forget_rows(self, '/var/lib/docker')
             self.engine.volumes.clear()
             self.host_files.delete('/var/lib/docker')
         if disks != 'old':
