@@ -113,7 +113,7 @@ class DataCopier:
                     with contextlib.suppress(StoreError):
                         parts.store.put_move(plan.id, source_note=progress_text(done + latest, plan.data_size, now - began))
 
-            sent += parts.transfer.copy(target, plan.id, number, path, since_ns, progress)
+            sent += parts.transfer.copy(target, plan.id, number, path, since_ns, progress, is_last=is_last and same_clock)
             done += latest
         self._parts.workloads.data.check_places(plan.name, plan.instance)
         return sent

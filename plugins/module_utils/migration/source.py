@@ -11,7 +11,7 @@ from ..cluster.events import MOVED
 from ..cluster.host_states import DOWN
 from ..cluster.spec_store import kept
 from ..engine.images import saved_as
-from ..errors import Conflict, EngineError, EngineUnavailable, MoveRefused, NoSuchContainer, NotAdopted, RingfleetError, StoreError
+from ..errors import Conflict, EngineError, EngineUnavailable, FilesError, MoveRefused, NoSuchContainer, NotAdopted, RingfleetError, StoreError
 from ..lib.turns import Turns
 from ..model import FAILOVER, RUNNING, START_FIRST, WorkloadRow, HostRow
 from ..old_data.seals import remove
@@ -150,7 +150,7 @@ class Source:
                 self._parts.workloads.data.flush()
                 if self._copier.copy(plan, request) < _LITTLE:
                     break
-        except EngineError as exc:
+        except (EngineError, FilesError) as exc:
             self._abort(plan, row, move, copy, str(exc))
             return
         self._record.step(move, state_machine.COPIED)
@@ -194,7 +194,7 @@ class Source:
             return waits
         try:
             waits = self.last_copies.make(plan, move, request)
-        except EngineError as exc:
+        except (EngineError, FilesError) as exc:
             return self._abort(plan, row, move, copy, str(exc)) or ''
         if waits:
             # The next pass stops the workload, and copies again.

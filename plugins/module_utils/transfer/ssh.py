@@ -20,7 +20,7 @@ import time
 from urllib.parse import quote
 
 from ..errors import EngineError
-from ..files.changes import find_time, has_changes
+from ..files.changes import QUICK, find_time, has_changes, search
 from ..lib.ssh import USER, known_host, refusal, ssh_command
 from ..names import NOT_DATA
 from ..rpc import envelope
@@ -30,6 +30,7 @@ _OPTIONS = ('-aHAXS', '--numeric-ids', '--modify-window=-1', '--stats', '--info=
             # Neither sent nor deleted on the target.
             *('--exclude=%s' % pattern for pattern in NOT_DATA))
 _PROGRESS = re.compile(rb'\r *([0-9,]+) +[0-9]+%')
+_WRITTEN = re.compile(rb'^Number of (?:created files|regular files transferred): ([0-9])', re.MULTILINE)
 _SENT = re.compile(rb'^Total bytes sent: ([0-9,]+)$', re.MULTILINE)
 # Exit statuses of rsync. The first one also stands for a file that has shrunk or vanished during its copy.
 _PARTIAL, _VANISHED = 23, 24
@@ -87,13 +88,14 @@ class SshTransfer:
             yield [*ssh_command(row, self._settings.ssh_key_file, known.name, '%s/ssh-%%C' % self._settings.state_dir),
                    '-o', 'ControlMaster=auto', '-o', 'ControlPersist=60']
 
-    def copy(self, row, move, number, path, since_ns=0, progress=lambda sent: None, limit_s=None, without=()):
+    def copy(self, row, move, number, path, since_ns=0, progress=lambda sent: None, limit_s=None, without=(), is_last=False):
         """Make a piece of data on the host of ``row`` equal to a folder or file of this host. Returns the number of bytes that were sent.
 
         :param number: that of the data in the creation request of the workload. :param since_ns: compare the content of files that have changed after
             this time, in nanoseconds since the epoch. Writes to mapped files may leave size and time as they are, and some programs set the time back.
         :param progress: called about every second with the number of bytes that this copy has processed so far.
         :param limit_s: longest duration in seconds, or None. :param without: rsync's patterns of names that are neither sent nor deleted.
+        :param is_last: whether nothing writes any more, and the last copy began at ``since_ns`` by a clock that nobody has set since.
         :raises EngineError: with the first line that rsync printed.
         """
         # A symbolic link may lead to the data.
@@ -106,15 +108,24 @@ class SshTransfer:
             if self._settings.copy_kib_s:
                 command.append('--bwlimit=%d' % self._settings.copy_kib_s)
             target = '%s@%s:./' % (USER, '[%s]' % row.address if ':' in row.address else row.address)
+
+            def send(*options, source=path + '/'):
+                return self._rsync(row, [*command, *options, source, target], progress, ends_at)
+
             if os.path.isfile(path):
-                compare = ['--ignore-times'] if since_ns and has_changes(path, since_ns - 1) else []
-                return self._rsync(row, [*command, *compare, path, target], progress, ends_at)
+                return _sent(send(*['--ignore-times'] if since_ns and has_changes(path, since_ns - 1) else [], source=path))
             if since_ns:
                 _list_modified(path, since_ns, modified, ends_at)
             if os.fstat(modified.fileno()).st_size:
-                self._rsync(row, [*command, '--ignore-times', '--ignore-missing-args', '--from0', '--files-from=%s' % modified.name, path + '/', target],
-                            progress, ends_at)
-            return self._rsync(row, [*command, '--delete', path + '/', target], progress, ends_at)
+                _send_listed(send, modified.name, may_repeat=ends_at is None)
+            if is_last and since_ns and search(path, ['-false'], QUICK) is None:
+                # ACLs and extended attributes take half of the time. Those that have changed were in the list, except for the folder itself.
+                statistics = send('--delete', '--no-acls', '--no-xattrs')
+                # What is in a renamed folder keeps its times, so it has just been created without them.
+                if _WRITTEN.findall(statistics) == [b'0', b'0']:
+                    send('--exclude=*')
+                    return _sent(statistics)
+            return _sent(send('--delete'))
 
     def logs(self, row, name, lines):
         """The last lines of the logs of a workload on the host of ``row``. :raises EngineError: with the last line that ssh printed."""
@@ -151,15 +162,17 @@ class SshTransfer:
             raise EngineError('Data could not be copied to %s: rsync exited with status %d: %s' % (new, done.returncode, done.stderr.partition('\n')[0]))
 
     def _rsync(self, row, command, progress, ends_at):
-        """Run rsync, again if a file has changed too much during its copy, unless the time is limited: then nothing should change."""
+        """Run rsync, again if a file has changed too much during its copy, unless the time is limited: then nothing should change.
+
+        Returns its statistics.
+        """
         for left in reversed(range(_TRIES if ends_at is None else 1)):
             status, text, output = self._run(command, progress, ends_at)
             if status != _PARTIAL or not left:
                 break
         if status not in (0, _VANISHED):
             raise EngineError('Data could not be copied to %s: rsync exited with status %d: %s' % (row.host, status, output))
-        sent = _SENT.search(text)
-        return int(sent.group(1).replace(b',', b'')) if sent else 0
+        return text
 
     def _run(self, command, progress, ends_at):
         """Returns the exit status, the statistics, and the first line of the errors."""
@@ -224,6 +237,24 @@ class SshTransfer:
             raise EngineError('The SSH keys of the other hosts cannot be written: %s' % exc, 'Check the disk: df %s.' % self._folder) from exc
 
 
+def _send_listed(send, names, may_repeat):
+    """Compare the content of the files in a list. :param send: runs rsync with further options."""
+    options = ('--ignore-times', '--ignore-missing-args', '--from0', '--files-from=%s' % names)
+    try:
+        send(*options)
+    except EngineError:
+        if not may_repeat:
+            raise
+        # A file may have taken the place of a folder, which only a copy of everything can delete.
+        send('--delete')
+        send(*options)
+
+
+def _sent(statistics):
+    found = _SENT.search(statistics)
+    return int(found.group(1).replace(b',', b'')) if found else 0
+
+
 @contextlib.contextmanager
 def _limited(process, ends_at):
     """Terminate a process if it still runs at a monotonic second, or never if that is None."""
@@ -237,12 +268,13 @@ def _limited(process, ends_at):
 
 
 def _list_modified(folder, at_ns, stream, ends_at):
-    """Write the relative paths of the files that have changed since a time into a file, each followed by a null byte, as rsync reads them.
+    """Write the relative paths of the files and folders that have changed since a time into a file, each followed by a null byte, as rsync reads them.
 
     :raises EngineError: the folder cannot be read, or there was not enough time.
     """
     since = find_time(at_ns - 1)
-    with subprocess.Popen(['find', folder, '-ignore_readdir_race', '!', '-type', 'd', '(', '-newermt', since, '-o', '-newerct', since, ')', '-printf', '%P\\0'],
+    with subprocess.Popen(['find', folder, '-mindepth', '1', '-ignore_readdir_race', '(', '-newermt', since, '-o', '-newerct', since, ')',
+                           '-printf', '%P\\0'],
                           stdin=subprocess.DEVNULL, stdout=stream, stderr=subprocess.PIPE) as find, _limited(find, ends_at):
         errors = find.stderr.read().decode('utf-8', 'replace')
     if find.returncode:

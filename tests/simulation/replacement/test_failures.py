@@ -30,9 +30,9 @@ def at_first_copy(fleet, call):
     """Call a function after the first copy of the data from h1."""
     copy = fleet['h1'].transfer.copy
 
-    def copy_and_call(*args):
+    def copy_and_call(*args, **options):
         fleet['h1'].transfer.copy = copy
-        sent = copy(*args)
+        sent = copy(*args, **options)
         call()
         return sent
 

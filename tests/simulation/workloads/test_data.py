@@ -176,8 +176,8 @@ class Outage:
 def test_while_the_ring_is_out_of_reach_a_stopped_workload_runs_again(fleet, monkeypatch, crash):
     outage, copy = Outage(monkeypatch), fleet['h1'].transfer.copy
 
-    def last_copy(*args):
-        sent = copy(*args)
+    def last_copy(*args, **options):
+        sent = copy(*args, **options)
         if set(states(fleet['h1']).values()) == {'running'}:
             write(fleet['h1'], 'row 2')
         else:

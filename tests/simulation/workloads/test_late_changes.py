@@ -33,8 +33,8 @@ def move_while(fleet, each_copy):
     """Move the project to h2. After each copy of its data ``each_copy`` is called. Returns the last content, where the project runs then."""
     transfer, copy = fleet['h1'].transfer, fleet['h1'].transfer.copy
 
-    def copy_and_change(*args):
-        sent = copy(*args)
+    def copy_and_change(*args, **options):
+        sent = copy(*args, **options)
         each_copy()
         return sent
 

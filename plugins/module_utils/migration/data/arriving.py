@@ -41,6 +41,8 @@ class ArrivingData:
         self._watched = Notes()
         # {id of a move: True} after something else has used its data
         self._used = Notes()
+        # {id of a move: True} while no container has started here since its data began to arrive
+        self._undisturbed = Notes()
         # {id of a move: {path: nanosecond since the epoch at which its last transfer ended}}
         self._arrivals = Record(parts.records, 'arrivals')
         # {id of a move: True}
@@ -127,6 +129,8 @@ class ArrivingData:
         data = data_in(kept(parts.store, parts.key, plan.name, plan.spec_hash).request)
         runs = partial(parts.workloads.data.runs, data, parts.workloads.inspect(instance),
                        with_readers=False)
+        if not self._arrived(plan.id):
+            self._undisturbed.put(plan.id, True)
         self._watched.put(plan.id, (plan.name, runs, runs()))
 
     def check_places(self, plan: MovePlan, action: Action, copy: Copy) -> None:
@@ -135,7 +139,9 @@ class ArrivingData:
             return
         found = self._parts.workloads.data.places.damaged(plan.name, copy.id)
         if action.name == COMMIT and not found:
-            found = self._changed(plan.id, self._arrived(plan.id))
+            # The workload is down, and a million files take ten seconds.
+            most = QUICK if self._undisturbed.get(plan.id) else None
+            found = self._changed(plan.id, self._arrived(plan.id), most)
         if found:
             raise EngineError('on %s, %s' % (self._parts.host, '; '.join(found)))
 
@@ -146,6 +152,7 @@ class ArrivingData:
     def started(self, labels: dict[str, str]) -> None:
         """Check a started container immediately, because "docker run --rm" removes it soon."""
         for ident, (name, _runs, _before) in self._watched.all().items():
+            self._undisturbed.drop(ident)
             if labels.get(LABEL_PROJECT) == name:
                 self._used.put(ident, True)
             # The search before the commit finds what a container has changed that is gone already.
@@ -160,5 +167,6 @@ class ArrivingData:
 
     def forget(self, ident: str) -> None:
         """A move has ended."""
-        for notes in (self._watched, self._used, self._arrivals, self._recreated):
+        for notes in (self._watched, self._used, self._undisturbed, self._arrivals,
+                      self._recreated):
             notes.drop(ident)

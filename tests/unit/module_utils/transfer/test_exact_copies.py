@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import os
+import shutil
 import struct
 import subprocess
 import threading
@@ -16,7 +17,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
-from ansible_collections.ringfleet.core.plugins.module_utils.transfer import data_server
+from ansible_collections.ringfleet.core.plugins.module_utils.transfer import data_server, ssh
 from ansible_collections.ringfleet.core.plugins.module_utils.transfer.ssh import SshTransfer
 
 from unit.module_utils.transfer.conftest import MOVE, TARGET
@@ -144,3 +145,62 @@ def test_a_file_is_copied_although_its_program_has_set_its_time_back(
     os.utime(rows, (1, 1))
     transfer.copy(TARGET, MOVE, number, path, since_ns)
     assert (tmp_path / "target" / there).read_text() == "row 2"
+
+
+def test_a_file_may_take_the_place_of_a_folder(
+    transfer: SshTransfer, source: Path, tmp_path: Path
+) -> None:
+    (source / "cache").mkdir()
+    (source / "cache" / "old").touch()
+    transfer.copy(TARGET, MOVE, 0, str(source))
+    shutil.rmtree(source / "cache")
+    (source / "cache").write_text("a file", encoding="utf-8")
+    transfer.copy(TARGET, MOVE, 0, str(source), 1)
+    assert (tmp_path / "target" / "cache").read_text() == "a file"
+
+
+def everything(folder: Path) -> dict[str, object]:
+    """{name: all that must be equal on both sides}."""
+    found: dict[str, object] = {}
+    for path in (folder, *folder.rglob("*")):
+        status = path.lstat()
+        found[str(path.relative_to(folder))] = (
+            (status.st_mode, status.st_uid, status.st_mtime_ns, status.st_nlink),
+            {name: os.getxattr(path, name) for name in os.listxattr(path)},
+            path.read_bytes() if path.is_file() else None,
+        )
+    return found
+
+
+LAST_CHANGES = {
+    "attribute of a file": lambda folder: os.setxattr(folder / "rows", "user.a", b"2"),
+    "attribute of a folder": lambda folder: os.setxattr(folder / "mail", "user.a", b"2"),
+    "attribute of the root": lambda folder: os.setxattr(folder, "user.a", b"2"),
+    "attribute removed": lambda folder: os.removexattr(folder / "mail/new/1", "user.a"),
+    "file deleted": lambda folder: (folder / "mail/new/1").unlink(),
+    "file renamed": lambda folder: (folder / "mail/new/1").rename(folder / "mail/1"),
+    "hard link": lambda folder: os.link(folder / "mail/new/1", folder / "linked"),
+    "folder renamed": lambda folder: (folder / "mail").rename(folder / "archive"),
+}
+
+
+@pytest.mark.parametrize("change", LAST_CHANGES)
+def test_the_last_copy_of_many_files_is_exact_and_reads_all_attributes_only_if_it_must(
+    transfer: SshTransfer, source: Path, monkeypatch: pytest.MonkeyPatch, change: str
+) -> None:
+    monkeypatch.setattr(ssh, "QUICK", 1)
+    (source / "mail/new").mkdir(parents=True)
+    (source / "mail/new/1").write_text("hello", encoding="utf-8")
+    for name in ("mail/new/1", "mail/new"):
+        os.setxattr(source / name, "user.a", b"1")
+    transfer.copy(TARGET, MOVE, 0, str(source))
+    since_ns = time.time_ns()
+    # The clock of file times is coarse.
+    time.sleep(0.02)
+    LAST_CHANGES[change](source)
+    commands, run = [], transfer._rsync
+    monkeypatch.setattr(transfer, "_rsync", lambda *args: commands.append(args[1]) or run(*args))
+    transfer.copy(TARGET, MOVE, 0, str(source), since_ns, is_last=True)
+    assert everything(source.parent / "target") == everything(source)
+    is_slow = any("--delete" in each and "--no-xattrs" not in each for each in commands)
+    assert is_slow == (change == "folder renamed")
