@@ -17,3 +17,5 @@ bugfixes:
   - moves and standby copies - a file is copied also if a program has changed it and set its time back.
   - failover - an application does not start with data that a job has changed while its volumes were filled.
   - moves - a container that mounts ``/var/lib/docker/volumes``, such as Portainer's agent, does not count as a user of each volume.
+  - moves - a file may take the place of a folder between two copies.
+  - moves - an application starts again on its old host if its data cannot be searched for changes.

@@ -39,7 +39,7 @@ def test_data_moves_there_and_back_and_the_old_data_is_put_aside(fleet):
 def test_changes_during_the_first_copy_are_not_lost(fleet):
     transfer, copied = fleet['h1'].transfer, []
 
-    def copy(*args, _copy=transfer.copy):
+    def copy(*args, _copy=transfer.copy, **_options):
         sent = _copy(*args)
         copied.append(states(fleet['h1'])['shop-db-1'])
         if copied[-1] == 'running':
@@ -142,7 +142,7 @@ def test_a_person_can_take_old_data_back(fleet):
 def test_an_incomplete_copy_is_deleted_when_the_source_has_confirmed_the_original(fleet):
     transfer = fleet['h1'].transfer
 
-    def copy(*args, _copy=transfer.copy):
+    def copy(*args, _copy=transfer.copy, **_options):
         _copy(*args)
         transfer.refuses = True
         return _copy(*args)

@@ -244,7 +244,7 @@ def test_a_workload_does_not_move_while_its_disk_is_not_mounted(fleet, during_th
             files.rename(VOLUME, '/unmounted')
 
     if during_the_move:
-        fleet['h1'].transfer.copy = lambda *args: unmount() or 0
+        fleet['h1'].transfer.copy = lambda *args, **options: unmount() or 0
     else:
         unmount()
     ident = fleet['h2'].call('move.ask', name='shop', target='h2')['id']
@@ -256,7 +256,7 @@ def test_a_workload_does_not_move_while_its_disk_is_not_mounted(fleet, during_th
 def test_a_failed_move_does_not_start_a_workload_without_its_disk(fleet):
     h1, copy = fleet['h1'], fleet['h1'].transfer.copy
 
-    def unmount_after_the_stop(*args):
+    def unmount_after_the_stop(*args, **_options):
         sent = copy(*args)
         h1.host_files.write(ROWS, 'row 2')
         if set(states(h1).values()) == {'exited'}:

@@ -49,7 +49,7 @@ def test_the_progress_of_all_data_is_recorded_every_five_seconds(ring, h1):
     move.set(source_note='')
     notes = []
 
-    def copy(_host, _move, _number, _path, _since_ns, progress):
+    def copy(_host, _move, _number, _path, _since_ns, progress, **_options):
         for pause_s, count in ((4.5, 100), (0.5, 400)):
             ring.time.pass_(pause_s)
             progress(count)
@@ -74,7 +74,7 @@ def test_the_writable_layer_is_copied_unless_another_version_runs_on_the_target(
 @pytest.mark.parametrize('is_during', [False, True], ids=['before the copy', 'during the copy'])
 def test_a_copy_fails_if_the_data_vanishes(ring, h1, is_during):
     plan = ring.run(data=True).ask().plan
-    h1.others.transfer.copy.side_effect = lambda *_args: h1.host_files.delete(VOLUME) or 0
+    h1.others.transfer.copy.side_effect = lambda *_args, **_kw: h1.host_files.delete(VOLUME) or 0
     if not is_during:
         h1.host_files.replace(posixpath.dirname(VOLUME), {})
         h1.host_files.write(VOLUME, 'on another disk')

@@ -111,13 +111,13 @@ def test_the_last_copy_takes_only_the_changes_unless_the_clock_was_set(ring, h1,
     ring.time.pass_(5)
     h1.clock.jump(jump_ms)
     move.source()
-    since_ns = move.record.source_times['copying data'] * 10 ** 6 if is_partial else 0
-    assert h1.others.transfer.copy.call_args_list[1:] == [call(ring.of('h2'), move.id, 0, ANY, since_ns, ANY)]
+    since_ns = (move.record.source_times['copying data'] + min(0, jump_ms)) * 10 ** 6
+    assert h1.others.transfer.copy.call_args_list[1:] == [call(ring.of('h2'), move.id, 0, ANY, since_ns, ANY, is_last=is_partial)]
 
 
 def test_data_that_was_not_copied_before_the_stop_is_copied_completely(ring, h1):
     move = ring.run(data=True).ask().until('stopped')
-    h1.others.transfer.copy.assert_called_once_with(ring.of('h2'), move.id, 0, ANY, 0, ANY)
+    h1.others.transfer.copy.assert_called_once_with(ring.of('h2'), move.id, 0, ANY, 0, ANY, is_last=False)
 
 
 @pytest.mark.parametrize('exclusive, stop', [(False, 'note_stop'), (True, 'stop')])
@@ -154,7 +154,7 @@ def start_and_stop(host):
     (lambda host: host.host_files.write(VOLUME, 'row 2'), 'the changes of /var/lib/docker/volumes/rows/_data to end')])
 def test_the_last_copy_is_repeated_if_the_data_may_have_changed_during_it(ring, h1, meanwhile, waits_for):
     move = ring.run(data=True).ask().until('created')
-    h1.others.transfer.copy.side_effect = lambda *_args: ring.time.pass_(1) or meanwhile(h1) or 0
+    h1.others.transfer.copy.side_effect = lambda *_args, **_kw: ring.time.pass_(1) or meanwhile(h1) or 0
     assert move.source() == Action(WAIT, waits_for)
     h1.others.transfer.copy.side_effect = None
     move.source()
@@ -177,7 +177,7 @@ def test_a_move_is_aborted_if_the_files_of_the_project_have_changed(ring, h1):
 
 def test_the_workload_is_started_again_if_the_ring_goes_out_of_reach_during_the_last_copy(ring, h1):
     move = ring.run(data=True).ask().until('created')
-    h1.others.transfer.copy.side_effect = lambda *_args: setattr(h1.store, 'read', Mock(side_effect=StoreUnavailable('out of reach'))) or 0
+    h1.others.transfer.copy.side_effect = lambda *_args, **_kw: setattr(h1.store, 'read', Mock(side_effect=StoreUnavailable('out of reach'))) or 0
     with pytest.raises(StoreUnavailable):
         move.source()
     assert (h1.states(), h1.policy(), h1.source.stops.moves) == ({'web': 'running'}, 'always', ())
