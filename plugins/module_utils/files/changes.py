@@ -16,6 +16,9 @@ from ..names import NOT_DATA
 QUICK = 50_000
 # What "find" prints for each entry.
 _MATCH, _OTHER = b'\1', b'\2'
+_NAMES = [word for name in NOT_DATA for word in ('-o', '-name', name)]
+# Arguments of "find", before its condition.
+SKIP_NOT_DATA = ('(', *_NAMES[1:], ')', '-prune', '-o')
 
 
 def has_changes(path: str, at_ns: int) -> bool:
@@ -45,10 +48,9 @@ def search(path: str, condition: list[str], most: int | None = None) -> bool | N
     :param most: return None if the first so many entries do not, and there are more.
     :raises FilesError: it cannot be read.
     """
-    ignored = [word for name in NOT_DATA for word in ('-name', name, '-o')]
     # The name of the folder itself does not matter.
     root = path + '/.' if os.path.isdir(path) else path
-    command = ['find', root, '-ignore_readdir_race', '(', *ignored[:-1], ')', '-prune', '-o']
+    command = ['find', root, '-ignore_readdir_race', *SKIP_NOT_DATA]
     command += ['(', *condition, ')', '-printf', r'\1', '-quit', '-o', '-printf', r'\2']
     # One pipe for both, so that many errors cannot block it. Their texts have no such bytes.
     with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as find:

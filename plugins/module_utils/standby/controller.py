@@ -164,7 +164,8 @@ class StandbyCopier:
                     self._send(backup, row.instance, {number: path for number, path in changed.items() if number not in snapshots}, since_ns,
                                parts.settings.standby_pause_s)
                 pause_ms = round((parts.clock.monotonic() - paused_at) * 1000)
-            self._send(backup, row.instance, snapshots, since_ns)
+            for number, snapshot in snapshots.items():
+                parts.transfer.copy(backup, row.instance, number, snapshot, since_ns, original=changed[number])
         self._filled.put(row.name, {**filled, slot: taken_at * 10 ** 6})
         # The data may have grown during the copy.
         size, lineage = parts.workloads.data.size(data, containers), parts.workloads.data.lineage(row.name, data_in(request), containers)

@@ -20,7 +20,7 @@ import time
 from urllib.parse import quote
 
 from ..errors import EngineError
-from ..files.changes import QUICK, find_time, has_changes, search
+from ..files.changes import QUICK, SKIP_NOT_DATA, find_time, has_changes, search
 from ..lib.ssh import USER, known_host, refusal, ssh_command
 from ..names import NOT_DATA
 from ..rpc import envelope
@@ -88,7 +88,7 @@ class SshTransfer:
             yield [*ssh_command(row, self._settings.ssh_key_file, known.name, '%s/ssh-%%C' % self._settings.state_dir),
                    '-o', 'ControlMaster=auto', '-o', 'ControlPersist=60']
 
-    def copy(self, row, move, number, path, since_ns=0, progress=lambda sent: None, limit_s=None, without=(), is_last=False):
+    def copy(self, row, move, number, path, since_ns=0, progress=lambda sent: None, limit_s=None, without=(), is_last=False, original=''):
         """Make a piece of data on the host of ``row`` equal to a folder or file of this host. Returns the number of bytes that were sent.
 
         :param number: that of the data in the creation request of the workload. :param since_ns: compare the content of files that have changed after
@@ -96,10 +96,12 @@ class SshTransfer:
         :param progress: called about every second with the number of bytes that this copy has processed so far.
         :param limit_s: longest duration in seconds, or None. :param without: rsync's patterns of names that are neither sent nor deleted.
         :param is_last: whether nothing writes any more, and the last copy began at ``since_ns`` by a clock that nobody has set since.
+        :param original: of which ``path`` is a snapshot. Only its times tell what has changed, because all files of a snapshot are new.
         :raises EngineError: with the first line that rsync printed.
         """
         # A symbolic link may lead to the data.
         path, ends_at = os.path.realpath(path), time.monotonic() + limit_s if limit_s is not None else None
+        original = os.path.realpath(original or path)
         with self._ssh(row) as ssh_command, tempfile.NamedTemporaryFile(dir=self._settings.state_dir) as modified:
             # The target writes into existing files, except in a folder with hard links or many files (transfer/data_server.py).
             command = ['rsync', *_OPTIONS, *('--exclude=%s' % each for each in without), '--inplace',
@@ -113,19 +115,18 @@ class SshTransfer:
                 return self._rsync(row, [*command, *options, source, target], progress, ends_at)
 
             if os.path.isfile(path):
-                return _sent(send(*['--ignore-times'] if since_ns and has_changes(path, since_ns - 1) else [], source=path))
+                return _sent(send(*['--ignore-times'] if since_ns and has_changes(original, since_ns - 1) else [], source=path))
             if since_ns:
-                _list_modified(path, since_ns, modified, ends_at)
-            if os.fstat(modified.fileno()).st_size:
-                _send_listed(send, modified.name, may_repeat=ends_at is None)
+                _list_modified(original, since_ns, modified, ends_at)
+            sent = _send_listed(send, modified.name) if os.fstat(modified.fileno()).st_size else 0
             if is_last and since_ns and search(path, ['-false'], QUICK) is None:
                 # ACLs and extended attributes take half of the time. Those that have changed were in the list, except for the folder itself.
                 statistics = send('--delete', '--no-acls', '--no-xattrs')
                 # What is in a renamed folder keeps its times, so it has just been created without them.
                 if _WRITTEN.findall(statistics) == [b'0', b'0']:
                     send('--exclude=*')
-                    return _sent(statistics)
-            return _sent(send('--delete'))
+                    return sent + _sent(statistics)
+            return sent + _sent(send('--delete'))
 
     def logs(self, row, name, lines):
         """The last lines of the logs of a workload on the host of ``row``. :raises EngineError: with the last line that ssh printed."""
@@ -237,17 +238,14 @@ class SshTransfer:
             raise EngineError('The SSH keys of the other hosts cannot be written: %s' % exc, 'Check the disk: df %s.' % self._folder) from exc
 
 
-def _send_listed(send, names, may_repeat):
-    """Compare the content of the files in a list. :param send: runs rsync with further options."""
+def _send_listed(send, names):
+    """Compare the content of the files in a list. Returns the number of bytes that were sent. :param send: runs rsync with further options."""
     options = ('--ignore-times', '--ignore-missing-args', '--from0', '--files-from=%s' % names)
     try:
-        send(*options)
+        return _sent(send(*options))
     except EngineError:
-        if not may_repeat:
-            raise
         # A file may have taken the place of a folder, which only a copy of everything can delete.
-        send('--delete')
-        send(*options)
+        return _sent(send('--delete')) + _sent(send(*options))
 
 
 def _sent(statistics):
@@ -273,8 +271,8 @@ def _list_modified(folder, at_ns, stream, ends_at):
     :raises EngineError: the folder cannot be read, or there was not enough time.
     """
     since = find_time(at_ns - 1)
-    with subprocess.Popen(['find', folder, '-mindepth', '1', '-ignore_readdir_race', '(', '-newermt', since, '-o', '-newerct', since, ')',
-                           '-printf', '%P\\0'],
+    with subprocess.Popen(['find', folder, '-mindepth', '1', '-ignore_readdir_race', *SKIP_NOT_DATA,
+                           '(', '-newermt', since, '-o', '-newerct', since, ')', '-printf', '%P\\0'],
                           stdin=subprocess.DEVNULL, stdout=stream, stderr=subprocess.PIPE) as find, _limited(find, ends_at):
         errors = find.stderr.read().decode('utf-8', 'replace')
     if find.returncode:

@@ -155,8 +155,35 @@ def test_a_file_may_take_the_place_of_a_folder(
     transfer.copy(TARGET, MOVE, 0, str(source))
     shutil.rmtree(source / "cache")
     (source / "cache").write_text("a file", encoding="utf-8")
-    transfer.copy(TARGET, MOVE, 0, str(source), 1)
+    transfer.copy(TARGET, MOVE, 0, str(source), 1, limit_s=30)
     assert (tmp_path / "target" / "cache").read_text() == "a file"
+
+
+def test_changed_files_count_as_sent_and_those_that_are_no_data_stay_behind(
+    transfer: SshTransfer, source: Path, tmp_path: Path
+) -> None:
+    (source / "rows").write_bytes(os.urandom(1 << 20))
+    (source / "lost+found").mkdir()
+    (source / "lost+found" / "#12").touch()
+    assert transfer.copy(TARGET, MOVE, 0, str(source), 1) > 1 << 20
+    assert [each.name for each in (tmp_path / "target").iterdir()] == ["rows"]
+
+
+def test_only_the_files_of_a_snapshot_are_read_whose_originals_have_changed(
+    transfer: SshTransfer, source: Path, tmp_path: Path
+) -> None:
+    (source / "still").write_text("old", encoding="utf-8")
+    os.utime(source / "rows", (1, 1))
+    transfer.copy(TARGET, MOVE, 0, str(source))
+    before, since_ns = (tmp_path / "target" / "still").stat().st_ctime_ns, time.time_ns()
+    # The clock of file times is coarse.
+    time.sleep(0.02)
+    (source / "rows").write_text("row 2", encoding="utf-8")
+    os.utime(source / "rows", (1, 1))
+    snapshot = shutil.copytree(source, tmp_path / "snapshot")
+    transfer.copy(TARGET, MOVE, 0, str(snapshot), since_ns, original=str(source))
+    assert (tmp_path / "target" / "rows").read_text() == "row 2"
+    assert (tmp_path / "target" / "still").stat().st_ctime_ns == before
 
 
 def everything(folder: Path) -> dict[str, object]:
