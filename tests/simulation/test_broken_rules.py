@@ -214,14 +214,14 @@ def start_before_the_commit(patch):
 def stop_without_the_last_copy(patch):
     """The source copies the data only while the workload runs."""
     copy = DataCopier.copy
-    patch.setattr(DataCopier, 'copy', lambda self, plan, data, since_ns=0, is_last=False: 0 if since_ns else copy(self, plan, data))
+    patch.setattr(DataCopier, 'copy', lambda self, plan, data, since_ns=0, is_last=False, **_kw: 0 if since_ns else copy(self, plan, data))
 
 
 def old_data_that_is_not_put_aside(patch):
     """The old data stays where it was, and a workload that returns uses it."""
     patch.setattr(LocalData, 'put_aside', lambda self, ident: None)
     patch.setattr(LocalData, 'conflicts', lambda self, data: [])
-    patch.setattr(DataCopier, 'copy', lambda self, plan, data, since_ns=0, is_last=False: 0)
+    patch.setattr(DataCopier, 'copy', lambda self, plan, data, since_ns=0, is_last=False, **_kw: 0)
 
 
 def empty_volume_after_a_lost_disk(patch):
