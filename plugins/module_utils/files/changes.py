@@ -27,8 +27,13 @@ def has_changes(path: str, at_ns: int) -> bool:
     :param at_ns: nanoseconds since the epoch.
     :raises FilesError: it cannot be read.
     """
+    return bool(search(path, changed_after(at_ns)))
+
+
+def changed_after(at_ns: int) -> list[str]:
+    """The condition of "find" for what has changed after a time, in nanoseconds since the epoch."""
     since = find_time(at_ns)
-    return bool(search(path, ['-newermt', since, '-o', '-newerct', since]))
+    return ['-newermt', since, '-o', '-newerct', since]
 
 
 def changed_here_since(path: str, at_ns: int, most: int | None = None) -> bool:

@@ -20,7 +20,7 @@ import time
 from urllib.parse import quote
 
 from ..errors import EngineError
-from ..files.changes import QUICK, SKIP_NOT_DATA, find_time, has_changes, search
+from ..files.changes import QUICK, SKIP_NOT_DATA, changed_after, has_changes, search
 from ..lib.ssh import USER, known_host, refusal, ssh_command
 from ..names import NOT_DATA
 from ..rpc import envelope
@@ -270,9 +270,7 @@ def _list_modified(folder, at_ns, stream, ends_at):
 
     :raises EngineError: the folder cannot be read, or there was not enough time.
     """
-    since = find_time(at_ns - 1)
-    with subprocess.Popen(['find', folder, '-mindepth', '1', '-ignore_readdir_race', *SKIP_NOT_DATA,
-                           '(', '-newermt', since, '-o', '-newerct', since, ')', '-printf', '%P\\0'],
+    with subprocess.Popen(['find', folder, '-mindepth', '1', '-ignore_readdir_race', *SKIP_NOT_DATA, '(', *changed_after(at_ns - 1), ')', '-printf', '%P\\0'],
                           stdin=subprocess.DEVNULL, stdout=stream, stderr=subprocess.PIPE) as find, _limited(find, ends_at):
         errors = find.stderr.read().decode('utf-8', 'replace')
     if find.returncode:
