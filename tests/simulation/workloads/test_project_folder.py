@@ -11,6 +11,7 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
 from ansible_collections.ringfleet.core.plugins.module_utils.files.databases import SQLITE
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.data import project_folder
+from ansible_collections.ringfleet.core.plugins.module_utils.standby import controller as standby
 from simulator.fixtures.exclusive import power_off
 from simulator.fixtures.images import fleet_with_image
 from simulator.fixtures.project import FOLDER, up
@@ -155,6 +156,13 @@ def _copied(fleet: Fleet) -> None:
 def test_data_is_copied_even_if_its_project_folder_cannot_be(fleet: Fleet) -> None:
     _refuse_large_folders(fleet["h1"])
     _copied(fleet)
+
+
+@pytest.mark.parametrize(("name", "value"), [("LARGEST_PROJECT", 1 << 20), ("_PROJECTS_SINCE", "99.0.0")])
+def test_backups_get_no_project_folder_that_is_too_large_or_new_to_them(fleet: Fleet, name: str, value: object, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(standby, name, value)
+    _copied(fleet)
+    assert not [path for host in ("h2", "h3") for path in fleet[host].host_files.content if path.endswith("/film")]
 
 
 @pytest.mark.parametrize("there", [{}, {"assets/other film": "y"}])

@@ -71,6 +71,14 @@ def test_the_writable_layer_is_copied_unless_another_version_runs_on_the_target(
     assert [each.args[3:5] for each in h1.others.transfer.copy.mock_calls] == [(path, 0) for path in paths]
 
 
+def test_the_last_copy_compares_all_that_looks_unchanged_but_an_empty_writable_layer(ring, h1):
+    plan = ring.run(data=True).ask().plan
+    h1.engine.boxes[plan.instance]['GraphDriver'] = {'Name': 'overlay2', 'Data': {'UpperDir': '/layer'}}
+    ring.time.pass_(60)
+    DataCopier(h1.parts).copy(plan, request_of(h1, plan), since_ns=h1.parts.clock.wall() * 10 ** 6, is_last=True)
+    assert [each.args[3] for each in h1.others.transfer.copy.mock_calls] == [posixpath.dirname(VOLUME)]
+
+
 @pytest.mark.parametrize('is_during', [False, True], ids=['before the copy', 'during the copy'])
 def test_a_copy_fails_if_the_data_vanishes(ring, h1, is_during):
     plan = ring.run(data=True).ask().plan

@@ -4,6 +4,10 @@
 """The command that other hosts may run with their SSH key. test_copying_data.py copies data with it."""
 from __future__ import annotations
 
+import os
+import subprocess
+import sys
+
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.transfer.forced_command import main
 
@@ -21,3 +25,10 @@ def test_an_image_is_written_into_one_file(tmp_path):
         assert main(str(tmp_path), 'h1', 'image 0123456789ab-cdef', stream) == 0
     with open(__file__, 'rb') as stream:
         assert (tmp_path / 'incoming' / '0123456789ab-cdef.tar').read_bytes() == stream.read()
+
+
+def test_sshd_passes_the_folder_first_and_the_command_in_a_variable(tmp_path):
+    (tmp_path / 'incoming').mkdir()
+    subprocess.run([sys.executable, sys.modules[main.__module__].__file__, str(tmp_path), 'h1'], input=b'layers', check=True,
+                   env={**os.environ, 'SSH_ORIGINAL_COMMAND': 'image 0123456789ab-cdef'})
+    assert (tmp_path / 'incoming' / '0123456789ab-cdef.tar').read_bytes() == b'layers'
