@@ -10,7 +10,7 @@ import json
 
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.create_request import PREDEFINED_NETWORKS
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.interface import Change, Engine, Event, Summary
-from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, NoSuchContainer, NoSuchImage, NoSuchNetwork
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, NoSuchContainer, NoSuchNetwork
 from ansible_collections.ringfleet.core.plugins.module_utils.mesh.routes import published
 from ansible_collections.ringfleet.core.plugins.module_utils.names import LABEL_HELPER, LABEL_MOVE, UP
 
@@ -142,15 +142,14 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
     # -- the engine -------------------------------------------------------------------------------------------------
 
     def _make(self, name, config, host_config, networks=None):
-        if config['Image'] not in self.images:
-            raise NoSuchImage('No such image: %s' % config['Image'])
+        image = self.image(config['Image'])
         if any(box['Name'] == '/' + name for box in self.boxes.values()):
             raise EngineError('Conflict. The container name "/%s" is already in use' % name)
         self.created += 1
         ident = id_of('%s %s %d' % (self.host, name, self.created))
         config = dict({'Hostname': ident[:12], 'Cmd': None, 'Entrypoint': None}, **copy.deepcopy(config))
         self.boxes[ident] = {
-            'Id': ident, 'Created': CREATED, 'Name': '/' + name, 'Image': self.images[config['Image']]['Id'], 'Config': config,
+            'Id': ident, 'Created': CREATED, 'Name': '/' + name, 'Image': image['Id'], 'Config': config,
             'HostConfig': copy.deepcopy(host_config), 'Mounts': self.mounts_of(ident, config, host_config), 'RestartCount': 0, 'SizeRw': 0,
             'NetworkSettings': {'Networks': copy.deepcopy(networks or {}), 'Ports': {}},
             'State': {'Status': 'created', 'Pid': 0, 'StartedAt': _NEVER, 'FinishedAt': _NEVER, 'ExitCode': 0}, 'since': None, 'log': [],

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from contextlib import AbstractContextManager, nullcontext
+from dataclasses import replace
 
 from ansible_collections.ringfleet.core.plugins.module_utils.shared_networks.way import Rules
 
@@ -33,4 +34,4 @@ class FakeNamespaces:
     def apply(self, pid: int, rules: Rules, port: int, address: str) -> None:
         """Like shared_networks.namespaces.Namespaces."""
         assert pid and port and address
-        self.rules[pid] = rules
+        self.rules[pid] = replace(rules, ip=rules.ip or self.rules.get(pid, rules).ip)

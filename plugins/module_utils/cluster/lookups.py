@@ -49,7 +49,7 @@ def rows_of(core, name):
 
 def reasons_of(core, row):
     """Why a workload cannot move, as reported by its owner."""
-    return all_reasons(core, row.owner, core.store.loads(row.owner) if row.owner else ()).get(row.name, ())
+    return all_reasons(core, row.owner, core.store.loads(row.owner) if row.owner not in ('', core.settings.host) else ()).get(row.name, ())
 
 
 def all_reasons(core, owner, reports):

@@ -109,11 +109,11 @@ class DockerEngine(Engine):
         return [each for each in self._listed() if LABEL_HELPER not in each.labels]
 
     def helpers(self):
-        return [each for each in self._listed() if LABEL_HELPER in each.labels]
+        return self._list(label=LABEL_HELPER)
 
-    def _list(self):
+    def _list(self, **filters):
         with _translated():
-            found = self._loop_client.containers(all=True)
+            found = self._loop_client.containers(all=True, filters=filters)
         return [summary_of(each) for each in found]
 
     def inspect(self, ref):

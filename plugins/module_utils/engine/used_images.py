@@ -39,6 +39,16 @@ class UsedImages:
             pass
         return self._seen.get(ident, {})
 
+    def id_of(self, name: str) -> str:
+        """The id of an image. :raises NoSuchImage: the engine has none of this name."""
+        found = self._engine.image(name)
+        self._seen[found['Id']] = found
+        return str(found['Id'])
+
+    def remembered(self, container: dict[str, Any]) -> dict[str, Any]:
+        """Like ``known``, but its tags may be outdated. With containerd, each request is slow."""
+        return self._seen.get(container['Image']) or self.known(container)
+
     def forgotten(self, containers: list[dict[str, Any]]) -> str:
         """The names of the images that containers use and the engine has forgotten, or ''."""
         names = {each['Config']['Image'] for each in containers if not self._has(each)}

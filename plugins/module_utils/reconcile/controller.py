@@ -316,5 +316,5 @@ class Reconciler:
     def pending(self):
         """Whether a pass is needed, because something that waited is due."""
         now = self._clock.monotonic()
-        refused = self._refused_until is not None and self._refused_until <= now
-        return refused or self._pending_removals.pending() or any(due <= now for due in self._created.values())
+        is_due = any(due is not None and due <= now for due in (self._refused_until, *self._created.values()))
+        return is_due or self._pending_removals.pending() or self._inspector.is_due(self.last_run_at or 0.0)

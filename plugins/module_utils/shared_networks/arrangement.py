@@ -98,7 +98,10 @@ class Arrangement:
         if before != rules:
             # Finding the flows is slow, because the kernel searches those of all namespaces.
             is_same = before is not None and before.redirects == rules.redirects
-            self._apply(key[1], replace(rules, redirects='') if is_same else rules)
+            # A tunnel may be created again, and then needs its routes.
+            has_routes = before is not None and before.ip == rules.ip and not rules.tunnel
+            self._apply(key[1], replace(rules, redirects='' if is_same else rules.redirects,
+                                        ip='' if has_routes else rules.ip))
             self._applied[key] = rules
         return key
 
@@ -137,10 +140,13 @@ class Arrangement:
 
     def _start(self, request: dict[str, Any]) -> Any:
         try:
-            ident = self._engine.create(request, '', _NO_RESTART)
+            image = self._engine.image(request['config']['Image'])
         except NoSuchImage:
             self._engine.load(io.BytesIO(archive(architecture_of(self._engine))))
-            ident = self._engine.create(request, '', _NO_RESTART)
+            image = self._engine.image(request['config']['Image'])
+        # With the name of the image, Docker would look it up again in each listing of containers.
+        config = dict(request['config'], Image=image['Id'])
+        ident = self._engine.create(dict(request, config=config), '', _NO_RESTART)
         self._engine.start(ident)
         return self._engine.inspect(ident)
 

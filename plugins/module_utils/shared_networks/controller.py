@@ -36,6 +36,8 @@ _NOTICED_S = 2.5
 _CLOSED_S = 15.0
 # Just after a move, the new copy may not listen yet. Clients repeat refused connections meanwhile.
 _START_S = 15.0
+# For this time after the start of a replica, helpers that no request needs are left as they are.
+_POSTPONED_S = 3.0
 # An application that has not failed over after this time waits for its data. Connections then fail.
 _FAILOVER_S = 60.0
 
@@ -59,6 +61,7 @@ class SharedNetworks:
         # {container that is about to stop: until when it takes no new connections}
         self._closed: dict[str, float] = {}
         self._starting: set[str] = set()
+        self._postponed_until = 0.0
         self._view: Any = None
         self._seen: tuple[Any, ...] = ()
         self._due = 0.0
@@ -93,7 +96,7 @@ class SharedNetworks:
         # The view is a new one whenever workloads or containers have changed.
         view, seen = core.reconciler.view, ([row.address for row in core.members.hosts()], {
             host: each.number for host, each in self._books.others().items()}, self._down(),
-            self.traffic)
+            self.traffic, now < self._postponed_until)
         if view is not self._view or seen != self._seen or now >= self._due:
             with self._lock:
                 self._due = now + (_SOON_S if self._change() else _AGAIN_S)
@@ -115,6 +118,7 @@ class SharedNetworks:
         try:
             yield lambda: None
         finally:
+            self._postponed_until = self._core.clock.monotonic() + _POSTPONED_S
             self._starting.discard(application)
         self.arrive(application)
 
@@ -198,14 +202,18 @@ class SharedNetworks:
             host, books, lambda name: rows[name].owner if name in rows else '',
             {*before, *(each.key for each in mine.endpoints if each.application in traffic)})
         now = core.clock.monotonic()
+        is_early = now < self._postponed_until
+        if is_early:
+            found = [each for each in found
+                     if each.endpoint.key in before or not each.endpoint.is_only_client]
         self._closed = {name: until for name, until in self._closed.items() if now < until}
         moving = {each.application for each in (*mine.endpoints, *(one.endpoint for one in found))
                   if self._is_moving(rows.get(each.application))}
         layout = Layout(host, fleet_range, books, containers, self._closed, moving,
                         frozenset(self._down()), traffic)
-        self._memory.replace({
-            each.endpoint.key: layout.known(each, before.get(each.endpoint.key, Known()))
-            for each in found})
+        known = {each.endpoint.key: layout.known(each, before.get(each.endpoint.key, Known()))
+                 for each in found}
+        self._memory.replace(known if is_early else {key: known[key].trimmed() for key in known})
         try:
             is_cut = self._arrange(layout, found)
             self._problem = ''

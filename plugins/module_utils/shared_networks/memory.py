@@ -29,8 +29,12 @@ class Known:
         """The same after a look at the container. :param address: '' if it does not run here."""
         found = self.addresses
         if address and address not in found:
-            found = (*found[:1], *(*found[1:], address)[-_RECENT:])
+            found = (*found, address)
         return Known(found, max(ambassadors, self.ambassadors))
+
+    def trimmed(self) -> Known:
+        """The same without the addresses that no client remembers any more."""
+        return Known((*self.addresses[:1], *self.addresses[1:][-_RECENT:]), self.ambassadors)
 
 
 class Memory:

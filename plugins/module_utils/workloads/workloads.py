@@ -235,14 +235,14 @@ class Workloads:
         config = request['config']
         if LABEL_IMAGE not in config['Labels']:
             return request
-        labels = dict(config['Labels'], **{LABEL_IMAGE: self._engine.image(config['Image'])['Id']})
+        labels = dict(config['Labels'], **{LABEL_IMAGE: self.used_images.id_of(config['Image'])})
         return dict(request, config=dict(config, Labels=labels))
 
     def _differences(self, request, ident, idents):
         """Names of the options in which a new container differs from its request."""
         made = self._engine.inspect(ident)
         names = {ident: name for name, ident in idents.items()}
-        return differences(request, request_of(made, self._engine.image(made['Image']), names), _MAY_DIFFER)
+        return differences(request, request_of(made, self.used_images.remembered(made), names), _MAY_DIFFER)
 
     def start(self, ref, idle=()):
         """Start all containers that do not run, in order, except those named in ``idle``."""

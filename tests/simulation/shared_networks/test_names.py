@@ -179,8 +179,11 @@ def test_a_replica_starts_before_its_helpers_only_if_it_cannot_need_them(fleet, 
     engine, start, started = fleet["h2"].engine, fleet["h2"].engine.start, []
     monkeypatch.setattr(engine, "start", lambda ident: (started.append(engine.inspect(ident)["Name"]), start(ident)))
     fleet["h3"].call("replicas.scale", name="wiki", replicas="2")
-    fleet.run(20)
     made = ["/ringfleet-gateway.proxy", "/ringfleet.other.proxy"]
+    fleet.run_until(lambda: "/wiki" in started)
+    fleet.run(2)
+    assert started == ([*made, "/wiki"] if waits else ["/wiki", made[0]])
+    fleet.run(3)
     assert started == ([*made, "/wiki"] if waits else ["/wiki", *made])
 
 
