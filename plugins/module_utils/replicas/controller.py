@@ -20,6 +20,7 @@ from .coordinator import Coordinator
 from .local.agent import Agent
 from .placement import Hosts, coordinator
 from .replica_set import HEALTHY, ReplicaSet
+from .rollout import first_to_deploy
 from .sets import Sets
 
 _BUSY_S, _IDLE_S, _CALM_S = 0.2, 1.0, 5.0
@@ -144,7 +145,8 @@ class Replicas:
         each.seen, each.due = (before.revision, hosts, self._view), core.clock.monotonic() + _CALM_S
         self._route()
         try:
-            is_busy = not core.engine_watch.silent_s() and each.agent.run(hosts)
+            is_busy = not core.engine_watch.silent_s() and each.agent.run(
+                hosts, partial(each.coordinator.placed, hosts=hosts))
         finally:
             each.coordinator.run(hosts)
         each.error = ''
@@ -180,6 +182,17 @@ class Replicas:
         return is_replica(workload) and any(
             each.state == HEALTHY and host not in leaving and replica_name(name, host) != workload
             for host, each in self.sets.known.get(name, ReplicaSet()).replicas.items())
+
+    def for_command(self, found: ReplicaSet, for_update: bool) -> list[str]:
+        """The hosts with containers of a set, the best one for a command of Compose first.
+
+        :param for_update: whether that is the host on which the next update begins.
+        """
+        here, alive = self._core.host, self.hosts().alive
+        first = first_to_deploy(found, alive, here) if for_update else ''
+        return [host for *_order, host in sorted(
+            (host != first, host not in alive, each.state != HEALTHY, host != here, host)
+            for host, each in found.replicas.items() if each.containers)]
 
     def blocker(self, workload: str) -> tuple[str, str]:
         """(reason, remedy) while the replica of this host delays its drain."""

@@ -13,8 +13,9 @@ from ..lib.fingerprint import without_figures
 from ..locks.lock import released
 from ..model import WorkloadRow
 from ..names import application_of, replica_name
+from ..notation import ALL
 from ..scheduler import select_host
-from ..scheduler.constraints import parse_rules
+from ..scheduler.constraints import parse_rules, unmet_requirements
 from ..scheduler.host_view import Need
 from . import placement
 from .placement import Hosts
@@ -44,10 +45,14 @@ class Coordinator:
         self._release_lost(found, hosts)
         if not found.version:
             return
-        pruned = placement.pruned(found, hosts)
-        after = placement.filled(pruned, hosts, self._candidates(pruned, hosts))
+        after = self.placed(found, hosts)
         if _bare(after) != _bare(found):
             self._sets.change(self._name, lambda now: after if now == found else now)
+
+    def placed(self, found: ReplicaSet, hosts: Hosts) -> ReplicaSet:
+        """A set with a version, after its replicas were placed. Raises as the store does."""
+        pruned = placement.pruned(found, hosts)
+        return placement.filled(pruned, hosts, self._candidates(pruned, hosts))
 
     def _release_lost(self, found: ReplicaSet, hosts: Hosts) -> None:
         core = self._core
@@ -75,10 +80,15 @@ class Coordinator:
         if not placement.missing(found, hosts) or hosts.normal <= found.replicas.keys():
             return {}
         spec = kept(core.store, core.key, self._name, found.proven or found.version)
-        report = core.load.report(replica_name(self._name, core.host))
+        report = core.load.report(replica_name(self._name, core.host)) or core.load.report(
+            self._name)
         need = Need(self._name, '', 0.0, report.memory_used if report else 0,
                     parse_rules(spec.labels))
-        choice = select_host.plan(need, core.scheduler.views(''), core.config.weights())
+        views = core.scheduler.views('')
+        if found.wanted == ALL:
+            views = [each for each in views
+                     if not unmet_requirements(need.rules, each.facts or {}, each.workloads)]
+        choice = select_host.plan(need, views, core.config.weights())
         waiting = {host: found.refused[host] for host, since in self._refused.items()
                    if now - since < _AGAIN_S}
         self._refused = {host: self._refused[host] for host in waiting}

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, replace
 
 from ..notation import ALL
-from .replica_set import HEALTHY, REFUSED, UNHEALTHY, WITHDRAWN, ReplicaSet
+from .replica_set import HEALTHY, REFUSED, STOPPED, UNHEALTHY, WITHDRAWN, ReplicaSet
 
 _SHOWN = 5
 
@@ -35,6 +35,9 @@ def coordinator(found: ReplicaSet, hosts: Hosts) -> str:
 
 def pruned(found: ReplicaSet, hosts: Hosts) -> ReplicaSet:
     """The set without lost and refused replicas. Surplus replicas are marked as leaving."""
+    states = {each.state for each in found.replicas.values()} - {WITHDRAWN}
+    is_stopped = states == {STOPPED} if states else found.is_stopped
+    found = replace(found, is_stopped=is_stopped and found.is_placed)
     for host, each in found.replicas.items():
         if each.state == REFUSED:
             found = replace(found, refused={**found.refused, host: each.reason})
@@ -55,6 +58,8 @@ def pruned(found: ReplicaSet, hosts: Hosts) -> ReplicaSet:
 
 def missing(found: ReplicaSet, hosts: Hosts) -> int:
     """How many more replicas a pruned set wants."""
+    if found.is_stopped:
+        return 0
     if found.wanted == ALL:
         return len(hosts.normal.difference(found.replicas))
     return found.wanted - sum(not each.leaves for each in found.replicas.values())
@@ -63,15 +68,14 @@ def missing(found: ReplicaSet, hosts: Hosts) -> int:
 def filled(found: ReplicaSet, hosts: Hosts, candidates: Mapping[str, str]) -> ReplicaSet:
     """A pruned set with new replicas.
 
-    :param candidates: {host: why it cannot have one now, or ''}, the best host first.
+    :param candidates: {host: why it cannot have one now, or ''}, the best host first. With
+        "all", without the hosts that placement labels exclude.
     """
     free = {host: why for host, why in candidates.items()
             if host in hosts.normal and host not in found.replicas}
     for host in [host for host, why in free.items() if not why][:missing(found, hosts)]:
         found = found.planned(host)
-    # With "all", placement labels choose the hosts.
-    reasons = ['%s: %s' % (host, why) for host, why in sorted(free.items())
-               if why and (found.wanted != ALL or host in found.refused)]
+    reasons = ['%s: %s' % (host, why) for host, why in sorted(free.items()) if why]
     if not reasons and found.wanted != ALL:
         reasons = ['every available host has one. Add a host, or ask for fewer']
     shortage = '; '.join(reasons[:_SHOWN]) if missing(found, hosts) else ''

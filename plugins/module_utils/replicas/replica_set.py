@@ -61,6 +61,7 @@ class ReplicaSet(FromDict):
     are fewer than wanted. ``is_placed``: whether the coordinator has seen the last change of a
     user. ``held``: the host on whose replica the command ``held_by`` works, which counts
     ``renewals`` while it lives. ``ended_by``: the last such command, if it has ended its hold.
+    ``is_stopped``: a user has stopped all replicas, also those that have been lost since.
     """
 
     revision: int = 0
@@ -76,6 +77,7 @@ class ReplicaSet(FromDict):
     held_by: str = ''
     renewals: int = 0
     ended_by: str = ''
+    is_stopped: bool = False
 
     @classmethod
     def from_dict(cls, data: dict[str, Any]) -> ReplicaSet:

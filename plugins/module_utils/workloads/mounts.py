@@ -9,8 +9,8 @@ import re
 from dataclasses import dataclass, field
 
 from ..engine.create_request import labels_of, name_of
-from ..notation import word
-from ..names import LABEL_DOCKER, LABEL_VOLUMES
+from ..notation import ALL, replica_count, word
+from ..names import LABEL_DOCKER, LABEL_REPLICAS, LABEL_VOLUMES
 from .data import VOLUME, Data
 from .host_files import FILE, FOLDER, LIMIT, MISSING, SPECIAL, is_below
 
@@ -18,6 +18,8 @@ from .host_files import FILE, FOLDER, LIMIT, MISSING, SPECIAL, is_below
 _OF_THE_HOST = ('/etc/localtime', '/etc/timezone', '/proc', '/sys', '/dev', '/run', '/var/run', '/lib/modules')
 WIDE = frozenset(('/', '/bin', '/boot', '/etc', '/home', '/lib', '/media', '/mnt', '/opt', '/root', '/sbin', '/srv', '/tmp', '/usr', '/var', '/var/lib',
                   '/var/lib/docker', '/var/lib/docker/volumes', '/var/log'))
+# What monitoring agents read of each host, besides the wide folders.
+_WATCHED = ('/var/log', '/var/lib/docker/containers', '/etc/machine-id', '/etc/hostname', '/etc/os-release', '/etc/passwd', '/etc/group')
 _ENGINE_SOCKET = 'docker.sock'
 _COMPOSE = 'com.docker.compose.project.'
 # Docker names anonymous volumes so.
@@ -52,6 +54,7 @@ def sort_mounts(containers, host_files, volume, may_be_data):
     :param may_be_data: as workloads.written.Written.is_data.
     """
     files, of_the_host, shared, data, reasons = set(), {}, set(), {}, []
+    is_agent = any(replica_count(labels_of(each).get(LABEL_REPLICAS, '')) == ALL for each in containers)
     for each in containers:
         for mount in each.get('Mounts') or ():
             mount, storage = _resolved(mount, volume, host_files)
@@ -66,6 +69,8 @@ def sort_mounts(containers, host_files, volume, may_be_data):
             elif mount.get('Type') == 'bind' and posixpath.basename(path) == _ENGINE_SOCKET and word(labels_of(each).get(LABEL_DOCKER, '')) != _ANY:
                 reasons.append('it controls the Docker engine of its host through %s' % path)
             elif mount.get('Type') == 'bind' and (is_below(path, _OF_THE_HOST) or host_files.kind(path) == SPECIAL):
+                of_the_host[path] = ''
+            elif mount.get('Type') == 'bind' and is_agent and not mount.get('RW') and (path in WIDE or is_below(path, _WATCHED)):
                 of_the_host[path] = ''
             elif mount.get('Type') == 'bind':
                 reason = _reason_against(path, host_files)

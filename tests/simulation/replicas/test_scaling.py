@@ -51,6 +51,14 @@ def test_the_first_container_and_its_port_go_on_through_scaling_up_and_down():
     fleet.run_until(lambda: healthy(fleet), 30)
 
 
+def test_the_first_container_stays_whatever_its_host_is_called():
+    fleet = Fleet()
+    first = deploy(fleet["h3"], label="3")
+    settle(fleet)
+    scale(fleet, 1)
+    assert [each["Id"] for host in fleet.hosts.values() for each in boxes(host)] == [first]
+
+
 def test_scaling_up_can_follow_scaling_down_at_once():
     fleet = fleet_with_replicas()
     fleet["h2"].call("replicas.scale", name="shop", replicas="1")
@@ -95,6 +103,41 @@ def test_all_includes_new_hosts_and_follows_placement_labels():
     fleet.hosts["h4"] = SimulatedHost(fleet, "h4", 4)
     fleet.run(30)
     assert (sorted(healthy(fleet)), problems(fleet)) == (["h1", "h2", "h4"], "")
+
+
+def test_with_all_a_host_without_room_is_reported():
+    fleet = Fleet()
+    fleet["h3"].cgroups.host_mib = 1 << 20
+    deploy(fleet["h1"], labels={"simulator.memory": str(1 << 26)})
+    fleet.run(30)
+    assert "h3: it needs 64 MiB of memory" in scale(fleet, "all")["shortage"]
+
+
+@pytest.mark.parametrize(("label", "mode", "count"), [("all", "ro", 3), ("all", "rw", 1), ("3", "ro", 1)])
+def test_an_agent_on_every_host_reads_the_files_of_its_own_host(label, mode, count):
+    fleet = Fleet()
+    for name, host in fleet.hosts.items():
+        host.host_files.write("/var/log/syslog", name)
+        host.host_files.write("/etc/machine-id", name)
+    deploy(fleet["h1"], label=label, Binds=[f"/var/log:/var/log:{mode}", "/etc/machine-id:/etc/machine-id:ro"])
+    fleet.run(30)
+    assert len(healthy(fleet)) == count
+    assert [host.host_files.content["/etc/machine-id"] for host in fleet.hosts.values()] == list(fleet.hosts)
+
+
+def test_a_stopped_application_stays_stopped_when_its_hosts_fail():
+    fleet = fleet_with_replicas(5, label="2")
+    stopped = sorted(healthy(fleet))
+    for host in stopped:
+        fleet[host].engine.stop("shop", 1)
+    fleet.run(30)
+    for host in stopped:
+        power_off(fleet[host])
+        fleet.run(40)
+        assert healthy(fleet) == {}
+        power_on(fleet[host])
+        fleet.run(40)
+    assert scale(fleet, 3)["healthy"] == 3
 
 
 def test_too_few_hosts_are_reported_and_a_refusal_ends_with_its_cause():

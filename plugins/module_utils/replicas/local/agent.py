@@ -70,16 +70,17 @@ class Agent:
         self._again_at = 0.0
         self.state = ''
 
-    def run(self, hosts: Hosts) -> bool:
+    def run(self, hosts: Hosts, place: Callable[[ReplicaSet], ReplicaSet]) -> bool:
         """Take the next step. Returns whether to look again at once.
 
+        :param place: as Coordinator.placed.
         :raises RingfleetError: the step failed, or an ordinary workload cannot have replicas.
         """
         found, workload = self._sets.known[self._name], self._containers.find()
         own = found.replicas.get(self._core.host)
         row = self._core.reconciler.view.rows.get(self._containers.replica_name)
         if workload is not None and workload.name == self._name:
-            self._convert(workload, own)
+            self._convert(workload, own, place)
         elif _is_released(workload, row):
             self._sets.change(self._name, self._released)
             self._containers.give_up(workload)
@@ -87,7 +88,7 @@ class Agent:
             if self._name in self._core.workloads.replicated or row is not None and row.owner:
                 self._remove_leftover(workload)
         elif own.state in (PLANNED, WITHDRAWN):
-            self._replace(found, own, workload)
+            self._replace(found, own, workload, row)
             return True
         elif found.held == self._core.host:
             self._hold(found, own, workload)
@@ -126,13 +127,14 @@ class Agent:
             return STARTING
         return state
 
-    def _convert(self, workload: Any, own: Replica | None) -> None:
+    def _convert(self, workload: Any, own: Replica | None,
+                 place: Callable[[ReplicaSet], ReplicaSet]) -> None:
         if own is not None and own.state == PLANNED:
             self._set(own, state=REFUSED, reason='it has other containers of this name')
         # It has answered all requests so far, unless there are other replicas.
         before = STARTING if self._sets.known[self._name].replicas else HEALTHY
         conversion.convert(self._core, self._sets, workload, Replica(
-            self._look(workload, before), ports=self._containers.ports(workload)))
+            self._look(workload, before), ports=self._containers.ports(workload)), place)
 
     def _released(self, now: ReplicaSet) -> ReplicaSet:
         after = now.without(self._core.host)
@@ -153,7 +155,7 @@ class Agent:
         core.workloads.replicated.discard(self._name)
         core.look_again()
 
-    def _replace(self, found: ReplicaSet, own: Replica, workload: Any) -> None:
+    def _replace(self, found: ReplicaSet, own: Replica, workload: Any, row: Any) -> None:
         """Remove the old containers, and start new ones unless the replica leaves."""
         containers, host, self.state = self._containers, self._core.host, ''
         self._route()
@@ -165,7 +167,8 @@ class Agent:
             if not containers.is_made_for(workload, own):
                 if not self._is_prepared(found, own.version):
                     return
-                containers.remove(workload, own.state == PLANNED)
+                if own.state != PLANNED or workload or row and row.instance:
+                    containers.remove(workload, own.state == PLANNED)
                 workload = None
             has_started, reason = containers.start(workload, own), ''
             if not has_started and self._look(containers.find(), STARTING) != UNHEALTHY:

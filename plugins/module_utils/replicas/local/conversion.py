@@ -9,6 +9,7 @@ its row over (reconcile/renames.py).
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
@@ -31,10 +32,12 @@ def is_last(found: ReplicaSet, host: str) -> bool:
         found.replicas[host].state in SETTLED)
 
 
-def convert(core: Any, sets: Sets, workload: Any, replica: Replica) -> None:
+def convert(core: Any, sets: Sets, workload: Any, replica: Replica,
+            place: Callable[[ReplicaSet], ReplicaSet]) -> None:
     """Make an ordinary Workload of this host a replica if more than one is wanted.
 
-    :param replica: its state and ports. :raises ScaleRefused, LabelError: it cannot be one.
+    :param replica: its state and ports. :param place: as Coordinator.placed.
+    :raises ScaleRefused, LabelError: it cannot be one.
     """
     name, label = workload.name, replicas_of(workload.labels)
 
@@ -57,7 +60,14 @@ def convert(core: Any, sets: Sets, workload: Any, replica: Replica) -> None:
         _check(core, found, workload)
         made = replace(replica, version=versions.store(core, workload, found.revision),
                        revision=found.revision, containers=ids_of(workload))
-        sets.change(name, lambda now: rollout.deployed(now, core.host, made, label))
+
+        def deployed(now: ReplicaSet) -> ReplicaSet:
+            after = rollout.deployed(now, core.host, made, label)
+            # This host coordinates a new set, and one write starts the other replicas sooner. They
+            # get a later revision, so that they are the first to leave.
+            return after if now.replicas else place(replace(after, revision=now.revision + 1))
+
+        sets.change(name, deployed)
     core.workloads.replicated.add(name)
     core.look_again()
 
