@@ -120,7 +120,9 @@ actions:
       description: Such as V(creating), V(recreate), V(starting), V(stopping) or V(removing).
       type: str
 files:
-  description: Paths of the files that were sent to the host of the project, or would be.
+  description:
+    - Paths of the files that were sent to the host of the project, or would be.
+    - The folder of the project, if its files go from this host to the other replicas.
   returned: success
   type: list
   elements: str

@@ -19,6 +19,7 @@ PROJECT = {
         "db": {
             "image": databases.NAME, "command": "database postgres", "stop_signal": "SIGINT", "volumes": ["rows:/data"],
             "healthcheck": {"test": "database postgres read", "interval": "1s"}},
+        "debug": {"image": IMAGE, "profiles": ["debug"], "env_file": ["only-on-laptops.env"]},
     },
     "volumes": {"rows": {}},
 }
@@ -88,3 +89,4 @@ def test_a_pipeline_and_a_nightly_dump_go_on_after_a_move(fleet: Fleet, volume: 
     assert second.sh("cat", f"{folder}/settings") == "settings-2\n"
     assert [fleet[1].module("compose", **wanted)["changed"] for _run in range(2)] == [True, False]
     assert second.sh("docker", "exec", f"{volume}-web-1", "cat", "/settings") == "settings-3\n"
+    assert run("cd {folder}; echo settings-4 > settings; ringfleet compose run --rm -T --entrypoint cat web /settings") == ["settings-4"]

@@ -93,6 +93,9 @@ def test_no_request_fails_while_replicas_are_added_updated_and_drained(fleet, sh
         again = fleet[3].module("compose", project_dir=f"/srv/{name}")
         assert (again["failed"], again["changed"]) == (False, False), again
         assert shop.wait_for("two", 3) == pages
+        fleet[3].sh("sh", "-c", f"echo >> /srv/{name}/site.conf")
+        assert fleet[3].module("compose", True, project_dir=f"/srv/{name}")["changed"]
+        fleet[3].sh("truncate", "--size=-1", f"/srv/{name}/site.conf")
 
         output = shop.deploy(fleet[2], "two", IMAGE)
         assert (output.endswith("exit 1"), "the update has stopped" in output) == (True, True), output
@@ -111,6 +114,16 @@ def test_no_request_fails_while_replicas_are_added_updated_and_drained(fleet, sh
     assert json.loads(fleet[1].sh("ringfleet", "logs", name, "--json"))["host"].count(",") == 2
     assert shop.compose(fleet[1], "down").endswith("exit 0")
     assert fleet.copies(f"{name}-web-1") == []
+
+
+def test_a_monitoring_agent_sees_its_own_host(fleet, name):
+    fleet[1].run(name, "--label=ringfleet.replicas=all", "--pid=host", "--volume=/:/host:ro", "--volume=/etc/machine-id:/id:ro", "--stop-timeout=0")
+    try:
+        for host in fleet.hosts:
+            seen = fleet.until(partial(host.run_in, name, "cat /id /host/etc/hostname"), "the agent")
+            assert seen == host.sh("cat", "/etc/machine-id", "/etc/hostname")
+    finally:
+        fleet[1].sh("timeout", "60", "ringfleet", "scale", name, "0", check=False)
 
 
 @pytest.mark.on_demand

@@ -57,14 +57,14 @@ def compose(client: Client, arguments: Namespace) -> NoReturn:
         raise SystemExit(exc.returncode) from exc
     lock = _Lock(client, project.name, words.command)
     try:
-        place = _place(client, project, lock if _locks(words) else None, arguments.say)
+        place = _place(client, words, project, lock if _locks(words) else None, arguments.say)
         if not place.get('replicas') or not concerns_all(words):
             _become(client, arguments, project, place, lock)
     finally:
         lock.release()
 
     def become(host: str) -> NoReturn:
-        there = client.call('compose.place', name=project.name, folder=project.folder, host=host)
+        there = _ask(client, words, project, host)
         _become(client, arguments, project, there, _Lock(client, project.name, words.command))
 
     replicas = AllReplicas(client, project.name, become, arguments.say)
@@ -80,8 +80,8 @@ def _become(
         sent = _prepare(client, words, project, place, arguments.say)
     if arguments.output == 'json':
         # For the module "compose". The standard output belongs to Compose.
-        about = {'name': project.name, 'host': place['host'], 'files': sent.get('write', [])}
-        arguments.say(json.dumps(about))
+        files = [project.folder] if place['is_edited'] else sent.get('write', [])
+        arguments.say(json.dumps({'name': project.name, 'host': place['host'], 'files': files}))
     else:
         _report(sent, place['host'], project.folder, words.is_dry_run, arguments.say)
     run(arguments.words, _connect(place, lock))
@@ -146,8 +146,19 @@ class _Lock:
                 return
 
 
+def _ask(client: Client, words: Words, project: Project, host: str = '') -> dict[str, Any]:
+    place: dict[str, Any] = client.call(
+        'compose.place',
+        name=project.name,
+        folder=project.folder,
+        host=host,
+        for_update=words.for_update,
+    )
+    return place
+
+
 def _place(
-    client: Client, project: Project, lock: _Lock | None, say: Callable[[str], None]
+    client: Client, words: Words, project: Project, lock: _Lock | None, say: Callable[[str], None]
 ) -> dict[str, Any]:
     """Where the project runs, after the end of a move. With the lock it stays there."""
     deadline, said = time.monotonic() + _MOVE_S, False
@@ -155,9 +166,7 @@ def _place(
         try:
             if lock is not None:
                 lock.take()
-            place: dict[str, Any] = client.call(
-                'compose.place', name=project.name, folder=project.folder
-            )
+            place = _ask(client, words, project)
         except StoreError as exc:
             raise StateRefused(
                 'The fleet cannot tell now where %s runs: %s' % (project.name, exc.message),

@@ -48,22 +48,22 @@ def project_of(words: Words) -> Project:
     """
     if '-' in words.all('--file'):
         _keep_input()
-    command = [*COMPOSE, *words.of_project(), '--profile=*', 'config', '--format=json']
     try:
-        done = subprocess.run(command, capture_output=True, check=False)
+        done = _config(words, ['*'])
+        if done.returncode:
+            # A service of an unused profile may lack its env_file on this host.
+            done = _config(words, words.all('--profile'))
         version = [*COMPOSE, 'version']
         if done.returncode and subprocess.run(version, capture_output=True, check=False).returncode:
             raise missing()
     except FileNotFoundError as exc:
         raise missing() from exc
-    if '-' in words.all('--file'):
-        os.lseek(0, 0, os.SEEK_SET)
     if done.returncode:
         name = words.last('--project-name') or os.environ.get('COMPOSE_PROJECT_NAME', '')
         if name:
             # Compose finds the containers of a project by its name, without any file.
             return Project(name.lower())
-        raise subprocess.CalledProcessError(done.returncode, command, stderr=done.stderr)
+        raise subprocess.CalledProcessError(done.returncode, done.args, stderr=done.stderr)
     found = json.loads(done.stdout)
     here = os.environ.get('PWD') or os.getcwd()
     here = here if os.path.realpath(here) == os.getcwd() else os.getcwd()
@@ -73,6 +73,15 @@ def project_of(words: Words) -> Project:
         tuple(compose_files(words, here, os.environ)),
         tuple(_mounted(found)),
     )
+
+
+def _config(words: Words, profiles: list[str]) -> subprocess.CompletedProcess[bytes]:
+    chosen = ['--profile=%s' % each for each in profiles]
+    command = [*COMPOSE, *words.of_project(), *chosen, 'config', '--format=json']
+    done = subprocess.run(command, capture_output=True, check=False)
+    if '-' in words.all('--file'):
+        os.lseek(0, 0, os.SEEK_SET)
+    return done
 
 
 def _keep_input() -> None:

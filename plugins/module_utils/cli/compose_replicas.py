@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import os
 import re
-import time
+import signal
 from collections.abc import Callable
 from typing import Any
 
@@ -25,7 +25,8 @@ from .compose_words import Words
 _DEPLOY = {'up': 'deployed', 'down': 'deployed', 'scale': 'deployed', 'restart': 'restarted'}
 _ON_EACH = frozenset(('start', 'stop', 'kill', 'pause', 'unpause'))
 _DETACHED = re.compile('--detach(=true)?|--wait(=true)?|-[a-zA-Z]*d[a-zA-Z]*')
-_TURN_S, _ROLLOUT_S, _RENEW_S, _POLL_S = 600, 3600, 20, 0.05
+_TURN_S, _ROLLOUT_S, _RENEW_S = 600, 3600, 20
+_SIGNALS = (signal.SIGCHLD, signal.SIGHUP, signal.SIGINT, signal.SIGTERM)
 _INVALID = 2
 
 
@@ -50,12 +51,14 @@ class AllReplicas:
         self._name = name
         self._become = become
         self._say = say
+        self._is_signalled = False
         self._hold = {'name': name, 'by': '%s %d' % (os.uname().nodename, os.getpid())}
 
     def run(self, command: str, hosts: list[str]) -> int:
         """Returns the exit status. :raises ScaleRefused: the fleet has not followed in time."""
         if command in _ON_EACH:
-            return max(self._compose(host, lambda: None) for host in hosts)
+            return max(self._compose(host, lambda: None) for host in hosts
+                       if not self._is_signalled)
         status = 1
         try:
             status = self._compose(self._wait_for_turn(), self._renew)
@@ -91,19 +94,30 @@ class AllReplicas:
     def _compose(self, host: str, renew: Callable[[], None]) -> int:
         """Run Compose in a child process, and return its exit status as a shell would."""
         self._say('On %s:' % host)
-        child = os.fork()
-        if not child:
-            try:
-                self._become(host)
-            except (RingfleetError, OSError) as exc:
-                self._say(str(exc))
-            finally:
-                os._exit(_INVALID)
-        renewed = time.monotonic()
+        blocked = signal.pthread_sigmask(signal.SIG_BLOCK, _SIGNALS)
+        try:
+            child = os.fork()
+            if child:
+                return self._wait(child, renew)
+        finally:
+            signal.pthread_sigmask(signal.SIG_SETMASK, blocked)
+        try:
+            self._become(host)
+        except (RingfleetError, OSError) as exc:
+            self._say(str(exc))
+        finally:
+            os._exit(_INVALID)
+
+    def _wait(self, child: int, renew: Callable[[], None]) -> int:
+        """Pass signals on to Compose until it has ended."""
         while not (ended := os.waitpid(child, os.WNOHANG))[0]:
-            time.sleep(_POLL_S)
-            if time.monotonic() - renewed >= _RENEW_S:
+            received = signal.sigtimedwait(_SIGNALS, _RENEW_S)
+            if received is None:
                 renew()
-                renewed = time.monotonic()
+            elif received.si_signo != signal.SIGCHLD:
+                self._is_signalled = True
+                # Ctrl-C comes from the kernel, and has reached Compose too.
+                if received.si_pid or received.si_signo != signal.SIGINT:
+                    os.kill(child, received.si_signo)
         status = os.waitstatus_to_exitcode(ended[1])
         return status if status >= 0 else 128 - status

@@ -46,7 +46,15 @@ _READ = frozenset(
     'attach build events export images logs port ps pull push stats top volumes wait'.split()
 )
 # These let containers start with new configuration files.
-_DEPLOY = frozenset(('create', 'restart', 'scale', 'start', 'up', 'watch'))
+_DEPLOY = frozenset(('create', 'restart', 'run', 'scale', 'start', 'up', 'watch'))
+# These change or use the images of the next deployment.
+_IMAGES = frozenset(('build', 'pull', 'push', 'run'))
+# A line of an env file: its variable, and its value with or without quotes.
+_VARIABLE = re.compile(
+    r'^[ \t]*(?:export +)?(COMPOSE_FILE|COMPOSE_PATH_SEPARATOR)[ \t]*[=:][ \t]*'
+    r'(?:(["\'])(.*?)\2.*|(.*?)(?: #.*)?)$',
+    re.MULTILINE,
+)
 _VOLUMES = re.compile('--volumes|-[a-z]*v')
 # These let the project end.
 _END = frozenset(('down', 'kill', 'rm', 'stop'))
@@ -84,6 +92,11 @@ class Words:
     def deploys(self) -> bool:
         """Whether containers will need the present configuration files."""
         return self.command in _DEPLOY
+
+    @property
+    def for_update(self) -> bool:
+        """Whether the command belongs to the replica on which the next update begins."""
+        return self.deploys or self.command in _IMAGES
 
     @property
     def ends(self) -> bool:
@@ -140,6 +153,7 @@ def folder_of(words: Words, here: str, environ: Mapping[str, str]) -> str:
 
 def compose_files(words: Words, here: str, environ: Mapping[str, str]) -> list[str]:
     """The absolute paths of the Compose files, without one that comes from the standard input."""
+    environ = {**_from_env_files(words, here), **environ}
     separator = environ.get('COMPOSE_PATH_SEPARATOR') or os.pathsep
     named = words.all('--file') or (environ.get('COMPOSE_FILE') or '').split(separator)
     if any(named):
@@ -155,3 +169,16 @@ def compose_files(words: Words, here: str, environ: Mapping[str, str]) -> list[s
         if folder == os.path.dirname(folder):
             return []
         folder = os.path.dirname(folder)
+
+
+def _from_env_files(words: Words, here: str) -> dict[str, str]:
+    """The variables that name the Compose files, as ``.env`` or its substitutes set them."""
+    default = os.path.join(words.last('--project-directory') or words.last('--workdir'), '.env')
+    found = {}
+    for name in words.all('--env-file') or [default]:
+        path = os.path.join(here, name)
+        if os.path.isfile(path):
+            with open(path, encoding='utf-8-sig', errors='surrogateescape') as stream:
+                for variable, _quote, quoted, bare in _VARIABLE.findall(stream.read()):
+                    found[variable] = quoted or bare.strip()
+    return found

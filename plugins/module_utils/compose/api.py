@@ -12,8 +12,8 @@ from typing import Any
 from ..cluster.host_states import DOWN, LEFT, describe
 from ..cluster.lookups import hosts_of, is_docker_silent
 from ..cluster.name_conflict import rival_of
-from ..engine.health import HEALTHY
-from ..errors import EngineUnavailable, NotPermitted, StateRefused
+from ..cluster.spec_store import kept
+from ..errors import EngineError, EngineUnavailable, FilesError, NotPermitted, StateRefused
 from ..model import HostRow, WorkloadRow
 from ..names import check_workload_name
 from ..rpc.registry import method
@@ -34,7 +34,9 @@ class ComposeApi:
         self._files = files
 
     @method('compose.place')
-    def place(self, name: str, folder: str = '', host: str = '') -> dict[str, Any]:
+    def place(
+        self, name: str, folder: str = '', host: str = '', for_update: bool = False
+    ) -> dict[str, Any]:
         """The host on whose Docker engine the commands for a Compose project run.
 
         Returns ``host``, ``row`` (its HostRow, or None for this host), ``key_file`` for the
@@ -43,19 +45,19 @@ class ComposeApi:
         not know belongs to this host. One that was removed belongs to its last host, which may
         still have its volumes.
 
-        For a project with replicas, ``replicas`` has their hosts, healthy ones first.
+        For a project with replicas, ``replicas`` has their hosts, healthy ones first, and
+        ``is_edited`` tells whether an update would bring the files of this host to the others.
 
         :param folder: the folder of the project on this host, '' if it is not known.
         :param host: that of the wanted replica, '' for the first one.
+        :param for_update: whether the first one is that on which the next update begins.
         :raises StateRefused: its host is down, or has another project of this name.
         """
         core = self._core
         row = core.store.read(WorkloadRow, check_workload_name(name))
         hosts = {each.host: each for each in hosts_of(core)}
         found = core.replicas.sets.read(name) if row is not None else None
-        replicas = [each for *_order, each in sorted(
-            (one.state != HEALTHY, each != core.host, each)
-            for each, one in (found.replicas if found else {}).items() if one.containers)]
+        replicas = core.replicas.for_command(found, for_update) if found else []
         if found and (replicas or host):
             row = WorkloadRow(name, host or replicas[0], spec_hash=found.version)
         owner = self._owner(row, folder) if row is not None else core.host
@@ -63,6 +65,7 @@ class ComposeApi:
             owner = core.host
         if owner != core.host:
             self._check(row, hosts[owner], folder)
+        updates_here = bool(replicas) and for_update and owner == core.host
         return {
             'host': owner,
             'row': hosts[owner].to_dict() if owner != core.host else None,
@@ -70,7 +73,17 @@ class ComposeApi:
             'move': row.move if row is not None else '',
             'has_copy': owner != core.host and self._is_here(name),
             **({'replicas': replicas} if replicas else {}),
+            'is_edited': updates_here and self._is_edited(row),
         }
+
+    def _is_edited(self, row: WorkloadRow) -> bool:
+        core = self._core
+        try:
+            spec = kept(core.store, core.key, row.name, row.spec_hash)
+            return bool(core.workloads.files_differ(spec.request))
+        except (EngineError, FilesError):
+            # The deployment stores the files again, or says what is wrong with them.
+            return True
 
     def _owner(self, row: WorkloadRow, folder: str) -> str:
         if row.owner:

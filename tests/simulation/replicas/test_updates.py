@@ -8,8 +8,9 @@ from __future__ import annotations
 import re
 
 import pytest
-from simulator.fixtures.exclusive import cut_off
+from simulator.fixtures.exclusive import cut_off, power_off
 from simulator.fixtures.replicas import deploy, fleet_with_replicas, healthy, rows, settle
+from simulator.fleet import Fleet
 
 
 @pytest.fixture
@@ -56,6 +57,30 @@ def test_a_broken_version_stops_at_the_first_replica_and_the_next_deployment_beg
     assert "The former version runs on h1 and h2" in str(fleet["h1"].call("fleet.status")["problems"])
     assert [answering(each) for each in fleet.hosts.values()] == [["h1", "h2"]] * 3
     assert up(fleet, "web:1")["healthy"] == 3
+
+
+def test_images_are_built_where_the_next_update_begins(fleet):
+    deploy(fleet["h3"], "broken:1", "3")
+    settle(fleet)
+    places = [fleet["h2"].call("compose.place", name="shop", for_update=each)["host"] for each in (True, False)]
+    assert places == [hold(fleet).name, "h2"] == ["h3", "h2"]
+
+
+def test_no_command_goes_to_a_host_that_reboots():
+    fleet = fleet_with_replicas(4)
+    (free,) = fleet.hosts.keys() - healthy(fleet)
+    power_off(fleet["h1"])
+    fleet.run_until(lambda: "h1" not in fleet[free].watcher.replicas.hosts().alive)
+    assert fleet[free].call("compose.place", name="shop")["replicas"][-1] == "h1"
+
+
+def test_an_edited_file_is_announced_as_a_change():
+    fleet = Fleet()
+    fleet["h1"].host_files.write("/srv/shop/site.conf", "one")
+    deploy(fleet["h1"], label="3", Binds=["/srv/shop/site.conf:/etc/site.conf:ro"])
+    settle(fleet)
+    fleet["h2"].host_files.write("/srv/shop/site.conf", "two")
+    assert [host.call("compose.place", name="shop", for_update=True)["is_edited"] for host in fleet.hosts.values()] == [False, True, False]
 
 
 def test_an_update_stops_at_a_later_replica_that_does_not_start(fleet):
@@ -140,3 +165,11 @@ def test_the_end_of_a_deployment_can_be_reported_again(fleet):
     """The command repeats its request if the ring has not answered, although the write may have been applied."""
     hold(fleet)
     assert [fleet["h2"].call("replicas.unhold", name="shop", by="pipeline", outcome="deployed")["held"] for _each in range(2)] == [True, True]
+
+
+def test_a_new_replica_is_adopted_at_once_and_inspected_after_its_start():
+    fleet = fleet_with_replicas(label="")
+    fleet["h1"].call("replicas.scale", name="shop", replicas="3")
+    fleet.run_until(lambda: len(rows(fleet)) == 3, 4)
+    assert [fleet.row(name).spec_hash for name in rows(fleet)] == [""] * 3
+    fleet.run_until(lambda: all(fleet.row(name).spec_hash for name in rows(fleet)), 10)

@@ -54,3 +54,19 @@ def test_the_folder_is_found_as_compose_does(tmp_path: Path, line: str, environm
 
 def test_without_a_file_it_is_the_current_folder() -> None:
     assert folder_of(split(["up"]), "/proc", {}) == "/proc"
+
+
+@pytest.mark.parametrize("text", [
+    "COMPOSE_FILE=conf/prod.yaml", "\ufeffCOMPOSE_FILE=conf/prod.yaml\r\nA=1\r\n", "export COMPOSE_FILE = 'conf/prod.yaml' # live\n",
+    "COMPOSE_FILE=x.yaml\nCOMPOSE_FILE=conf/prod.yaml:y.yaml # live\n#COMPOSE_FILE=z.yaml\n", 'COMPOSE_FILE="conf/prod.yaml,y"\nCOMPOSE_PATH_SEPARATOR=,'])
+def test_the_compose_file_may_be_named_in_an_env_file(tmp_path: Path, text: str) -> None:
+    (tmp_path / ".env").write_bytes(text.encode())
+    (tmp_path / "other.env").write_text("COMPOSE_FILE=other.yaml")
+    first = [compose_files(split(line.split()), str(tmp_path), environment)[0]
+             for line, environment in (("up", {}), ("--env-file other.env up", {}), ("up", {"COMPOSE_FILE": "mine.yaml"}))]
+    assert first == [str(tmp_path / name) for name in ("conf/prod.yaml", "other.yaml", "mine.yaml")]
+
+
+def test_a_one_off_container_gets_the_new_files_and_images() -> None:
+    found = [split([command]) for command in ("run", "build", "exec")]
+    assert [(each.deploys, each.for_update) for each in found] == [(True, True), (False, True), (False, False)]
