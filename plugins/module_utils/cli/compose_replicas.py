@@ -42,6 +42,11 @@ def concerns_all(words: Words) -> bool:
     return (words.command in _DEPLOY or words.command in _ON_EACH) and not words.is_dry_run
 
 
+def _is_ignored(number: int) -> bool:
+    """A blocked signal is received even under nohup."""
+    return signal.getsignal(number) == signal.SIG_IGN
+
+
 class AllReplicas:
     """:param become: (host) replaces this process by Compose for the replica of that host."""
 
@@ -51,14 +56,14 @@ class AllReplicas:
         self._name = name
         self._become = become
         self._say = say
-        self._is_signalled = False
+        self._signal = 0
         self._hold = {'name': name, 'by': '%s %d' % (os.uname().nodename, os.getpid())}
 
     def run(self, command: str, hosts: list[str]) -> int:
         """Returns the exit status. :raises ScaleRefused: the fleet has not followed in time."""
         if command in _ON_EACH:
-            return max(self._compose(host, lambda: None) for host in hosts
-                       if not self._is_signalled)
+            return max(128 + self._signal if self._signal else self._compose(host, lambda: None)
+                       for host in hosts)
         status = 1
         try:
             status = self._compose(self._wait_for_turn(), self._renew)
@@ -114,8 +119,8 @@ class AllReplicas:
             received = signal.sigtimedwait(_SIGNALS, _RENEW_S)
             if received is None:
                 renew()
-            elif received.si_signo != signal.SIGCHLD:
-                self._is_signalled = True
+            elif received.si_signo != signal.SIGCHLD and not _is_ignored(received.si_signo):
+                self._signal = received.si_signo
                 # Ctrl-C comes from the kernel, and has reached Compose too.
                 if received.si_pid or received.si_signo != signal.SIGINT:
                     os.kill(child, received.si_signo)

@@ -11,6 +11,7 @@ import os
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass
+from string import Template
 
 # Options of Compose before its command that have a value.
 _WITH_VALUE = frozenset(
@@ -51,10 +52,11 @@ _DEPLOY = frozenset(('create', 'restart', 'run', 'scale', 'start', 'up', 'watch'
 _IMAGES = frozenset(('build', 'pull', 'push', 'run'))
 # A line of an env file: its variable, and its value with or without quotes.
 _VARIABLE = re.compile(
-    r'^[ \t]*(?:export +)?(COMPOSE_FILE|COMPOSE_PATH_SEPARATOR)[ \t]*[=:][ \t]*'
+    r'^[ \t]*(?:export +)?(\w+)[ \t]*[=:][ \t]*'
     r'(?:(["\'])(.*?)\2.*|(.*?)(?: #.*)?)$',
     re.MULTILINE,
 )
+_DEFAULT = re.compile(r'\$\{(\w+):?-([^}]*)\}')
 _VOLUMES = re.compile('--volumes|-[a-z]*v')
 # These let the project end.
 _END = frozenset(('down', 'kill', 'rm', 'stop'))
@@ -153,7 +155,7 @@ def folder_of(words: Words, here: str, environ: Mapping[str, str]) -> str:
 
 def compose_files(words: Words, here: str, environ: Mapping[str, str]) -> list[str]:
     """The absolute paths of the Compose files, without one that comes from the standard input."""
-    environ = {**_from_env_files(words, here), **environ}
+    environ = {**_from_env_files(words, here, environ), **environ}
     separator = environ.get('COMPOSE_PATH_SEPARATOR') or os.pathsep
     named = words.all('--file') or (environ.get('COMPOSE_FILE') or '').split(separator)
     if any(named):
@@ -171,14 +173,19 @@ def compose_files(words: Words, here: str, environ: Mapping[str, str]) -> list[s
         folder = os.path.dirname(folder)
 
 
-def _from_env_files(words: Words, here: str) -> dict[str, str]:
-    """The variables that name the Compose files, as ``.env`` or its substitutes set them."""
+def _from_env_files(words: Words, here: str, environ: Mapping[str, str]) -> dict[str, str]:
+    """The variables of ``.env`` or its substitutes, which may name the Compose files."""
     default = os.path.join(words.last('--project-directory') or words.last('--workdir'), '.env')
-    found = {}
+    found: dict[str, str] = {}
     for name in words.all('--env-file') or [default]:
         path = os.path.join(here, name)
         if os.path.isfile(path):
             with open(path, encoding='utf-8-sig', errors='surrogateescape') as stream:
                 for variable, _quote, quoted, bare in _VARIABLE.findall(stream.read()):
-                    found[variable] = quoted or bare.strip()
+                    found[variable] = _expanded(quoted or bare.strip(), {**found, **environ})
     return found
+
+
+def _expanded(text: str, variables: Mapping[str, str]) -> str:
+    text = _DEFAULT.sub(lambda found: variables.get(found[1]) or found[2], text)
+    return Template(text).safe_substitute(variables)

@@ -26,6 +26,7 @@ _FILES_S = 60.0
 # Report a workload whose inspections have failed for so long.
 _FAILING_S = 30.0
 # A new replica is inspected after this time, because that would slow down its start. No failover needs its creation request.
+# Not so if it has mounts: the inspection starts to watch who writes to them.
 _REPLICA_S = 5.0
 
 
@@ -101,12 +102,13 @@ class Inspector:
         return not (rival.has_data or found is not None and found.has_data) and is_same_project(workload.labels, rival) is not False
 
     def of(self, workload, stored=''):
-        """The Inspection of a Workload, or None while it is under way. That of a new replica is empty.
+        """The Inspection of a Workload, or None while it is under way. That of a new replica may be empty.
 
         :param stored: hash of the creation request that its row names; the same request is not stored again.
         """
         key, now = _key(workload), self._clock.monotonic()
-        if is_replica(workload.name) and now < self._postponed.setdefault(key, now + _REPLICA_S):
+        may_wait = is_replica(workload.name) and not any(each.mounts for each in workload.containers)
+        if may_wait and now < self._postponed.setdefault(key, now + _REPLICA_S):
             return Inspection()
         if key not in self._found:
             self._jobs.start('inspect ' + workload.id, lambda: self._inspect(workload, stored))

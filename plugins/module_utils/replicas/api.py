@@ -58,12 +58,12 @@ class ReplicaApi:
         def scaled(now: ReplicaSet) -> ReplicaSet:
             if is_single and not now.replicas:
                 return ReplicaSet(now.revision, wanted, label)
-            return now if now.wanted == wanted else replace(
-                now, wanted=wanted, is_placed=False, refused={}, shortage='')
+            return now if _has(now, wanted) else replace(
+                now, wanted=wanted, is_placed=False, refused={}, shortage='', is_stopped=False)
 
         after = scaled(found) if check else self._sets.change(name, scaled)
         self._core.hurry('replicas')
-        return dict(progress.describe(name, after, hosts), changed=found.wanted != wanted,
+        return dict(progress.describe(name, after, hosts), changed=not _has(found, wanted),
                     before=progress.describe(name, found, hosts)['wanted'])
 
     def _checked_label(self, name: str, wanted: int) -> int:
@@ -133,3 +133,8 @@ class ReplicaApi:
         found = self._sets.change(check_workload_name(name), ended)
         self._core.hurry('replicas')
         return {'held': found.ended_by == by}
+
+
+def _has(found: ReplicaSet, wanted: int) -> bool:
+    """Whether a set wants this number. One that has lost all its stopped replicas wants none."""
+    return found.wanted == wanted and not (found.is_stopped and not found.replicas)

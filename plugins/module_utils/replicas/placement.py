@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, replace
 
 from ..notation import ALL
-from .replica_set import HEALTHY, REFUSED, STOPPED, UNHEALTHY, WITHDRAWN, ReplicaSet
+from .replica_set import HEALTHY, REFUSED, UNHEALTHY, WITHDRAWN, ReplicaSet
 
 _SHOWN = 5
 
@@ -35,9 +35,6 @@ def coordinator(found: ReplicaSet, hosts: Hosts) -> str:
 
 def pruned(found: ReplicaSet, hosts: Hosts) -> ReplicaSet:
     """The set without lost and refused replicas. Surplus replicas are marked as leaving."""
-    states = {each.state for each in found.replicas.values()} - {WITHDRAWN}
-    is_stopped = states == {STOPPED} if states else found.is_stopped
-    found = replace(found, is_stopped=is_stopped and found.is_placed)
     for host, each in found.replicas.items():
         if each.state == REFUSED:
             found = replace(found, refused={**found.refused, host: each.reason})

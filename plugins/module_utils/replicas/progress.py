@@ -63,6 +63,8 @@ def describe(name: str, found: ReplicaSet, hosts: Hosts) -> dict[str, Any]:
         healthy, len(replicas) if found.wanted == ALL else found.wanted)]
     if updated < len(replicas):
         texts.append('updated: %d of %d' % (updated, len(replicas)))
+    if found.is_stopped:
+        texts.append('it was stopped, and "ringfleet compose up -d" starts it')
     if found.shortage:
         texts.append('there is no host for more (%s)' % found.shortage)
     if not found.version and not found.is_active:

@@ -53,7 +53,8 @@ def withdrawn(found: ReplicaSet, host: str, alive: Container[str]) -> ReplicaSet
     if own.leaves:
         successor = found.replicas.get(own.successor)
         has_arrived = not own.successor or successor is not None and successor.state == HEALTHY
-        if not found.wanted or has_arrived and is_replaced(found) and is_spare(found, host, alive):
+        is_unused = not found.wanted or found.is_stopped and not own.successor
+        if is_unused or has_arrived and is_replaced(found) and is_spare(found, host, alive):
             return found.changed(host, state=WITHDRAWN, reason='')
     elif own.version != found.version and is_going_well(found) and is_spare(found, host, alive):
         return found.changed(host, state=WITHDRAWN, version=found.version,
@@ -66,7 +67,11 @@ def observed(found: ReplicaSet, host: str, state: str) -> ReplicaSet:
     if state == HEALTHY and found.replicas[host].version == found.version:
         found = replace(found, proven=found.version)
     refused = {other: why for other, why in found.refused.items() if other != host}
-    return replace(found, refused=refused).changed(host, state=state)
+    after = found.changed(host, state=state)
+    # If the last running replica is lost, the stopped ones do not make the application stopped.
+    is_stopped = (found.is_stopped or after != found) and all(
+        each.state in (STOPPED, WITHDRAWN) for each in after.replicas.values())
+    return replace(after, refused=refused, is_stopped=is_stopped)
 
 
 def wanted_after(found: ReplicaSet, label: int) -> int:
@@ -84,7 +89,7 @@ def deployed(found: ReplicaSet, host: str, replica: Replica, label: int) -> Repl
     return observed(replace(
         found, version=replica.version, proven=found.proven if found.replicas else '',
         wanted=wanted_after(found, label), label=label, is_placed=False, refused={},
-        replicas={**found.replicas, host: replica}), host, replica.state)
+        is_stopped=False, replicas={**found.replicas, host: replica}), host, replica.state)
 
 
 def first_to_deploy(found: ReplicaSet, alive: Container[str], near: str) -> str:

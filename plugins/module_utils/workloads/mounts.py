@@ -18,7 +18,8 @@ from .host_files import FILE, FOLDER, LIMIT, MISSING, SPECIAL, is_below
 _OF_THE_HOST = ('/etc/localtime', '/etc/timezone', '/proc', '/sys', '/dev', '/run', '/var/run', '/lib/modules')
 WIDE = frozenset(('/', '/bin', '/boot', '/etc', '/home', '/lib', '/media', '/mnt', '/opt', '/root', '/sbin', '/srv', '/tmp', '/usr', '/var', '/var/lib',
                   '/var/lib/docker', '/var/lib/docker/volumes', '/var/log'))
-# What monitoring agents read of each host, besides the wide folders.
+# What monitoring agents read of each host: the first as a whole, the others also in parts.
+_SYSTEM = ('/', '/etc', '/usr', '/var', '/var/lib', '/var/lib/docker')
 _WATCHED = ('/var/log', '/var/lib/docker/containers', '/etc/machine-id', '/etc/hostname', '/etc/os-release', '/etc/passwd', '/etc/group')
 _ENGINE_SOCKET = 'docker.sock'
 _COMPOSE = 'com.docker.compose.project.'
@@ -70,7 +71,7 @@ def sort_mounts(containers, host_files, volume, may_be_data):
                 reasons.append('it controls the Docker engine of its host through %s' % path)
             elif mount.get('Type') == 'bind' and (is_below(path, _OF_THE_HOST) or host_files.kind(path) == SPECIAL):
                 of_the_host[path] = ''
-            elif mount.get('Type') == 'bind' and is_agent and not mount.get('RW') and (path in WIDE or is_below(path, _WATCHED)):
+            elif mount.get('Type') == 'bind' and is_agent and not mount.get('RW') and (path in _SYSTEM or is_below(path, _WATCHED)):
                 of_the_host[path] = ''
             elif mount.get('Type') == 'bind':
                 reason = _reason_against(path, host_files)

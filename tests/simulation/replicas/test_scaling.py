@@ -125,21 +125,6 @@ def test_an_agent_on_every_host_reads_the_files_of_its_own_host(label, mode, cou
     assert [host.host_files.content["/etc/machine-id"] for host in fleet.hosts.values()] == list(fleet.hosts)
 
 
-def test_a_stopped_application_stays_stopped_when_its_hosts_fail():
-    fleet = fleet_with_replicas(5, label="2")
-    stopped = sorted(healthy(fleet))
-    for host in stopped:
-        fleet[host].engine.stop("shop", 1)
-    fleet.run(30)
-    for host in stopped:
-        power_off(fleet[host])
-        fleet.run(40)
-        assert healthy(fleet) == {}
-        power_on(fleet[host])
-        fleet.run(40)
-    assert scale(fleet, 3)["healthy"] == 3
-
-
 def test_too_few_hosts_are_reported_and_a_refusal_ends_with_its_cause():
     fleet = Fleet()
     fleet["h3"].netfilter.programs.add("8080/tcp")

@@ -173,3 +173,17 @@ def test_a_new_replica_is_adopted_at_once_and_inspected_after_its_start():
     fleet.run_until(lambda: len(rows(fleet)) == 3, 4)
     assert [fleet.row(name).spec_hash for name in rows(fleet)] == [""] * 3
     fleet.run_until(lambda: all(fleet.row(name).spec_hash for name in rows(fleet)), 10)
+
+
+def test_a_file_that_a_person_edits_just_after_the_start_does_not_become_data():
+    fleet = Fleet()
+    fleet["h1"].host_files.edit("/srv/shop/site.conf", "one")
+    fleet.run(1)
+    deploy(fleet["h1"], label="3", Binds=["/srv/shop/site.conf:/etc/site.conf"])
+    fleet.run_until(lambda: len(rows(fleet)) == 3)
+    fleet.run(2)
+    assert all(fleet.row(name).spec_hash for name in rows(fleet))
+    fleet["h2"].host_files.edit("/srv/shop/site.conf", "two")
+    fleet["h1"].call("replicas.scale", name="shop", replicas="1")
+    settle(fleet)
+    assert list(healthy(fleet)) == ["h1"]

@@ -29,16 +29,20 @@ def test_a_command_that_would_keep_a_replica_out_of_service_is_refused(typed: st
         concerns_all(split(typed.split()))
 
 
-@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGHUP, signal.SIGINT])
-def test_a_signal_reaches_compose_and_no_further_replica_is_touched(number: int) -> None:
+@pytest.mark.parametrize(("number", "prefix", "rest", "status"), [
+    (signal.SIGTERM, [], b"", 143), (signal.SIGHUP, [], b"", 129), (signal.SIGINT, [], b"", 130), (signal.SIGHUP, ["nohup"], b"h2\n", 0)])
+def test_a_signal_reaches_compose_and_no_further_replica_is_touched(number: int, prefix: list[str], rest: bytes, status: int) -> None:
     program = f"""
 import os, sys
 from {AllReplicas.__module__} import AllReplicas
 def become(host):
-    os.execvp("sh", ["sh", "-c", "echo %s; exec sleep 20" % host])
+    os.execvp("sh", ["sh", "-c", "echo %s; exec cat" % host])
 sys.exit(AllReplicas(None, "shop", become, len).run("stop", ["h1", "h2"]))
 """
-    with subprocess.Popen([sys.executable, "-c", program], stdout=subprocess.PIPE, env={**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}) as process:
+    with subprocess.Popen(["env", "--default-signal", *prefix, sys.executable, "-c", program], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                          env={**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}) as process:
         assert process.stdout.readline() == b"h1\n"
         process.send_signal(number)
-        assert (process.stdout.read(), process.wait()) == (b"", 128 + number)
+        if not status:
+            process.stdin.close()
+        assert (process.stdout.read(), process.wait()) == (rest, status)

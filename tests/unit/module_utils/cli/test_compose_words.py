@@ -58,7 +58,8 @@ def test_without_a_file_it_is_the_current_folder() -> None:
 
 @pytest.mark.parametrize("text", [
     "COMPOSE_FILE=conf/prod.yaml", "\ufeffCOMPOSE_FILE=conf/prod.yaml\r\nA=1\r\n", "export COMPOSE_FILE = 'conf/prod.yaml' # live\n",
-    "COMPOSE_FILE=x.yaml\nCOMPOSE_FILE=conf/prod.yaml:y.yaml # live\n#COMPOSE_FILE=z.yaml\n", 'COMPOSE_FILE="conf/prod.yaml,y"\nCOMPOSE_PATH_SEPARATOR=,'])
+    "COMPOSE_FILE=x.yaml\nCOMPOSE_FILE=conf/prod.yaml:y.yaml # live\n#COMPOSE_FILE=z.yaml\n", 'COMPOSE_FILE="conf/prod.yaml,y"\nCOMPOSE_PATH_SEPARATOR=,',
+    "STAGE=prod\nCOMPOSE_FILE=${FOLDER:-conf}/${STAGE}.yaml"])
 def test_the_compose_file_may_be_named_in_an_env_file(tmp_path: Path, text: str) -> None:
     (tmp_path / ".env").write_bytes(text.encode())
     (tmp_path / "other.env").write_text("COMPOSE_FILE=other.yaml")
