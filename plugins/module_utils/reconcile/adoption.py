@@ -48,6 +48,11 @@ def local_workload(summary, priority=0):
                          containers=tuple(each.name for each in summary.containers))
 
 
+def recovery_of(row):
+    """The label of a move on the containers that replace the missing ones of a WorkloadRow (reconcile/recreate_missing.py)."""
+    return 'recovery-%d-%s' % (row.epoch, row.instance[:12])
+
+
 def status_of(local, row, host, placement=None):
     """The status of a LocalWorkload on ``host``, as in cluster/workload_status.py, or RELEASED.
 

@@ -19,6 +19,7 @@ from ..lib.notes import Notes
 from ..model import RUNNING, WorkloadRow, Placement
 from ..names import LABEL_MOVE, is_replica
 from ..workloads.data import data_in
+from .adoption import recovery_of
 
 _RETRY_S = 10.0
 _REMEDY = '%sBring the data back, and run "ringfleet accept-data %s"; or deploy it again to begin without data'
@@ -78,7 +79,7 @@ class MissingWorkloads:
             return 'its user stopped it'
         if not row.spec_hash:
             return 'its spec was never stored, because it cannot run on another host either'
-        ident = 'recovery-%d-%s' % (row.epoch, row.instance[:12])
+        ident = recovery_of(row)
         here = [each for each in self._workloads.list() if each.name == name or each.id == row.instance]
         if any(each.labels.get(LABEL_MOVE) != ident for each in here):
             return ''
