@@ -21,6 +21,8 @@ from bench.clients import Clients
 ROUNDS, CLIENTS = 5, 4
 # Both systems clean up after the last round.
 REST_S = 5
+# The ring of a new lab still interprets its Java code, unlike one in use. So many locks from each host make it compile that.
+WARM_UP = 400
 PORT, NAME = proxy.PORTS[0], f"{fleet.PREFIX}-replicas"
 CHECK = "cat /run/nginx.pid"
 FIGURES = [f"{event}: {what}" for event in ("scale", "update") for what in ("seconds", "failed requests", "failed or slow requests")]
@@ -58,6 +60,13 @@ def _rounds(hosts: list[str], scale: Callable[[int], object], update: Callable[[
     return found
 
 
+def _warm_up(host: Host) -> None:
+    for _request in range(WARM_UP):
+        host.call("lock.take", name=NAME, by="benchmark", reason="warm-up", for_s=60)
+        host.call("lock.release", name=NAME, by="benchmark")
+        host.call("workload.info")
+
+
 def _ringfleet(hosts: list[str], image: str) -> list[list[float]]:
     lab = Fleet(hosts)
     projects = Deployments(lab)
@@ -70,6 +79,9 @@ def _ringfleet(hosts: list[str], image: str) -> list[list[float]]:
 
     try:
         update(0)
+        lab.wait_for_adoption(NAME)
+        for host in lab.hosts:
+            _warm_up(host)
         with proxy.traefik(hosts, "docker", proxy.NETWORK, [PORT]):
             return _rounds(hosts, lambda count: lab[2].sh("ringfleet", "scale", NAME, str(count)), update)
     finally:

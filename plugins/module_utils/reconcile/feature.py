@@ -114,7 +114,7 @@ class _Passes:
         with contextlib.suppress(FilesError):
             # The task "failed starts" reports this error. It does not run while the ring is out of reach.
             self._last_run.save()
-        if core.reconciler.dirty or core.reconciler.pending() or now >= self._reread_due:
+        if (core.reconciler.dirty or core.reconciler.pending() or now >= self._reread_due) and not core.replicas.are_starting():
             try:
                 core.reconciler.run()
                 core.engine_watch.answered()

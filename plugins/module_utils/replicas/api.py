@@ -32,9 +32,13 @@ class ReplicaApi:
         self._sets = replicas.sets
 
     @query('replicas.info')
-    def info(self, name: str) -> dict[str, Any]:
-        """The replicas of an application, and how far its last change has come."""
-        found = self._sets.read(check_workload_name(name))
+    def info(self, name: str, recent: bool = False) -> dict[str, Any]:
+        """The replicas of an application, and how far its last change has come.
+
+        :param recent: whether the last set that this host has heard of will do.
+        """
+        known = self._sets.known.get(check_workload_name(name)) if recent else None
+        found = known or self._sets.read(check_workload_name(name))
         return progress.describe(name, found, self._replicas.hosts())
 
     @method('replicas.scale')

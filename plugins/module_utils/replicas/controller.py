@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable, Container, Iterator
 from dataclasses import dataclass
 from functools import partial
@@ -14,18 +15,28 @@ from ..cluster.host_states import DOWN, LEFT, NORMAL, PARTING
 from ..cluster.lookups import is_docker_silent
 from ..detector.liveness import HEARTBEAT
 from ..errors import EngineUnavailable, NoSuchContainer, RingfleetError, StoreError
-from ..names import LABEL_REPLICAS, WITNESS, application_of, is_replica, replica_name, workload_of
+from ..names import (
+    LABEL_HELPER,
+    LABEL_REPLICAS,
+    WITNESS,
+    application_of,
+    is_replica,
+    replica_name,
+    workload_of,
+)
 from . import progress
 from .coordinator import Coordinator
 from .local.agent import Agent
 from .placement import Hosts, coordinator
-from .replica_set import HEALTHY, ReplicaSet
+from .replica_set import HEALTHY, PLANNED, ReplicaSet
 from .rollout import first_to_deploy
 from .sets import Sets
 
 _BUSY_S, _IDLE_S, _CALM_S = 0.2, 1.0, 5.0
 # Most problems of a set end by themselves within this time.
 _GRACE_S = 15.0
+# New replicas get this time for their start, before rows follow their containers.
+_START_S = 2.5
 
 
 @dataclass
@@ -54,10 +65,21 @@ class Replicas:
         self._view: Any = None
         self._in_view: set[str] = set()
         self._busy_until = 0.0
+        self._planned_at = self._starting_until = -math.inf
 
     def period_s(self) -> float:
         """Seconds until the next run."""
         return _BUSY_S if self._core.clock.monotonic() < self._busy_until else _IDLE_S
+
+    def are_starting(self) -> bool:
+        """Whether the reconciler should wait, so that one pass covers all events of new replicas.
+
+        It never waits during a move or a failure, after an event of another workload, or for more
+        than half of the time.
+        """
+        core = self._core
+        return core.clock.monotonic() < self._starting_until and not (
+            core.migrations.open or self.hosts().silent)
 
     def event(self, event: Any) -> None:
         """Note an event of the engine."""
@@ -65,6 +87,8 @@ class Replicas:
         if found is not None:
             found.seen = None
             self._core.loop.hurry('replicas')
+        elif LABEL_HELPER not in event.labels:
+            self._starting_until = -math.inf
 
     def hosts(self) -> Hosts:
         """The hosts, as this one sees them now."""
@@ -96,6 +120,9 @@ class Replicas:
                 self._readers.start('read ' + name, partial(self._try, each, self._read, name))
             if found is None or core.reconciler.last_run_at is None:
                 continue
+            if now - self._planned_at >= 2 * _START_S and any(
+                    one.state == PLANNED for one in found.replicas.values()):
+                self._planned_at, self._starting_until = now, now + _START_S
             if not progress.needs_person(name, found, hosts) and not found.refused:
                 each.well_at = now
             if now >= each.due or each.seen != (found.revision, hosts, self._view):

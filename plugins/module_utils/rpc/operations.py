@@ -55,7 +55,7 @@ def replicas(client, name, timeout_s, changed=lambda text: None):
             changed(seen)
         return answer['ended']
 
-    result = client.poll(has_ended, 'replicas.info', timeout_s=timeout_s, name=name)
+    result = client.poll(has_ended, 'replicas.info', timeout_s=timeout_s, name=name, recent=True)
     if not result['ended']:
         raise ScaleRefused('The replicas of %s are not ready after %d s: %s' % (name, timeout_s, result['message']),
                            'The fleet goes on. Follow it with "ringfleet why %s".' % name)

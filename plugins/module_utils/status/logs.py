@@ -48,7 +48,9 @@ class Logs:
     def read(self, name, lines):
         """The same for a managed workload of this host, as text. Each line begins with its time and, in a project, with the container."""
         check_workload_name(name)
-        workload = next((each for each in self._core.reconciler.view.managed if each.name in (name, application_of(name))), None)
+        # The view lacks a replica that has just started.
+        here = self._core.workloads.list() if application_of(name) in self._core.workloads.replicated else self._core.reconciler.view.managed
+        workload = next((each for each in here if each.name in (name, application_of(name))), None)
         if workload is None:
             raise NoSuchContainer('Workload %s is not on %s' % (name, self._core.host))
         found = []

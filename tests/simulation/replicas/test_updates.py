@@ -167,10 +167,12 @@ def test_the_end_of_a_deployment_can_be_reported_again(fleet):
     assert [fleet["h2"].call("replicas.unhold", name="shop", by="pipeline", outcome="deployed")["held"] for _each in range(2)] == [True, True]
 
 
-def test_a_new_replica_is_adopted_at_once_and_inspected_after_its_start():
+def test_a_new_replica_is_started_then_adopted_then_inspected():
     fleet = fleet_with_replicas(label="")
     fleet["h1"].call("replicas.scale", name="shop", replicas="3")
-    fleet.run_until(lambda: len(rows(fleet)) == 3, 4)
+    fleet.run(2.25)
+    assert (len(fleet.copies("shop")), list(rows(fleet))) == (3, ["shop"])
+    fleet.run_until(lambda: len(rows(fleet)) == 3, 3)
     assert [fleet.row(name).spec_hash for name in rows(fleet)] == [""] * 3
     fleet.run_until(lambda: all(fleet.row(name).spec_hash for name in rows(fleet)), 10)
 
@@ -180,10 +182,18 @@ def test_a_file_that_a_person_edits_just_after_the_start_does_not_become_data():
     fleet["h1"].host_files.edit("/srv/shop/site.conf", "one")
     fleet.run(1)
     deploy(fleet["h1"], label="3", Binds=["/srv/shop/site.conf:/etc/site.conf"])
-    fleet.run_until(lambda: len(rows(fleet)) == 3)
-    fleet.run(2)
-    assert all(fleet.row(name).spec_hash for name in rows(fleet))
+    fleet.run_until(lambda: "h2" in healthy(fleet))
+    fleet.run(0.5)
     fleet["h2"].host_files.edit("/srv/shop/site.conf", "two")
+    settle(fleet)
     fleet["h1"].call("replicas.scale", name="shop", replicas="1")
     settle(fleet)
     assert list(healthy(fleet)) == ["h1"]
+
+
+def test_other_workloads_do_not_wait_for_the_start_of_replicas():
+    fleet = fleet_with_replicas(label="")
+    fleet["h1"].call("replicas.scale", name="shop", replicas="3")
+    fleet.run_until(fleet["h1"].watcher.replicas.are_starting, 1)
+    fleet["h1"].engine.run("wiki", "web:1", {"ringfleet.managed": "true"})
+    fleet.run_until(lambda: "wiki" in rows(fleet), 2.25)
