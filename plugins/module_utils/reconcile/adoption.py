@@ -16,7 +16,7 @@ from ..cluster.takeover import is_replacing, taken_over
 from ..errors import Conflict
 from ..migration.request import open_move_of
 from ..model import RUNNING, STOPPED, WorkloadRow
-from ..names import LABEL_MOVE, UP
+from ..names import LABEL_MOVE, UP, is_replica
 
 # Arguments: the workload, and twice this host.
 REFUSAL = ('Workload %s is not adopted: host %s is being drained or has left the fleet. Start the workload on another host, or '
@@ -104,10 +104,12 @@ class Adoption:
         # The row is missing once at most, so a lock that was released meanwhile cannot come back.
         locks = self._store.earlier_locks(local.containers) if row is None else []
         locked_by, locked_for, locked_until = max(locks, key=lambda lock: lock[2], default=('', '', 0))
+        # A replica that the fleet has started may have crashed since.
+        should_run = local.running or is_replica(local.name) and bool(local.move)
         after = WorkloadRow(name=local.name, owner=self._host, epoch=(row.epoch if row else 0) + 1,
                             instance=local.instance, spec_hash=local.spec_hash, image=local.image,
                             locked_by=locked_by, locked_for=locked_for, locked_until=locked_until,
-                            desired_state=RUNNING if local.running else STOPPED, priority=local.priority, exclusive=local.exclusive)
+                            desired_state=RUNNING if should_run else STOPPED, priority=local.priority, exclusive=local.exclusive)
         made = self._swap(row, after)
         if made is not None:
             self._events.send(ADOPTED, local.name)

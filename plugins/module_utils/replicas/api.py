@@ -15,7 +15,7 @@ from ..engine.labels import replicas_of
 from ..errors import ScaleRefused
 from ..locks.lock import lock_of
 from ..model import RUNNING, WorkloadRow
-from ..names import application_of, check_workload_name, is_replica
+from ..names import application_of, check_workload_name, is_replica, replica_name
 from ..notation import MOST_REPLICAS, replica_count
 from ..rpc.registry import method, query
 from . import progress, rollout, versions
@@ -40,6 +40,14 @@ class ReplicaApi:
         known = self._sets.known.get(check_workload_name(name)) if recent else None
         found = known or self._sets.read(check_workload_name(name))
         return progress.describe(name, found, self._replicas.hosts())
+
+    @query('replicas.adopted')
+    def adopted(self, name: str) -> dict[str, Any]:
+        """``adopted``: whether each replica has a row, so that commands know it by its name."""
+        found = self._sets.read(check_workload_name(name))
+        rows = {row.name for row in self._core.store.scan(WorkloadRow) if row.owner}
+        return {'adopted': all(replica_name(name, host) in rows
+                               for host, each in found.replicas.items() if each.containers)}
 
     @method('replicas.scale')
     def scale(self, name: str, replicas: str, check: bool = False) -> dict[str, Any]:

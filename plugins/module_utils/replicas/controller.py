@@ -28,7 +28,7 @@ from . import progress
 from .coordinator import Coordinator
 from .local.agent import Agent
 from .placement import Hosts, coordinator
-from .replica_set import HEALTHY, PLANNED, ReplicaSet
+from .replica_set import HEALTHY, PLANNED, STARTING, ReplicaSet
 from .rollout import first_to_deploy
 from .sets import Sets
 
@@ -127,6 +127,11 @@ class Replicas:
                 each.well_at = now
             if now >= each.due or each.seen != (found.revision, hosts, self._view):
                 self._jobs.start('replica ' + name, partial(self._try, each, self._step, name))
+        if self._starting_until > -math.inf and (now >= self._starting_until or not any(
+                one.state in (PLANNED, STARTING) for found in self.sets.known.values()
+                for one in found.replicas.values())):
+            self._starting_until = -math.inf
+            core.hurry('workloads')
 
     def _revisions(self) -> dict[str, int]:
         """{application that may have replicas: the newest revision that a host has announced}."""

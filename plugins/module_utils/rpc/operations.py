@@ -9,6 +9,8 @@ import time
 from ..errors import MoveRefused, ScaleRefused
 
 _ENDED = ('done', 'unhealthy', 'aborted')
+# Rows follow new replicas within this time, unless their host has a problem that "ringfleet status" shows.
+_ADOPTION_S = 5
 
 
 def move(client, name, host, by, timeout_s, changed=lambda text: None, **more):
@@ -59,6 +61,7 @@ def replicas(client, name, timeout_s, changed=lambda text: None):
     if not result['ended']:
         raise ScaleRefused('The replicas of %s are not ready after %d s: %s' % (name, timeout_s, result['message']),
                            'The fleet goes on. Follow it with "ringfleet why %s".' % name)
+    client.poll(lambda answer: answer['adopted'], 'replicas.adopted', timeout_s=_ADOPTION_S, every_s=0.1, name=name)
     return result
 
 

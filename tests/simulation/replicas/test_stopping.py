@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from simulator.fixtures.exclusive import power_off, power_on
-from simulator.fixtures.replicas import fleet_with_replicas, healthy, settle
+from simulator.fixtures.replicas import boxes, fleet_with_replicas, healthy, rows, settle
 
 
 def stop(fleet, hosts):
@@ -59,3 +59,12 @@ def test_stopped_replicas_do_not_hold_up_the_drain_of_all_their_hosts():
         fleet["h2"].call("drain.start", host=host)
         fleet.run_until(lambda host=host: fleet["h2"].call("drain.status", host=host)["ended"], 30)
     assert fleet.copies("shop") == []
+
+
+def test_a_replica_that_crashes_before_its_adoption_is_not_taken_for_stopped():
+    fleet = fleet_with_replicas(label="")
+    fleet["h1"].call("replicas.scale", name="shop", replicas="3")
+    fleet.run_until(lambda: "h2" in healthy(fleet))
+    boxes(fleet["h2"])[0]["State"].update(Status="exited", ExitCode=1, Pid=0)
+    fleet.run_until(lambda: "shop@h2" in rows(fleet))
+    assert fleet.row("shop@h2").desired_state == "running"

@@ -170,9 +170,10 @@ def test_the_end_of_a_deployment_can_be_reported_again(fleet):
 def test_a_new_replica_is_started_then_adopted_then_inspected():
     fleet = fleet_with_replicas(label="")
     fleet["h1"].call("replicas.scale", name="shop", replicas="3")
-    fleet.run(2.25)
-    assert (len(fleet.copies("shop")), list(rows(fleet))) == (3, ["shop"])
-    fleet.run_until(lambda: len(rows(fleet)) == 3, 3)
+    fleet.run_until(lambda: len(fleet.copies("shop")) == 3)
+    assert (list(rows(fleet)), fleet["h1"].call("replicas.adopted", name="shop")["adopted"]) == (["shop"], False)
+    fleet.run_until(lambda: fleet["h1"].call("replicas.adopted", name="shop")["adopted"], 3)
+    assert len(rows(fleet)) == 3
     assert [fleet.row(name).spec_hash for name in rows(fleet)] == [""] * 3
     fleet.run_until(lambda: all(fleet.row(name).spec_hash for name in rows(fleet)), 10)
 

@@ -12,6 +12,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
+from ...cluster.workload_status import LEFTOVER
 from ...engine.labels import replicas_of
 from ...errors import EngineError, EngineUnavailable, FilesError, LabelError, ScaleRefused
 from ...lib.fingerprint import without_figures
@@ -80,6 +81,8 @@ class Agent:
         own = found.replicas.get(self._core.host)
         row = self._core.reconciler.view.rows.get(self._containers.replica_name)
         if workload is not None and workload.name == self._name:
+            if conversion.claim_leftover(self._core, found, workload):
+                return True
             self._convert(workload, own, place)
         elif _is_released(workload, row):
             self._sets.change(self._name, self._released)
@@ -219,15 +222,16 @@ class Agent:
         if is_new:
             self._set(own, state=STARTING)
             return True
-        if workload and row and row.owner and row.instance != workload.id:
+        # The coordinator may have released the row just before this host came back.
+        is_leftover = core.reconciler.view.statuses.get(self._containers.replica_name) == LEFTOVER
+        if workload and row and (row.owner or is_leftover) and row.instance != workload.id:
             self._containers.release_row(but=workload.id)
         before, found = found, self._write(
             own, lambda now: rollout.observed(now, core.host, self.state))
         if found != before:
             return True
         if conversion.is_last(found, core.host) and workload is not None:
-            core.workloads.replicated.discard(self._name)
-            core.look_again()
+            conversion.convert_back(core, self._name, workload)
             return False
         return self._take_turn(found, own, workload, hosts) or self.state == STARTING
 

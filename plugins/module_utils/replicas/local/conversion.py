@@ -15,10 +15,11 @@ from typing import Any
 
 from ...cluster.name_conflict import is_same_project, rival_of
 from ...cluster.versions import all_have
+from ...cluster.workload_status import LEFTOVER
 from ...engine.labels import replicas_of
 from ...errors import ScaleRefused
 from ...locks.lock import lock_of
-from ...model import WorkloadRow
+from ...model import Placement, WorkloadRow
 from ...names import LABEL_PROJECT, LABEL_REPLICAS
 from .. import rollout, versions
 from ..replica_set import SETTLED, Replica, ReplicaSet
@@ -30,6 +31,28 @@ def is_last(found: ReplicaSet, host: str) -> bool:
     """Whether the replica of a host is to become an ordinary workload."""
     return found.wanted == 1 and list(found.replicas) == [host] and not found.held and (
         found.replicas[host].state in SETTLED)
+
+
+def convert_back(core: Any, name: str, workload: Any) -> None:
+    """Make the last replica an ordinary Workload."""
+    row = core.store.read(WorkloadRow, name)
+    # If this host fails before the row is carried over, the index shows that this is no duplicate.
+    core.store.put_placement(Placement(core.host, name, workload.id, (row.epoch if row else 0) + 1))
+    core.workloads.replicated.discard(name)
+    core.look_again()
+
+
+def claim_leftover(core: Any, found: ReplicaSet, workload: Any) -> bool:
+    """Treat a leftover copy from the time before the replicas as an outdated replica.
+
+    Otherwise it would stay, because its row has no owner, and keep replicas off this host.
+    """
+    if core.reconciler.view.statuses.get(workload.name) != LEFTOVER or not found.replicas or (
+            core.workloads.mounts(workload.inspected(core.engine)).data):
+        return False
+    core.workloads.replicated.add(workload.name)
+    core.look_again()
+    return True
 
 
 def convert(core: Any, sets: Sets, workload: Any, replica: Replica,
