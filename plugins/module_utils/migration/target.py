@@ -181,8 +181,7 @@ class Target:
             self._record.step(move, state_machine.IMAGE_WANTED, json.dumps(sorted(missing)))
 
     def _create(self, plan, row, move, copy, why):
-        parts = self._parts
-        request = kept(parts.store, parts.key, plan.name, plan.spec_hash).request
+        parts, request = self._parts, kept(self._parts.store, self._parts.key, plan.name, plan.spec_hash).request
         if state_machine.committed(plan, row):
             self.arriving.prepare_recreation(plan, request)
         else:
@@ -195,6 +194,7 @@ class Target:
             self.arriving.restore(plan, request, instance)
         if not state_machine.committed(plan, row):
             parts.workloads.data.record_places(plan.name, instance, data_in(request), parts.workloads.inspect(instance), lineage_of(parts, plan))
+            self.arriving.check_empty(plan, move, request, instance)
             parts.workloads.data.ancestry.record(plan.name, lineage_of(parts, plan) or instance, seals_of(parts, plan))
         parts.shared_networks.arrive(plan.name)
         self._record.step(move, state_machine.CREATED, instance=instance)
