@@ -34,6 +34,8 @@ class FakeHostFiles:
         # {folder: number of its creation}
         self._made = {}
         self._folders = 0
+        # Folders that were created without a file. Only their identity shows them.
+        self._empty = set()
         # {owner: (process, path)} of the mounts that are watched, and the owners of those that were written to
         self._watched, self._written = {}, set()
         # Processes that have started before a disk was mounted over their folders.
@@ -65,14 +67,18 @@ class FakeHostFiles:
     def edit(self, path, text):
         """A user writes a file."""
         for folder in _parents(path):
-            if not any(each.startswith(folder + '/') for each in self.content):
-                self._folders += 1
-                self._made[folder] = self._folders
+            self._make(folder)
+            self._empty.discard(folder)
         self._changed[path] = self._clock.wall() * _NS
         if path not in self.content:
             self._created[path] = self._changed[path]
         self.content[path] = text
         self._restored.discard(path)
+
+    def _make(self, folder):
+        if folder not in self._empty and not any(each.startswith(folder + '/') for each in self.content):
+            self._folders += 1
+            self._made[folder] = self._folders
 
     def restore(self, path, text):
         """A user unpacks a file from a backup, with its original time."""
@@ -112,7 +118,7 @@ class FakeHostFiles:
 
     def identity(self, path):
         kind = self.kind(path)
-        return str(self._made.get(path, 0)) if kind == FOLDER else kind
+        return str(self._made.get(path, 0)) if kind == FOLDER or kind == MISSING and path in self._empty else kind
 
     def room(self, _path):
         return self.disk
@@ -146,9 +152,11 @@ class FakeHostFiles:
         self._records[name] = json.dumps(content)
 
     def create_empty(self, path, kind):
-        """A folder exists only if it contains a file."""
         if kind == FILE and path not in self.content:
             self.write(path, '')
+        elif self.kind(path) == MISSING:
+            self._make(path)
+            self._empty.add(path)
 
     def snapshot(self, path, new):
         if self.has_reflinks:
@@ -191,6 +199,7 @@ class FakeHostFiles:
                 del self.content[each]
 
     def delete(self, path):
+        self._empty = {each for each in self._empty if not is_below(each, (path,))}
         for each in self._below(path):
             del self.content[each]
 

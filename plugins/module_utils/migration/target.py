@@ -21,9 +21,10 @@ from . import state_machine
 from .admission import Reservations, as_new_version, deployed_copy, leftover_copies, reasons_against, reasons_to_decline, renamed_leftovers
 from .context import Recorder, Watch
 from .data.arriving import ArrivingData
-from .data.project_folder import expect_project, other_source, replaceable_project
+from .data.creation import create_copy
+from .data.project_folder import other_source
 from .request import as_target
-from .standby_data import is_copied, lineage_of, restore_project, seals_of
+from .standby_data import is_copied, restore_project
 from .target_backoff import StuckMoves
 
 _CLAIM_S = 60.0
@@ -181,22 +182,8 @@ class Target:
             self._record.step(move, state_machine.IMAGE_WANTED, json.dumps(sorted(missing)))
 
     def _create(self, plan, row, move, copy, why):
-        parts, request = self._parts, kept(self._parts.store, self._parts.key, plan.name, plan.spec_hash).request
-        if state_machine.committed(plan, row):
-            self.arriving.prepare_recreation(plan, request)
-        else:
-            parts.workloads.data.expect(plan.id, data_in(request))
-            parts.workloads.data.placeholders.remove(plan.name)
-        project = replaceable_project(parts, request) if not plan.replacement else []
-        instance = parts.workloads.create(request, plan.id)
-        expect_project(parts, plan.id, project)
-        if plan.data and not is_copied(plan) and not state_machine.committed(plan, row):
-            self.arriving.restore(plan, request, instance)
-        if not state_machine.committed(plan, row):
-            parts.workloads.data.record_places(plan.name, instance, data_in(request), parts.workloads.inspect(instance), lineage_of(parts, plan))
-            self.arriving.check_empty(plan, move, request, instance)
-            parts.workloads.data.ancestry.record(plan.name, lineage_of(parts, plan) or instance, seals_of(parts, plan))
-        parts.shared_networks.arrive(plan.name)
+        instance = create_copy(self._parts, self.arriving, plan, state_machine.committed(plan, row))
+        self._parts.shared_networks.arrive(plan.name)
         self._record.step(move, state_machine.CREATED, instance=instance)
 
     def _start(self, plan, row, move, copy, why):
@@ -273,7 +260,7 @@ class Target:
         """Remove a copy and its placement, unless the workload's row names the copy."""
         parts = self._parts
         if copy.state != 'absent' and not (row is not None and row.owner == parts.host and row.instance == copy.id):
-            is_unused = not copy.ran and not parts.workloads.data.places.damaged(plan.name, copy.id)
+            is_unused = not copy.ran and not parts.workloads.data.places.damaged(plan.name, copy.id) and not self.arriving.folders.replaced(plan.id)
             with contextlib.suppress(NoSuchContainer):  # Already removed.
                 parts.workloads.stop(copy.id)
                 parts.workloads.remove(copy.id)

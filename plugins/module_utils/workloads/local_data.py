@@ -100,10 +100,17 @@ class LocalData:
                 yield '%s exists on %s already: rename or remove it there' % (each, self._host)
             elif each.volume and self._exists(each) and not self._is_empty(each.volume):
                 yield '%s exists on %s already: remove it there' % (each, self._host)
+            elif each.volume and self._files.children(self.folder_of(each.volume)):
+                # Their disk was mounted after Docker had started. Docker would give them to a new volume of that name.
+                yield '%s has files on %s that Docker does not know: rename or remove %s there' % (each, self._host, self.folder_of(each.volume))
+
+    def folder_of(self, volume):
+        """Where Docker keeps the files of a named volume."""
+        return posixpath.join(self._engine.about()['root'], 'volumes', volume, '_data')
 
     def _is_empty(self, volume):
         """Whether a volume has no files, and no container has it. It can be replaced."""
-        path = posixpath.join(self._engine.about()['root'], 'volumes', volume, '_data')
+        path = self.folder_of(volume)
         return self._is_plain(volume) and not self._files.children(path) and not any(path in each.mounts for each in self._engine.containers())
 
     def _may_be_replaced(self, data):

@@ -19,6 +19,8 @@ from simulator.invariants.exclusive import ExclusiveRule, exclusive
 LOST_AFTER_S = 5.0
 # Until a dead host is marked down, other hosts may take it for healthy.
 UNKNOWN_S = 10.0
+# A write that takes longer was delayed by a fault.
+_FROZEN_S = 2.0
 LABEL_FOLDER = 'com.docker.compose.project.working_dir'
 
 
@@ -57,6 +59,8 @@ class SafetyRules:
         # Ids of the containers that users have created.
         self.deployed = set()
         self.registered = {}
+        # {nonce of a write to the row of another host: when its writer had decided on it}
+        self.decided = {}
         self.exclusive = ExclusiveRule(fleet, self.instances)
         self._denied = set()
         self._down_at = {}
@@ -145,7 +149,7 @@ class SafetyRules:
             self._check_lease_expired(by, after.host)
         if before.state in MEMBERS and after.state == DOWN:
             self.failovers += 1
-            self._check_marked_down(by, after.host)
+            self._check_marked_down(by, after.host, self.decided.get(after.nonce, self._fleet.time.now))
             if self._is_in_maintenance(by, before):
                 self._violated('%s wrongly marked %s down: it is in maintenance', by, after.host)
 
@@ -156,7 +160,7 @@ class SafetyRules:
             return False
         return row.maintenance_until > fleet[by].clock.wall() + 1000 and now - self._maintenance_at[row.host] < row.maintenance_for_s - 1
 
-    def _check_marked_down(self, by, lost):
+    def _check_marked_down(self, by, lost, decided):
         fleet = self._fleet
         age = fleet.time.now - self.registered.get(lost, 0.0)
         if age < LOST_AFTER_S:
@@ -165,6 +169,8 @@ class SafetyRules:
         hosts = [each for each in fleet.tables.rows[HostRow].values() if each.state != LEFT]
         down_before = {each.host for each in hosts if each.state == DOWN and fleet.time.now - self._down_at[each.host] >= TOGETHER_S}
         together = {each.host for each in hosts if each.state == DOWN and each.host not in down_before and not fleet.reachability.hears(by, each.host)} | {lost}
+        # A host that freezes between its decision and its write cannot know what happens meanwhile.
+        together -= {each for each in together - {lost} if self._down_at[each] > decided + _FROZEN_S}
         if 2 * len(together) >= len(hosts) - len(down_before):
             self._violated('%s wrongly marked %s down: %d of %d hosts within a minute, so the others are not a majority',
                            by, lost, len(together), len(hosts) - len(down_before))
@@ -224,7 +230,7 @@ class SafetyRules:
             return
         current = row.owner == host.name and row.instance == copy
         # Allowed while the move is open: a watcher that froze in this call may find its move superseded, and then it starts the copy again (seed 8774).
-        if action == 'stop' and current and not row.move and not self._is_moving_away(host, copy):
+        if action == 'stop' and current and not row.move and not self._is_moving_away(host, copy) and not _lacks_its_disk(host, box):
             self._violated('%s: %s stopped the current copy without a move', name, host.name)
         if action == 'remove':
             self._check_removal(host, ident, name, row, current)
@@ -263,6 +269,11 @@ class SafetyRules:
         copy = self._fleet.together(host, host.engine.boxes[ident])[0]['Id']
         if plan is not None and plan.instance == copy and not {HEALTHY, UNHEALTHY, DONE} & set(self._fleet.tables.moves[row.move].target_times):
             self._violated('%s: %s removed copy %s before its move had reported the new copy', name, host.name, ident[:6])
+
+
+def _lacks_its_disk(host, box):
+    """Whether the disk with the data of the workload of a container is not mounted yet."""
+    return any(host.host_files.children('/unmounted' + mount['Source']) for each in host.fleet.together(host, box) for mount in each['Mounts'])
 
 
 def _may_be_adopted(host, box, row):

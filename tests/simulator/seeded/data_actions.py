@@ -10,7 +10,7 @@ import itertools
 
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.request import plan_of
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.state_machine import CREATED, HEALTHY, STOPPED
+from ansible_collections.ringfleet.core.plugins.module_utils.migration.state_machine import ADMITTED, CREATED, HEALTHY, STOPPED
 from ansible_collections.ringfleet.core.plugins.module_utils.model import FAILOVER
 from ansible_collections.ringfleet.core.plugins.module_utils.names import LABEL_PROJECT, LABEL_SERVICE, UP
 
@@ -124,8 +124,11 @@ class DataUsers(Users):
         path = self._kinds[event.name].folder(event.name) + "/count"
         if host is None or not self._reachable(host) or path not in host.host_files.content or IMAGE not in host.engine.images:
             return
-        # From then on the target may commit at any moment, and the job would be a person's work on the data.
         move = self._fleet.tables.moves[row.move]
+        # Until then, the data there is what the workload has left behind.
+        if ADMITTED not in move.target_times:
+            return
+        # From then on the target may commit at any moment, and the job would be a person's work on the data.
         is_failover = plan_of(move).mode == FAILOVER and not plan_of(move).source_lives
         if move.source_step == STOPPED or is_failover and move.target_step == CREATED:
             return

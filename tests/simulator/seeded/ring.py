@@ -163,6 +163,7 @@ class RingStore(MemoryStore):
     def _cas(self, row, expected):
         me = self._host.name
         if isinstance(row, HostRow) and row.host != me:
+            self._fleet.safety.decided[row.nonce] = self._fleet.time.now
             self._host.before_claim('host')
         elif isinstance(row, WorkloadRow) and row.move and row.owner != me and row.move_to:
             self._host.before_claim('container')

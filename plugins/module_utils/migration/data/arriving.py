@@ -24,20 +24,21 @@ from ...lib.notes import Notes
 from ...model import MovePlan, MoveRow, WorkloadRow
 from ...names import LABEL_MOVE, LABEL_PROJECT
 from ...workloads.data import data_in
-from ...workloads.host_files import FOLDER
 from ...workloads.local_data import overlap
 from ..standby_data import is_copied, now_ns, restore
 from ..state_machine import COMMIT, CREATED, START, STOPPED, Action, Copy, committed
+from .reserved import ReservedFolders
 
 
 class ArrivingData:
-    """The data of all open moves to this host.
+    """The data of all open moves to this host. ``folders``: their ReservedFolders.
 
     :param parts: migration.context.Context.
     """
 
     def __init__(self, parts: Any) -> None:
         self._parts = parts
+        self.folders = ReservedFolders(parts)
         # {id of a move: (name of its workload, a call of LocalData.runs, its first answer)}
         self._watched = Notes()
         # {id of a move: True} after something else has used its data
@@ -64,24 +65,6 @@ class ArrivingData:
                               '%s' % '; '.join(lost))
         if plan.data:
             self._recreated.put(plan.id, True)
-
-    def check_empty(self, plan: MovePlan, move: MoveRow, request: dict[str, Any],
-                    instance: str) -> None:
-        """Remove a new copy if a disk with data was mounted at its folders during its creation.
-
-        That data is put aside. A later mount shows as a replaced place.
-
-        :raises EngineError: the copy was removed.
-        """
-        if not is_copied(plan) or CREATED in move.target_times:
-            return
-        workloads = self._parts.workloads
-        found = list(workloads.data.conflicts(
-            each for each in data_in(request) if each.kind == FOLDER and not each.read_only))
-        if found:
-            workloads.remove(instance)
-            raise EngineError('on %s, other data has appeared in the folders of %s, and was put '
-                              'aside' % (self._parts.host, plan.name))
 
     def is_recreated(self, plan: MovePlan) -> bool:
         """Whether a former copy of a move may have changed the data.
@@ -186,6 +169,7 @@ class ArrivingData:
 
     def forget(self, ident: str) -> None:
         """A move has ended."""
+        self.folders.forget(ident)
         for notes in (self._watched, self._used, self._undisturbed, self._arrivals,
                       self._recreated):
             notes.drop(ident)

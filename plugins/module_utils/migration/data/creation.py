@@ -1,0 +1,47 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Creates the containers of a move on its target, without harm to the data that is there."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ...cluster.spec_store import kept
+from ...model import MovePlan
+from ...workloads.data import data_in
+from ..standby_data import is_copied, lineage_of, seals_of
+from .arriving import ArrivingData
+from .project_folder import expect_project, replaceable_project
+
+
+def create_copy(parts: Any, arriving: ArrivingData, plan: MovePlan, is_committed: bool) -> str:
+    """Returns the id of the new workload. Can be repeated after a crash.
+
+    :param parts: migration.context.Context.
+    :param is_committed: whether it replaces a copy that has vanished after the commit.
+    :raises EngineError: it cannot be created, or other data is in its place.
+    """
+    workloads, local = parts.workloads, parts.workloads.data
+    request = kept(parts.store, parts.key, plan.name, plan.spec_hash).request
+    if is_committed:
+        arriving.prepare_recreation(plan, request)
+    else:
+        local.expect(plan.id, data_in(request))
+        local.placeholders.remove(plan.name)
+    project = replaceable_project(parts, request) if not plan.replacement else []
+    if not is_committed:
+        arriving.folders.reserve(plan.id, request)
+    instance: str = workloads.create(request, plan.id)
+    expect_project(parts, plan.id, project)
+    if is_committed:
+        return instance
+    if plan.data and not is_copied(plan):
+        arriving.folders.check(plan.id)
+        arriving.restore(plan, request, instance)
+    lineage = lineage_of(parts, plan)
+    local.record_places(plan.name, instance, data_in(request), workloads.inspect(instance), lineage)
+    # From here on, the recorded places show a disk that is mounted.
+    arriving.folders.check(plan.id)
+    local.ancestry.record(plan.name, lineage or instance, seals_of(parts, plan))
+    return instance
