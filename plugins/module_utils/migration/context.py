@@ -26,7 +26,7 @@ class Context:
     ``ended(what, outcome)`` is called when the source's part of a move ends: ``what`` is the MovePlan, or the MoveRequest if there is no plan;
     ``outcome`` is done, unhealthy, aborted or refused. ``gate``: leases.start_gate.StartGate, which starts exclusive workloads.
     ``decisions``: scheduler.decision_log.DecisionLog. ``mesh``: mesh.controller.Mesh. ``shared_networks``: shared_networks.controller.SharedNetworks.
-    ``giving_away``: leases.giving_away.GivingAway. ``store``: store.recent_rows.RecentRows.
+    ``giving_away``: leases.giving_away.GivingAway. ``store``: store.recent_rows.RecentRows. ``last_run``: engine.last_run.LastRun.
     Locks: ``choosing`` is held while a target is chosen, ``pausing`` while a workload is paused for a standby copy.
     """
     host: str
@@ -51,6 +51,7 @@ class Context:
     mesh: object
     shared_networks: object
     giving_away: object
+    last_run: object
     choosing: object
     pausing: AbstractContextManager
 
@@ -67,7 +68,13 @@ class Context:
         raise EngineError('Host %s is no longer in the fleet' % host)
 
 
-def idle_of(row, containers):
+def awaits_start(parts, row, container):
+    """Whether an inspected container is down although its host is about to start it. :param row: the WorkloadRow of its workload."""
+    is_interrupted = container['State']['Status'] == 'exited' and name_of(container) not in row.stopped and parts.last_run.interrupted(container)
+    return bool(failed_start(container)) or is_interrupted
+
+
+def idle_of(parts, row, containers):
     """Names of the containers that a move of a running workload leaves stopped.
 
     :param row: WorkloadRow. :param containers: its inspected containers.
@@ -75,7 +82,7 @@ def idle_of(row, containers):
     if row.exclusive:
         # They are down only because they wait for the lease of their host, unless their user stopped them.
         return row.stopped
-    return tuple(name_of(each) for each in containers if each['State']['Status'] not in UP and not failed_start(each))
+    return tuple(name_of(each) for each in containers if each['State']['Status'] not in UP and not awaits_start(parts, row, each))
 
 
 class Recorder:

@@ -16,7 +16,7 @@ from ..cluster.spec_store import keep, kept, spec_of
 from ..cluster.standby_copies import copies_of
 from ..cluster.takeover import in_words, is_down, is_replacing, misfit
 from ..engine.create_request import name_of, ports_of
-from ..engine.health import failed_start, grace_s
+from ..engine.health import grace_s
 from ..errors import Conflict, MoveRefused, NoSuchContainer, NotAdopted, NotMovable, UnknownHost
 from ..lib.ids import made_at
 from ..lib.timestamps import time_of
@@ -32,7 +32,7 @@ from ..scheduler.select_host import plan as choose_target
 from ..workloads.data import bound_to_host, data_in, mode_of, moved_with
 from ..workloads.workloads import stop_timeout_s
 from . import state_machine
-from .context import Recorder, idle_of
+from .context import Recorder, awaits_start, idle_of
 from .data.project_folder import check_project
 from .request import open_move_of
 from .standby_data import refusal
@@ -99,12 +99,12 @@ class Planner:
         if reason:
             raise MoveRefused('The new version of workload %s would not find its data: %s' % (name, reason), 'It stays on %s.' % parts.host)
         # A running workload must run on the target too, whatever its row says: its user may have started it just now. One that is down must also
-        # run there if its row says so and it is down only because it waits for its host's lease or because this engine failed to start it.
+        # run there if its row says so and it is down only because it waits for its host's lease or for its start after a boot.
         running = workload.state in UP or (
-            row.desired_state == RUNNING and (row.exclusive or any(failed_start(each) for each in containers)))
+            row.desired_state == RUNNING and (row.exclusive or any(awaits_start(parts, row, each) for each in containers)))
         lineage = parts.workloads.data.lineage(name, data_in(spec.request), containers)
         plan = plan_from(spec, row, parts.report(name), id=move.id, source=parts.host, target='', trigger=request.trigger, running=running,
-                         idle=idle_of(row, containers) if running else (), changed_files=tuple(parts.workloads.uncopied_files(workload, containers)),
+                         idle=idle_of(parts, row, containers) if running else (), changed_files=tuple(parts.workloads.uncopied_files(workload, containers)),
                          planned_at=parts.clock.wall(), containers={name_of(each): each['Id'] for each in containers},
                          data=tuple(map(str, data_in(spec.request))), lineage=lineage,
                          seals=parts.workloads.data.seals(name, lineage), source_digest=check_project(parts, spec.request, containers))

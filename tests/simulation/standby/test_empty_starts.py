@@ -125,3 +125,14 @@ def test_a_temporary_folder_may_be_empty(folder: str) -> None:
     reboot(host, folder)
     host.fleet.run(8)
     assert state(host) == "running"
+
+
+def test_it_runs_on_the_target_of_a_move_that_begins_before_its_restart() -> None:
+    host = database()
+    fleet = host.fleet
+    reboot(host)
+    fleet.run(90)
+    mount(host)
+    host.call("move.ask", name="db", target="h2")
+    fleet.run_until(lambda: fleet.row("db").owner == "h2" and not fleet.row("db").move)
+    assert (state(fleet["h2"]), fleet["h2"].host_files.content[FOLDER + "/rows"]) == ("running", "good")

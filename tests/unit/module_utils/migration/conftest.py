@@ -12,6 +12,7 @@ from unittest.mock import MagicMock, Mock
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils import settings
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.spec_store import keep, spec_of
+from ansible_collections.ringfleet.core.plugins.module_utils.engine.last_run import LastRun
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.ids import new_id
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.cluster_snapshot import ClusterSnapshot
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.context import Context
@@ -55,8 +56,8 @@ class Host:
         self.parts = Context(
             name, settings_of(name), RecentRows(self.store, self.clock), self.engine, self.workloads, self.host_files, self.clock, KEY, others.transfer,
             others.events, lambda: new_id(self.clock), lambda: ring.heartbeat_of(name).load, lambda: self.disk, lambda each: snapshot.report(each, name),
-            ring.hosts, snapshot, others.ended, others.gate, others.decisions, others.mesh, others.shared_networks, others.giving_away, threading.Lock(),
-            threading.Lock())
+            ring.hosts, snapshot, others.ended, others.gate, others.decisions, others.mesh, others.shared_networks, others.giving_away,
+            LastRun(self.host_files, self.clock), threading.Lock(), threading.Lock())
         self.source, self.target = Source(self.parts), Target(self.parts)
 
     def watch_pauses(self):
