@@ -23,6 +23,8 @@ _REFRESH_MS = 60_000
 _SHUTDOWN_MS = 600_000
 # If Docker goes away so soon after it stopped a container, it did that for its own shutdown.
 _OWN_STOP_S = 60.0
+# The events of Docker arrive within this time.
+_EVENTS_MS = 10_000
 
 
 class Clock(Protocol):
@@ -131,3 +133,10 @@ class LastRun:
             return True
         # After a power failure, Docker notes the time of its next start.
         return ended <= seen + _SHUTDOWN_MS or ended >= self.booted_at()
+
+    def awaits_start(self, inspected: dict[str, Any]) -> bool:
+        """Like ``interrupted``, but never for a container whose end may not have been noted yet."""
+        ident = inspected['Id']
+        noted_before = max(self.booted_at(), self._clock.wall() - _EVENTS_MS)
+        is_noted = ident in self._interrupted.entries() or self._seen.get(ident, 0) < noted_before
+        return is_noted and inspected['State']['Status'] == 'exited' and self.interrupted(inspected)

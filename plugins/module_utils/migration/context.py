@@ -70,8 +70,7 @@ class Context:
 
 def awaits_start(parts, row, container):
     """Whether an inspected container is down although its host is about to start it. :param row: the WorkloadRow of its workload."""
-    is_interrupted = container['State']['Status'] == 'exited' and name_of(container) not in row.stopped and parts.last_run.interrupted(container)
-    return bool(failed_start(container)) or is_interrupted
+    return bool(failed_start(container)) or name_of(container) not in row.stopped and parts.last_run.awaits_start(container)
 
 
 def idle_of(parts, row, containers):

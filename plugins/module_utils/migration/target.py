@@ -182,7 +182,7 @@ class Target:
             self._record.step(move, state_machine.IMAGE_WANTED, json.dumps(sorted(missing)))
 
     def _create(self, plan, row, move, copy, why):
-        instance = create_copy(self._parts, self.arriving, plan, state_machine.committed(plan, row))
+        instance = create_copy(self._parts, self.arriving, plan, row, move)
         self._parts.shared_networks.arrive(plan.name)
         self._record.step(move, state_machine.CREATED, instance=instance)
 

@@ -100,7 +100,7 @@ class LocalData:
                 yield '%s exists on %s already: rename or remove it there' % (each, self._host)
             elif each.volume and self._exists(each) and not self._is_empty(each.volume):
                 yield '%s exists on %s already: remove it there' % (each, self._host)
-            elif each.volume and self._files.children(self.folder_of(each.volume)):
+            elif each.volume and not all(map(self.placeholders.is_file, self._files.children(self.folder_of(each.volume)))):
                 # Their disk was mounted after Docker had started. Docker would give them to a new volume of that name.
                 yield '%s has files on %s that Docker does not know: rename or remove %s there' % (each, self._host, self.folder_of(each.volume))
 

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineUnavailable
 from ansible_collections.ringfleet.core.plugins.module_utils.files.databases import SQLITE
 from simulator.fake_images import image_of
 from simulator.fixtures import standby
@@ -59,6 +60,23 @@ def test_a_failover_does_not_restore_its_copy_onto_such_a_disk(monkeypatch):
     fleet.run(300)
     assert fleet.row("shop").owner == "h1"
     assert all("row 2" in fleet[name].host_files.content.values() for name in ("h2", "h3"))
+
+
+def test_a_backup_that_is_restored_during_an_interrupted_creation_stays(monkeypatch):
+    fleet = fleet_with_folder()
+    target, create = fleet["h2"], fleet["h2"].engine.create
+
+    def interrupted(*arguments):
+        monkeypatch.undo()
+        create(*arguments)
+        target.host_files.edit(DATA + "/newer", "row 2")
+        raise EngineUnavailable("The Docker engine did not answer in time")
+
+    monkeypatch.setattr(target.engine, "create", interrupted)
+    fleet["h1"].call("move.ask", name="shop", target="h2")
+    fleet.run(300)
+    assert (fleet.row("shop").owner, fleet.open_moves()) == ("h1", [])
+    assert "row 2" in target.host_files.content.values()
 
 
 def test_files_that_docker_copies_from_the_image_are_no_obstacle(monkeypatch):

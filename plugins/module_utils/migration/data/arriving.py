@@ -109,10 +109,15 @@ class ArrivingData:
     def restore(self, plan: MovePlan, request: dict[str, Any], instance: str) -> None:
         """Fill the new containers of a failover from the standby copy on this host.
 
-        :raises EngineError: there is no complete and unchanged copy here.
+        :raises EngineError: there is no complete and unchanged copy here, or a folder was replaced.
         """
+        def filled(path: str) -> None:
+            self._note(plan.id, path)
+            self.folders.check(plan.id)
+
         self._watch(plan, instance)
-        restore(self._parts, plan.name, request, instance, partial(self._note, plan.id))
+        self.folders.check(plan.id)
+        restore(self._parts, plan.name, request, instance, filled)
 
     def checked(self, plan: MovePlan, row: WorkloadRow, move: MoveRow, copy: Copy) -> Copy:
         """The Copy of a move, which has run if another container has started with its data."""

@@ -8,22 +8,24 @@ from __future__ import annotations
 from typing import Any
 
 from ...cluster.spec_store import kept
-from ...model import MovePlan
+from ...model import MovePlan, MoveRow, WorkloadRow
 from ...workloads.data import data_in
 from ..standby_data import is_copied, lineage_of, seals_of
+from ..state_machine import CREATED, committed
 from .arriving import ArrivingData
 from .project_folder import expect_project, replaceable_project
 
 
-def create_copy(parts: Any, arriving: ArrivingData, plan: MovePlan, is_committed: bool) -> str:
-    """Returns the id of the new workload. Can be repeated after a crash.
+def create_copy(parts: Any, arriving: ArrivingData, plan: MovePlan, row: WorkloadRow,
+                move: MoveRow) -> str:
+    """Returns the id of the new workload. Can be repeated after a crash, or if the copy vanished.
 
     :param parts: migration.context.Context.
-    :param is_committed: whether it replaces a copy that has vanished after the commit.
     :raises EngineError: it cannot be created, or other data is in its place.
     """
     workloads, local = parts.workloads, parts.workloads.data
     request = kept(parts.store, parts.key, plan.name, plan.spec_hash).request
+    is_committed = committed(plan, row)
     if is_committed:
         arriving.prepare_recreation(plan, request)
     else:
@@ -31,13 +33,14 @@ def create_copy(parts: Any, arriving: ArrivingData, plan: MovePlan, is_committed
         local.placeholders.remove(plan.name)
     project = replaceable_project(parts, request) if not plan.replacement else []
     if not is_committed:
+        if is_copied(plan) and CREATED not in move.target_times:
+            arriving.folders.check_unfilled(plan.id, request)
         arriving.folders.reserve(plan.id, request)
     instance: str = workloads.create(request, plan.id)
     expect_project(parts, plan.id, project)
     if is_committed:
         return instance
     if plan.data and not is_copied(plan):
-        arriving.folders.check(plan.id)
         arriving.restore(plan, request, instance)
     lineage = lineage_of(parts, plan)
     local.record_places(plan.name, instance, data_in(request), workloads.inspect(instance), lineage)

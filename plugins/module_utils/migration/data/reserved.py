@@ -16,6 +16,9 @@ from ...files.record import Record
 from ...workloads.data import data_in
 from ...workloads.host_files import FOLDER
 
+# No folder has this identity.
+_FILLED = 'filled'
+
 
 class ReservedFolders:
     """The folders and named volumes of the open moves to this host.
@@ -47,6 +50,19 @@ class ReservedFolders:
         if reasons:
             raise EngineError('; '.join(reasons))
         self._record.put(move, found)
+
+    def check_unfilled(self, move: str, request: dict[str, Any]) -> None:
+        """Before a creation is repeated: a person may have used the folders meanwhile.
+
+        :raises EngineError: they have content. They count as ``replaced`` from then on.
+        """
+        if move not in self._record.entries():
+            return
+        folders = [each for each in data_in(request) if each.kind == FOLDER]
+        reasons = list(self._parts.workloads.data.conflicts(folders))
+        if reasons:
+            self._record.put(move, {each.path: _FILLED for each in folders})
+            raise EngineError('; '.join(reasons))
 
     def replaced(self, move: str) -> list[str]:
         """The reserved paths of a move where there is another folder now."""

@@ -70,6 +70,22 @@ def test_a_reboot_interrupts_what_ran(host):
     assert restarted(host).interrupted(down('12:01'))
 
 
+def test_a_container_awaits_no_start_while_the_event_of_its_end_may_be_on_its_way(host):
+    run = running(host)
+    assert not run.awaits_start(down('12:00'))
+    host.now = 0.5
+    assert run.awaits_start(down('12:00'))
+
+
+def test_a_container_awaits_its_start_at_once_after_a_boot_or_a_stop_by_the_watcher(host):
+    run = running(host)
+    host.now = host.booted = 0.1
+    assert restarted(host).awaits_start(down('12:00'))
+    host.booted = -1.0
+    run.interrupt(['a'])
+    assert run.awaits_start(down('12:00'))
+
+
 def test_a_container_that_ended_by_itself_was_not_interrupted(host):
     run = running(host)
     events(run, 'die')
