@@ -80,7 +80,9 @@ def _become(
         sent = _prepare(client, words, project, place, arguments.say)
     if arguments.output == 'json':
         # For the module "compose". The standard output belongs to Compose.
-        files = [project.folder] if place['is_edited'] else sent.get('write', [])
+        is_edited = place.get('replicas') and place['row'] is None and words.deploys and (
+            client.call('compose.is_edited', name=project.name))
+        files = [project.folder] if is_edited else sent.get('write', [])
         arguments.say(json.dumps({'name': project.name, 'host': place['host'], 'files': files}))
     else:
         _report(sent, place['host'], project.folder, words.is_dry_run, arguments.say)

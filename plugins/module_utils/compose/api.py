@@ -45,8 +45,7 @@ class ComposeApi:
         not know belongs to this host. One that was removed belongs to its last host, which may
         still have its volumes.
 
-        For a project with replicas, ``replicas`` has their hosts, healthy ones first, and
-        ``is_edited`` tells whether an update would bring the files of this host to the others.
+        For a project with replicas, ``replicas`` has their hosts, healthy ones first.
 
         :param folder: the folder of the project on this host, '' if it is not known.
         :param host: that of the wanted replica, '' for the first one.
@@ -65,7 +64,6 @@ class ComposeApi:
             owner = core.host
         if owner != core.host:
             self._check(row, hosts[owner], folder)
-        updates_here = bool(replicas) and for_update and owner == core.host
         return {
             'host': owner,
             'row': hosts[owner].to_dict() if owner != core.host else None,
@@ -73,13 +71,15 @@ class ComposeApi:
             'move': row.move if row is not None else '',
             'has_copy': owner != core.host and self._is_here(name),
             **({'replicas': replicas} if replicas else {}),
-            'is_edited': updates_here and self._is_edited(row),
         }
 
-    def _is_edited(self, row: WorkloadRow) -> bool:
+    @method('compose.is_edited')
+    def is_edited(self, name: str) -> bool:
+        """Whether an update of a project with replicas would bring this host's files to others."""
         core = self._core
+        version = core.replicas.sets.read(check_workload_name(name)).version
         try:
-            spec = kept(core.store, core.key, row.name, row.spec_hash)
+            spec = kept(core.store, core.key, name, version)
             return bool(core.workloads.files_differ(spec.request))
         except (EngineError, FilesError):
             # The deployment stores the files again, or says what is wrong with them.

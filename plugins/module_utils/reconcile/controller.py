@@ -317,4 +317,4 @@ class Reconciler:
         """Whether a pass is needed, because something that waited is due."""
         now = self._clock.monotonic()
         is_due = any(due is not None and due <= now for due in (self._refused_until, *self._created.values()))
-        return is_due or self._pending_removals.pending() or self._inspector.is_due(self.last_run_at or 0.0)
+        return is_due or self._pending_removals.pending()

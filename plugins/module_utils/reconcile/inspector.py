@@ -18,16 +18,12 @@ from ..errors import EngineError, EngineUnavailable, FilesError, NoSuchContainer
 from ..lib.notes import Notes
 from ..migration.planner import pinned
 from ..migration.standby_data import replaced
-from ..names import is_replica
 from ..workloads.data import bound_to_host, data_in
 
 
 _FILES_S = 60.0
 # Report a workload whose inspections have failed for so long.
 _FAILING_S = 30.0
-# A new replica is inspected after this time, because that would slow down its start. No failover needs its creation request.
-# Not so if it has mounts: the inspection starts to watch who writes to them.
-_REPLICA_S = 5.0
 
 
 @dataclass(frozen=True)
@@ -70,8 +66,6 @@ class Inspector:
         self._changes = {}
         # {ids of the containers of a workload: when its files are compared next}
         self._due = {}
-        # {ids of the containers of a replica: when its first inspection begins}
-        self._postponed = {}
         # {name of a duplicate: (hash of the specification on the other host, its Rival)}
         self._rivals = {}
         # {name of a workload: (when its inspections began to fail, when the last one did, the error)}
@@ -102,14 +96,11 @@ class Inspector:
         return not (rival.has_data or found is not None and found.has_data) and is_same_project(workload.labels, rival) is not False
 
     def of(self, workload, stored=''):
-        """The Inspection of a Workload, or None while it is under way. That of a new replica may be empty.
+        """The Inspection of a Workload, or None while it is under way.
 
         :param stored: hash of the creation request that its row names; the same request is not stored again.
         """
-        key, now = _key(workload), self._clock.monotonic()
-        may_wait = is_replica(workload.name) and not any(each.mounts for each in workload.containers)
-        if may_wait and now < self._postponed.setdefault(key, now + _REPLICA_S):
-            return Inspection()
+        key = _key(workload)
         if key not in self._found:
             self._jobs.start('inspect ' + workload.id, lambda: self._inspect(workload, stored))
         found = self._found.get(key)
@@ -117,10 +108,6 @@ class Inspector:
             self._due[key] = self._clock.monotonic() + _FILES_S
             self._jobs.start('compare files ' + workload.id, lambda: self._compare_files(workload, found))
         return found
-
-    def is_due(self, since):
-        """Whether a postponed inspection has become due after a monotonic second."""
-        return any(since < due <= self._clock.monotonic() for due in self._postponed.values())
 
     def _compare_files(self, workload, found):
         """Inspect a workload again if its files have changed, or its image was built again. The engine has no events for that."""
@@ -150,7 +137,6 @@ class Inspector:
             self._found = {key: each for key, each in self._found.items() if key in keys}
             self._changes = {ident: each for ident, each in self._changes.items() if ident in idents}
             self._due = {key: each for key, each in self._due.items() if key in keys}
-            self._postponed = {key: each for key, each in self._postponed.items() if key in keys}
 
     def inspect(self, workload, stored=''):
         """Inspect a Workload now. Raises as store and engine do, unless the error concerns this workload alone."""

@@ -69,9 +69,7 @@ def sort_mounts(containers, host_files, volume, may_be_data):
                 data[mount['Name']] = data.get(mount['Name']) or _volume(each, mount)
             elif mount.get('Type') == 'bind' and posixpath.basename(path) == _ENGINE_SOCKET and word(labels_of(each).get(LABEL_DOCKER, '')) != _ANY:
                 reasons.append('it controls the Docker engine of its host through %s' % path)
-            elif mount.get('Type') == 'bind' and (is_below(path, _OF_THE_HOST) or host_files.kind(path) == SPECIAL):
-                of_the_host[path] = ''
-            elif mount.get('Type') == 'bind' and is_agent and not mount.get('RW') and (path in _SYSTEM or is_below(path, _WATCHED)):
+            elif mount.get('Type') == 'bind' and _belongs_to_host(mount, is_agent, host_files):
                 of_the_host[path] = ''
             elif mount.get('Type') == 'bind':
                 reason = _reason_against(path, host_files)
@@ -87,6 +85,13 @@ def sort_mounts(containers, host_files, volume, may_be_data):
     found = [each for each in data.values() if each is not None and not (each.kind != VOLUME and is_below(each.path, folders - {each.path}))]
     return Mounts(tuple(sorted(files)), tuple(sorted(found, key=str)), of_the_host, tuple(sorted(shared)),
                   tuple(dict.fromkeys(reasons)), tuple(Data(host_files.kind(each), each, read_only=True) for each in project))
+
+
+def _belongs_to_host(mount, is_agent, host_files):
+    """Whether each host has its own source of a bind mount. :param is_agent: whether its workload runs on all hosts."""
+    path = mount.get('Source') or ''
+    is_watched = is_agent and not mount.get('RW') and (path in _SYSTEM or is_below(path, _WATCHED))
+    return is_watched or is_below(path, _OF_THE_HOST) or host_files.kind(path) == SPECIAL
 
 
 def _resolved(mount, volume, host_files):

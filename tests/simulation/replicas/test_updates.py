@@ -66,7 +66,7 @@ def test_images_are_built_where_the_next_update_begins(fleet):
     assert places == [hold(fleet).name, "h2"] == ["h3", "h2"]
 
 
-def test_no_command_goes_to_a_host_that_reboots():
+def test_no_command_goes_to_a_host_that_has_just_failed():
     fleet = fleet_with_replicas(4)
     (free,) = fleet.hosts.keys() - healthy(fleet)
     power_off(fleet["h1"])
@@ -80,7 +80,7 @@ def test_an_edited_file_is_announced_as_a_change():
     deploy(fleet["h1"], label="3", Binds=["/srv/shop/site.conf:/etc/site.conf:ro"])
     settle(fleet)
     fleet["h2"].host_files.write("/srv/shop/site.conf", "two")
-    assert [host.call("compose.place", name="shop", for_update=True)["is_edited"] for host in fleet.hosts.values()] == [False, True, False]
+    assert [host.call("compose.is_edited", name="shop") for host in fleet.hosts.values()] == [False, True, False]
 
 
 def test_an_update_stops_at_a_later_replica_that_does_not_start(fleet):
@@ -167,14 +167,13 @@ def test_the_end_of_a_deployment_can_be_reported_again(fleet):
     assert [fleet["h2"].call("replicas.unhold", name="shop", by="pipeline", outcome="deployed")["held"] for _each in range(2)] == [True, True]
 
 
-def test_a_new_replica_is_started_then_adopted_then_inspected():
+def test_a_new_replica_is_started_before_it_is_adopted():
     fleet = fleet_with_replicas(label="")
     fleet["h1"].call("replicas.scale", name="shop", replicas="3")
     fleet.run_until(lambda: len(fleet.copies("shop")) == 3)
     assert (list(rows(fleet)), fleet["h1"].call("replicas.adopted", name="shop")["adopted"]) == (["shop"], False)
     fleet.run_until(lambda: fleet["h1"].call("replicas.adopted", name="shop")["adopted"], 3)
     assert len(rows(fleet)) == 3
-    assert [fleet.row(name).spec_hash for name in rows(fleet)] == [""] * 3
     fleet.run_until(lambda: all(fleet.row(name).spec_hash for name in rows(fleet)), 10)
 
 

@@ -108,8 +108,9 @@ class Containers:
                 waits = core.workloads.start_new(ident)
         else:
             ident, waits = workload.id, core.workloads.start_new(workload.id)
-        # From now on, an edit by a person is not taken for a write of the containers.
-        core.workloads.mounts(core.workloads.inspect(ident))
+        if spec.request['paths']:
+            # From now on, an edit by a person is not taken for a write of the containers.
+            core.workloads.mounts(core.workloads.inspect(ident))
         if not waits:
             core.workloads.hand_to_docker(ident, spec.request)
         return not waits
