@@ -48,8 +48,9 @@ def test_no_service_of_a_project_stays_down_after_a_move(seed):
     assert simulate(seed, about=('data',)).problem == ''
 
 
-def test_a_workload_whose_data_is_deleted_on_its_target_may_return_to_a_source_that_has_removed_its_containers():
-    assert simulate(12310094, about=('data',)).problem == ''
+@pytest.mark.parametrize('seed', [12310094, 12420080], ids=['a user deletes it', 'its disk is lost'])
+def test_a_workload_that_vanishes_on_its_target_does_not_return_to_a_source_that_has_removed_its_containers(seed):
+    assert simulate(seed, about=('data',)).problem == ''
 
 
 def test_a_user_starts_a_container_that_is_paused():

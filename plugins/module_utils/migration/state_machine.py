@@ -115,9 +115,7 @@ def committed(plan, row):
 
 def returned(plan, row):
     """Whether the target returned the workload to the source, because it could not run it after the commit."""
-    if row is None or row.epoch != plan.epoch + 2:
-        return False
-    return row.owner == plan.source and row.instance == plan.instance
+    return row is not None and (row.epoch, row.owner, row.instance) == (plan.epoch + 2, plan.source, plan.instance)
 
 
 def took_effect(move):
@@ -141,7 +139,9 @@ def source_action(plan, row, move, copy, overdue):
     if returned(plan, row):
         return Action(WITHDRAW, 'returned by %s: %s' % (plan.target, move.target_note))
     if committed(plan, row):
-        if move.target_step in (HEALTHY, UNHEALTHY, DONE):
+        # Without the record of a cleanup that has removed the copy, a target that is stuck by now would return the workload.
+        is_removed = copy.state == 'absent' and plan.mode != FAILOVER and not {HEALTHY, UNHEALTHY}.isdisjoint(move.target_times)
+        if move.target_step in (HEALTHY, UNHEALTHY, DONE) or is_removed:
             return Action(CLEAN)
         if claimed(plan, row):
             return Action(WAIT_FOR_OTHER, '%s to report the health of the workload' % plan.target)

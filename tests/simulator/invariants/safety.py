@@ -105,12 +105,6 @@ class SafetyRules:
         if after.instance:
             box = self._fleet[after.owner].engine.boxes.get(after.instance) if after.owner else None
             self.instances.update({each['Id']: name for each in self._fleet.together(self._fleet[after.owner], box)} if box else {after.instance: name})
-            if before is not None and before.move and not after.move and (after.owner, after.previous) == (before.previous, by):
-                # A user has removed the healthy new copy, so the target returns the workload. The source may have removed the old one and failed to
-                # record that. Then it releases the workload, as the user wanted.
-                if box is None and before.instance in self.removed and HEALTHY in self._fleet.tables.moves[before.move].target_times:
-                    self.gone.setdefault(after.instance, self._fleet.time.now)
-                    self.removed.add(after.instance)
             if after.instance not in self.gone and after.instance not in self._fleet[after.owner].engine.boxes:
                 self._violated('%s: %s recorded copy %s on %s, where it does not exist', name, by, after.instance[:6], after.owner)
         if before is None:

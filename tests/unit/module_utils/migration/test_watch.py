@@ -67,7 +67,7 @@ def test_containers_that_their_user_stopped_stay_idle_but_not_those_that_failed_
     h1.engine.refuses_start.add('shop-failed-1')
     with pytest.raises(EngineError):
         h1.engine.start('shop-failed-1')
-    assert idle_of(WorkloadRow('shop'), h1.workloads.inspect(h1.workloads.list()[0].id)) == ('shop-stopped-1',)
+    assert idle_of(h1.parts, WorkloadRow('shop'), h1.workloads.inspect(h1.workloads.list()[0].id)) == ('shop-stopped-1',)
 
 
 def test_a_project_that_has_started_in_part_runs_for_the_source_and_is_still_to_be_started_for_the_target(h1):
