@@ -109,10 +109,6 @@ class Inspector:
             self._jobs.start('compare files ' + workload.id, lambda: self._compare_files(workload, found))
         return found
 
-    def known(self, workload):
-        """The Inspection of a Workload, or None if it has changed since the last one. Starts none."""
-        return self._found.get(_key(workload))
-
     def _compare_files(self, workload, found):
         """Inspect a workload again if its files have changed, or its image was built again. The engine has no events for that."""
         if self._workloads.files_changed_since(found.files, found.at * 10 ** 6) or self._is_rebuilt(workload, found) != bool(found.rebuilt):

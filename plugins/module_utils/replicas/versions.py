@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..cluster.spec_store import Spec, keep, kept, spec_of
+from ..cluster.spec_store import Spec, keep, spec_of
 from ..engine.create_request import name_of
 from ..engine.labels import is_exclusive
 from ..errors import ScaleRefused
@@ -33,31 +33,18 @@ def check(spec: Spec) -> None:
                            'Remove the labels ringfleet.exclusive and ringfleet.standby.')
 
 
-def inspected(core: Any, workload: Any) -> Spec | None:
-    """The Spec that the last inspection of a Workload has stored, if it is still right.
-
-    That saves another inspection, in which Docker measures the writable layers.
-    """
-    found = core.inspector.known(workload)
-    if found is None or not found.spec_hash:
-        return None
-    spec = kept(core.store, core.key, workload.name, found.spec_hash)
-    return None if core.workloads.files_differ(spec.request) else spec
-
-
-def store(core: Any, workload: Any, revision: int, spec: Spec | None = None) -> str:
+def store(core: Any, workload: Any, revision: int) -> str:
     """Store what a user has deployed on this host, without stopped services. Returns its version.
 
     :param revision: that of the set. With it, a new image of the same name is a new version.
-    :param spec: its present Spec, if that is known.
     :raises ScaleRefused: other hosts cannot run it. Also raises as store and engine do.
     """
     row = core.reconciler.view.rows.get(workload.name)
     containers = workload.inspected(core.engine)
-    reasons = pinned(core.workloads, workload, containers) if spec is None else ()
+    reasons = pinned(core.workloads, workload, containers)
     if reasons:
         raise ScaleRefused('cannot run on other hosts: %s' % '; '.join(reasons))
-    spec = spec or spec_of(core.workloads, core.key, workload, containers)
+    spec = spec_of(core.workloads, core.key, workload, containers)
     check(spec)
     stopped = {name_of(each) for each in containers
                if row and name_of(each) in row.stopped and each['State']['Status'] not in UP}

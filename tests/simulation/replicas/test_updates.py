@@ -197,20 +197,3 @@ def test_other_workloads_do_not_wait_for_the_start_of_replicas():
     fleet.run_until(fleet["h1"].watcher.replicas.are_starting, 1)
     fleet["h1"].engine.run("wiki", "web:1", {"ringfleet.managed": "true"})
     fleet.run_until(lambda: "wiki" in rows(fleet), 2.25)
-
-
-@pytest.mark.parametrize("is_edited", [False, True])
-def test_scaling_measures_the_container_again_only_if_its_files_were_edited(is_edited, monkeypatch):
-    fleet, measured = Fleet(), []
-    host = fleet["h1"]
-    host.host_files.edit("/srv/shop/site.conf", "one")
-    deploy(host, label="", Binds=["/srv/shop/site.conf:/etc/site.conf:ro"])
-    fleet.run(15)
-    wanted = "two" if is_edited else "one"
-    host.host_files.edit("/srv/shop/site.conf", wanted)
-    changes = host.engine.changes
-    monkeypatch.setattr(host.engine, "changes", lambda ident: measured.append(ident) or changes(ident))
-    host.call("replicas.scale", name="shop", replicas="3")
-    fleet.run_until(lambda: len(fleet.copies("shop")) == 3)
-    assert bool(measured) == is_edited
-    assert {each.host_files.content["/srv/shop/site.conf"] for each in fleet.hosts.values()} == {wanted}

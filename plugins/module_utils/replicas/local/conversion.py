@@ -81,9 +81,8 @@ def convert(core: Any, sets: Sets, workload: Any, replica: Replica,
         return
     if found.replicas.get(core.host, Replica()).containers != ids_of(workload):
         _check(core, found, workload)
-        version = versions.store(core, workload, found.revision, versions.inspected(core, workload))
-        made = replace(replica, version=version, revision=found.revision,
-                       containers=ids_of(workload))
+        made = replace(replica, version=versions.store(core, workload, found.revision),
+                       revision=found.revision, containers=ids_of(workload))
 
         def deployed(now: ReplicaSet) -> ReplicaSet:
             after = rollout.deployed(now, core.host, made, label)
