@@ -293,7 +293,7 @@ class Source:
             parts.store.drop_placement(parts.host, plan.name)
         parts.events.send(MOVED, plan.name, plan.id, '%s to %s' % (plan.source, plan.target))
         self._record.step(move, state_machine.CLEANED, copy_project(self._parts, plan))
-        self._parts.ended(plan, state_machine.UNHEALTHY if move.target_step == state_machine.UNHEALTHY else state_machine.DONE)
+        self._parts.ended(plan, state_machine.DONE if move.target_step in (state_machine.HEALTHY, state_machine.DONE) else state_machine.UNHEALTHY)
         self._leave(move, plan)
 
     def _is_down(self, host):

@@ -40,6 +40,7 @@ def store(core: Any, workload: Any, revision: int) -> str:
     :raises ScaleRefused: other hosts cannot run it. Also raises as store and engine do.
     """
     row = core.reconciler.view.rows.get(workload.name)
+    # The last inspection would not show a writable layer that has grown, or a new network.
     containers = workload.inspected(core.engine)
     reasons = pinned(core.workloads, workload, containers)
     if reasons:
