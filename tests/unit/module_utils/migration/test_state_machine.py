@@ -26,6 +26,7 @@ ELSEWHERE = WorkloadRow('web', 'h3', 5, 'third', previous='h1')
 RETURNED = WorkloadRow('web', 'h1', 6, 'old', previous='h2')
 RUNS = Copy('old', 'running', healthy=True, ran=True)
 MADE = Copy('new', 'created')
+STUCK_LATER = MoveRow('m', source_step='claimed', target_step='stuck', target_times={'healthy': 1, 'stuck': 2})
 
 
 def move(source='claimed', target='', instance=''):
@@ -56,6 +57,10 @@ def move(source='claimed', target='', instance=''):
     (PLAN, COMMITTED, move(target='unhealthy'), RUNS, '', state_machine.CLEAN),
     (PLAN, COMMITTED, move(target='stuck'), RUNS, '', state_machine.WAIT_FOR_OTHER),
     (PLAN, COMMITTED, move(target='healthy'), RUNS, '', state_machine.CLEAN),
+    (PLAN, COMMITTED, move(target='stuck'), Copy(), '', state_machine.WAIT_FOR_OTHER),
+    (PLAN, COMMITTED, STUCK_LATER, RUNS, '', state_machine.WAIT_FOR_OTHER),
+    (PLAN, COMMITTED, STUCK_LATER, Copy(), '', state_machine.CLEAN),
+    (replace(PLAN, mode='failover'), COMMITTED, STUCK_LATER, Copy(), '', state_machine.WAIT_FOR_OTHER),
     (PLAN, replace(COMMITTED, move=''), move(target='done'), RUNS, '', state_machine.CLEAN),
     (PLAN, replace(COMMITTED, owner='h3', epoch=9, move='other'), move(target='done'), RUNS, '', state_machine.CLEAN),
     (PLAN, ELSEWHERE, move(target='started'), RUNS, '', state_machine.WITHDRAW),
