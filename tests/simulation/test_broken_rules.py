@@ -294,7 +294,7 @@ RULES = (
     Rule(failover_that_waits_for_a_host_that_is_gone, ('loss_of_successor',), 200, 'which is dead', first=53),
     Rule(claim_that_ignores_a_lock, ('lock',), 40, 'the container is locked'),
     Rule(reboot_that_passes_for_a_death, ('reboot',), 40, 'it is in maintenance'),
-    Rule(exit_before_the_failover_ended, ('loss_for_good',), 10, 'is still in move', first=17),
+    Rule(exit_before_the_failover_ended, ('loss_for_good',), 100, 'is still in move', first=28),
     Rule(container_forgotten_by_a_move, ('move',), 40, 'is missing on'),
     Rule(start_before_the_commit, ('move',), 40, ' while copy '),
     Rule(stop_without_the_last_copy, ('data', 'move'), 40, 'with its data of'),
