@@ -41,6 +41,14 @@ def test_a_container_is_created_started_stopped_and_removed(bench):
         engine.inspect(ident)
 
 
+def test_containers_are_found_by_id_and_by_label(bench):
+    engine, move = bench.engine, 'move-' + bench.name
+    ident = engine.create(bench.request(), move, NO)
+    listed = [each for each in engine.containers() if each.id == ident]
+    assert engine.matching('', ident) == engine.matching('ringfleet.move', move) == listed != []
+    assert engine.matching('', 'f' * 64) == engine.matching('ringfleet.move', move[:-1]) == []
+
+
 def test_a_paused_container_continues(bench):
     ident = bench.engine.create(bench.request(), 'move-1', NO)
     bench.engine.start(ident)

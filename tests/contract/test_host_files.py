@@ -123,6 +123,42 @@ def test_unpacking_keeps_what_a_user_changed_and_removes_what_was_deleted_elsewh
     assert host.files.kind(folder + '/override.yaml') == MISSING
 
 
+def test_a_file_that_was_deleted_elsewhere_can_be_put_aside(host, folder):
+    without = host.files.pack([folder])
+    host.write(folder + '/override.yaml', 'old')
+    host.files.remember(host.files.pack([folder]))
+    host.files.unpack(without, (), 'x')
+    assert (host.files.kind(folder + '/override.yaml'), host.read(folder + '/.override.yaml.ringfleet-x')) == (MISSING, 'old')
+
+
+def test_settings_that_a_host_had_before_stay_its_own(host, folder):
+    host.write(folder + '/.env', 'theirs')
+    theirs = host.files.pack([folder])
+    host.write(folder + '/.env', 'ours')
+    for _visit in range(2):
+        host.files.unpack(theirs)
+        host.files.remember(host.files.pack([folder]))
+        assert host.read(folder + '/.env') == 'ours'
+
+
+def test_the_own_settings_of_another_host_replace_none(host, folder):
+    host.write(folder + '/.env', 'theirs')
+    theirs = host.files.pack([folder])
+    host.write(folder + '/.env', 'common')
+    host.files.remember(host.files.pack([folder]))
+    host.files.unpack(theirs, [folder + '/.env'])
+    assert host.read(folder + '/.env') == 'common'
+    host.files.unpack(theirs)
+    assert host.read(folder + '/.env') == 'theirs'
+
+
+def test_conflicts_can_be_limited_to_needed_files(host, folder):
+    archive = host.files.pack([folder])
+    for path in ('/compose.yaml', '/conf/app.conf'):
+        host.write(folder + path, 'edited')
+    assert host.files.conflicts(archive, [folder + '/conf']) == {folder + '/conf/app.conf': 1}
+
+
 def test_only_files_that_a_user_changed_conflict(host, folder):
     archive = host.files.pack([folder])
     host.write(folder + '/compose.yaml', 'services: db')

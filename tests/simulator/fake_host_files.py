@@ -13,7 +13,8 @@ from ansible_collections.ringfleet.core.plugins.module_utils.files.disk import R
 from ansible_collections.ringfleet.core.plugins.module_utils.files.source_digest import IGNORED
 from ansible_collections.ringfleet.core.plugins.module_utils.names import ASIDE
 from ansible_collections.ringfleet.core.plugins.module_utils.files.moved_note import is_note
-from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import FILE, FOLDER, LARGE, LIMIT, MISSING, is_below
+from ansible_collections.ringfleet.core.plugins.module_utils.workloads.file_versions import PERSONAL, after_unpacking, counted, hidden, is_below, is_settings
+from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import FILE, FOLDER, LARGE, LIMIT, MISSING
 
 _NS = 10 ** 6
 
@@ -206,35 +207,36 @@ class FakeHostFiles:
     def pack(self, paths):
         return json.dumps({path: {each: self.content[each] for each in self._below(path)} for path in paths}, sort_keys=True).encode()
 
-    def conflicts(self, archive):
-        found = {root: sum(self._is_users(path, text) and not path.endswith('/.env') and '/.git/' not in path for path, text in files.items())
-                 for root, files in json.loads(archive).items()}
-        return {root: count for root, count in found.items() if count}
-
-    def _is_users(self, path, text):
-        """Whether a user has changed a file since it was packed or unpacked here."""
-        return self.content.get(path, text) not in (text, self._remembered.get(path)) and not is_note(self.content[path])
-
-    def unpack(self, archive):
+    def conflicts(self, archive, needed=None):
         packed = json.loads(archive)
-        changed = [path.partition('.git/')[0] + '.git/' for files in packed.values() for path, text in files.items()
-                   if '/.git/' in path and self._is_users(path, text)]
-        for files in packed.values():
-            for path, text in files.items():
-                if not self._is_users(path, text) and not path.startswith(tuple(changed)):
-                    self.write(path, text)
-        for root, files in packed.items():
-            for path in self._below(root):
-                if path not in files and self._remembered.get(path) == self.content[path] and not path.startswith(tuple(changed)):
-                    del self.content[path]
-        self.remember(archive)
+        return counted([path for files in packed.values() for path, text in files.items()
+                        if self._is_users(path, text) and not is_settings(path) and '/.git/' not in path], packed, needed)
+
+    def _is_users(self, path, text, personal=()):
+        """Whether a user has changed a file since it was packed or unpacked here."""
+        return self.content.get(path, text) not in (text, None if path in personal else self._remembered.get(path)) and not is_note(self.content[path])
+
+    def unpack(self, archive, personal=(), aside=''):
+        packed = json.loads(archive)
+        texts = {path: text for files in packed.values() for path, text in files.items()}
+        stay = {path for path, text in texts.items() if self._is_users(path, text, personal)}
+        changed = tuple(path.partition('.git/')[0] + '.git/' for path in stay if '/.git/' in path)
+        for path, text in texts.items():
+            if path not in stay and not path.startswith(changed):
+                self.write(path, text)
+        for path in [each for root in packed for each in self._below(root)]:
+            if path not in texts and path in self.content and self._remembered.get(path) == self.content[path] and not path.startswith(changed):
+                if aside and '/.git/' not in path:
+                    self.write(hidden(path, aside), self.content[path])
+                del self.content[path]
+        self.note(after_unpacking(texts, self._remembered, stay, personal))
 
     def is_remembered(self, path):
         return all(self._remembered.get(each) == self.content[each] for each in self._below(path))
 
     def remember(self, archive):
         for files in json.loads(archive).values():
-            self.note(files)
+            self.note({path: text for path, text in files.items() if self._remembered.get(path) != PERSONAL})
 
     def note(self, digests, gone=()):
         self._remembered.update(digests)

@@ -28,6 +28,7 @@ from ..errors import (
     UnknownWorkload,
 )
 from ..model import HostRow
+from ..names import replica_name
 from ..rpc.client import Client, person
 from .compose_project import COMPOSE, Project, missing, project_of
 from .compose_replicas import AllReplicas, concerns_all
@@ -59,6 +60,9 @@ def compose(client: Client, arguments: Namespace) -> NoReturn:
     try:
         place = _place(client, words, project, lock if _locks(words) else None, arguments.say)
         if not place.get('replicas') or not concerns_all(words):
+            if place.get('replicas') and lock.is_wanted:
+                lock = _Lock(client, replica_name(project.name, place['host']), words.command)
+                lock.take()
             _become(client, arguments, project, place, lock)
     finally:
         lock.release()

@@ -66,7 +66,7 @@ class AllReplicas:
                        for host in hosts)
         status = 1
         try:
-            status = self._compose(self._wait_for_turn(), self._renew)
+            status = self._compose(self._wait_for_turn(command == 'down'), self._renew)
         finally:
             ended = self._client.poll(bool, 'replicas.unhold', timeout_s=_RENEW_S,
                                       outcome='' if status else _DEPLOY[command], **self._hold)
@@ -78,12 +78,13 @@ class AllReplicas:
         self._say(tables.replicas(found).partition('\n')[0])
         return 1 if found['failure'] else 0
 
-    def _wait_for_turn(self) -> str:
-        found = self._client.poll(bool, 'replicas.hold', timeout_s=_RENEW_S, **self._hold)
+    def _wait_for_turn(self, ends: bool) -> str:
+        hold = {**self._hold, 'ends': ends}
+        found = self._client.poll(bool, 'replicas.hold', timeout_s=_RENEW_S, **hold)
         if not found['host']:
             self._say('Waiting until %s can spare a replica.' % self._name)
         found = self._client.poll(lambda answer: answer['ready'], 'replicas.hold',
-                                  timeout_s=_TURN_S, **self._hold)
+                                  timeout_s=_TURN_S, **hold)
         if not found['ready']:
             raise ScaleRefused('%s cannot spare a replica' % self._name,
                                '"ringfleet why %s" shows their states.' % self._name)

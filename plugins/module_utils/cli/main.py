@@ -18,7 +18,6 @@ from ..rpc.client import SOCKET, Client
 from ..version import VERSION
 from . import act, data, show
 from .completion import SCRIPT, words
-from .compose import compose
 
 HEALTHY, UNHEALTHY, INVALID, NO_ANSWER, INTERRUPTED = 0, 1, 2, 3, 130
 _WATCH_S = 2.0
@@ -35,6 +34,13 @@ def seconds(text):
     if not found_s:
         raise argparse.ArgumentTypeError('%r is not a duration: write 90, 90s, 10m or 2h' % text)
     return found_s
+
+
+def compose(client, arguments):
+    """Run any command of Docker Compose on the host where the project of this folder runs."""
+    # Its imports would make the start of all other commands take 60 % longer.
+    from . import compose as command
+    return command.compose(client, arguments)
 
 
 def _option(*names, **settings):

@@ -50,7 +50,11 @@ def keep(store, key, name, spec):
 
 def kept(store, key, name, digest):
     """Load the Spec of the workload ``name``. :raises EngineError: there is none. :raises SealError: it cannot be decrypted."""
-    sealed = store.spec(name, digest)
+    return opened(store.spec(name, digest), key, name, digest)
+
+
+def opened(sealed, key, name, digest):
+    """The same for what the store has returned."""
     if sealed is None:
         raise EngineError('The specification of %s is not in the store' % name, 'Its owner stores it when it adopts the workload and at every move.')
     found = unseal(key, name, digest, sealed)

@@ -15,10 +15,11 @@ from typing import Any
 
 from ..errors import FilesError, NoSuchContainer
 from ..model import HostRow
-from ..names import ASIDE, check_workload_name
+from ..names import check_workload_name
 from ..rpc.registry import method
 from ..workloads.data import VOLUME
-from ..workloads.host_files import FOLDER, LARGE, LIMIT, is_below
+from ..workloads.file_versions import hidden, is_below
+from ..workloads.host_files import FOLDER, LARGE, LIMIT
 from ..workloads.mounts import is_wide, project_files, without
 from .merge import Merged, merge
 
@@ -165,9 +166,7 @@ class ProjectFiles:
         self._files.note({path: digest for path, digest in before.items() if digest})
         self._files.unpack(base64.b64decode(archive))
         for path in remove:
-            parent, file = posixpath.split(path)
-            aside = '.%s%s%s' % (file, ASIDE, self._core.new_id())
-            self._files.rename(path, posixpath.join(parent, aside))
+            self._files.rename(path, hidden(path, self._core.new_id()))
         self._files.note({}, remove)
         return {}
 

@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
-from ..workloads.host_files import is_below
+from ..workloads.file_versions import is_below, is_settings
 
 
 @dataclass(frozen=True)
@@ -47,8 +47,7 @@ def merge(
             continue
         if path not in there or there[path] == common.get(path):
             write.append(path)
-        elif digest == common.get(path) or not is_below(path, needed) or path.endswith('/.env'):
-            # People keep the settings of each host in .env.
+        elif digest == common.get(path) or not is_below(path, needed) or is_settings(path):
             keep.append(path)
         else:
             refuse.append(path)

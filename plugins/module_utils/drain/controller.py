@@ -54,6 +54,8 @@ class DrainController:
         self._failures = Failures(core.clock)
         self._published = None
         self._due = 0.0
+        # Ids of the open moves if all workloads are in them. Until one ends, there is nothing to decide.
+        self._awaited = None
         self._time = TimeSlice(core.clock)
         # Since when this host is leaving, None while it is not.
         self._since = None
@@ -68,9 +70,9 @@ class DrainController:
             self._tried, self._aborted, self._published, self.message = {}, {}, None, ''
             self._failures.clear()
             return
-        if own.state == DRAINED and now < self._due:
+        if now < self._due and (own.state == DRAINED or self._awaited == core.migrations.open):
             return
-        self._due = now + _CALM_S
+        self._due, self._awaited = now + _CALM_S, None
         self._time.begin()
         found = core.store.scan(WorkloadRow)
         rows = [row for row in found if me in (row.owner, row.move_to)]
@@ -84,6 +86,8 @@ class DrainController:
         if own.state == DRAINED:
             self._become(own, LEAVING)
         owned = [row for row in rows if row.owner == me and not is_replica(row.name)]
+        if all(row.name in moving and not is_replica(row.name) for row in rows):
+            self._awaited = core.migrations.open or None
         blockers = self._send(owned, moving, self._request(own)) if any(row.name not in moving for row in owned) else {}
         blockers.update((row.name, core.replicas.blocker(row.name)) for row in rows if is_replica(row.name))
         self._publish(blockers)

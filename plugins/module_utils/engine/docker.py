@@ -17,8 +17,9 @@ from ..names import LABEL_HELPER, LABEL_MOVE
 from .connection import DaemonInfo, check_not_stopped, connect
 from .containerd import Containerd, disk_of
 from .create_request import with_endpoints
-from .interface import LIFE, STATE, Engine, Event, summary_of
+from .interface import LIFE, STATE, Engine, Event, summary_of, without_helpers
 from .layer import ns_of, own_changes, timed_on_disk
+from .log_lines import log_of
 from .pauses import Pauses
 from .tar_files import dated, joined
 
@@ -58,22 +59,6 @@ def _translated(missing=NoSuchContainer):
         raise EngineUnavailable('The Docker engine cannot be reached: %s' % exc, _REMEDY) from exc
 
 
-def log_of(raw):
-    """Parse the bytes of a log with Docker's timestamps into ``[(nanoseconds, text), ...]``.
-
-    Docker ends a line only at a line feed. Splitting at carriage returns as well would tear progress bars apart.
-    """
-    found = []
-    for line in raw.decode('utf-8', 'replace').split('\n'):
-        stamp, _space, text = line.partition(' ')
-        try:
-            found.append((ns_of(stamp), text))
-        except ValueError:
-            # The rest of a line that exceeded the maximum length, or the end of the log.
-            continue
-    return found
-
-
 class DockerEngine(Engine):
     """The engine at ``url``. The API version is negotiated with it."""
 
@@ -106,7 +91,10 @@ class DockerEngine(Engine):
         return self._loop_api
 
     def containers(self):
-        return [each for each in self._listed() if LABEL_HELPER not in each.labels]
+        return without_helpers(self._listed())
+
+    def matching(self, key, value):
+        return without_helpers(self._list(label='%s=%s' % (key, value)) if key else self._list(id=value))
 
     def helpers(self):
         return self._list(label=LABEL_HELPER)

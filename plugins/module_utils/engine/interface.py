@@ -7,6 +7,8 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from dataclasses import dataclass, field
 
+from ..names import LABEL_HELPER
+
 
 @dataclass(frozen=True)
 class Summary:
@@ -36,6 +38,11 @@ def summary_of(listed):
                    tuple(mount['Source'] for mount in listed.get('Mounts') or () if mount.get('Source')),
                    tuple(sorted({'%d/%s' % (port['PublicPort'], port['Type']) for port in listed.get('Ports') or ()
                                  if port.get('PublicPort') and not port.get('IP', '').startswith(('127.', '::1'))})))
+
+
+def without_helpers(summaries):
+    """The Summaries of all containers that are not ringfleet's own."""
+    return [each for each in summaries if LABEL_HELPER not in each.labels]
 
 
 @dataclass(frozen=True)
@@ -85,6 +92,10 @@ class Engine(ABC):
     @abstractmethod
     def containers(self):
         """Summaries of all containers, running or not."""
+
+    def matching(self, key, value):
+        """Those ``containers`` whose label ``key`` has this value, or with this id if ``key`` is ''."""
+        return [each for each in self.containers() if (each.labels.get(key) if key else each.id) == value]
 
     @abstractmethod
     def helpers(self):

@@ -34,7 +34,7 @@ class Hints:
     """
 
     def __init__(self, host: str, key: bytes, datagrams: Any, clock: Any) -> None:
-        self._host = host
+        self.host = host
         self._key = key
         self._datagrams = datagrams
         self._clock = clock
@@ -54,7 +54,7 @@ class Hints:
     def set_peers(self, peers: Mapping[str, Peer]) -> None:
         """Exchange messages with these hosts only."""
         if peers != self._peers:
-            self._routes = {_canonical(peer.address): (host, peer.started_at, self._host)
+            self._routes = {_canonical(peer.address): (host, peer.started_at, self.host)
                             for host, peer in peers.items()}
             self._peers, self._greeting_due = peers, 0.0
 
@@ -71,10 +71,10 @@ class Hints:
     def send(self, host: str, kind: int) -> None:
         """Send a message to one host, which may be this one."""
         peer = self._peers.get(host)
-        if host == self._host:
+        if host == self.host:
             self._handle(kind)
         elif peer is not None:
-            self._datagrams.send(message.encode(self._key, (self._host, self.started_at, host),
+            self._datagrams.send(message.encode(self._key, (self.host, self.started_at, host),
                                                 kind, next(self._sequence)), peer.address)
 
     def broadcast(self, kind: int) -> None:

@@ -27,8 +27,8 @@ class HintingStore:
         self._hints.send(to, MOVES)
 
     def index_move(self, host: str, ident: str, name: str = '') -> None:
-        """Add an open move."""
-        self._store.index_move(host, ident, name)
+        """Add an open move. A hint to this host itself is never lost."""
+        self._store.index_move(host, ident, name, host != self._hints.host)
         self._hints.send(host, MOVES)
 
     def unindex_move(self, host: str, ident: str) -> None:

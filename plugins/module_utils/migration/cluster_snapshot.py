@@ -8,6 +8,7 @@ Every member sees nearly the same data, so any of them can show which host would
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import cache
 
 from ..cluster.host_states import DOWN, NORMAL
 from ..cluster.lookups import reports_silent_docker
@@ -18,6 +19,7 @@ from ..lib.timestamps import time_of
 from ..model import WorkloadRow
 from ..names import WITNESS, application_of
 from ..scheduler.host_view import HostView, Origin
+from ..store.shared_reads import SharedReads
 from .planner import need_of
 from .request import readable_plan
 
@@ -34,17 +36,31 @@ _STALLED = {HEARTBEAT: 'its watcher sends no heartbeat', GOSSIP: 'its ring node 
 class ClusterSnapshot:
     """The hosts as targets for a workload that leaves a given source. ``chosen``: targets that this host has chosen but not yet written into the rows.
 
-    :param weights: cluster.config.ClusterConfig.weights.
+    :param weights: cluster.config.ClusterConfig.weights. :param clock: needed by ``for_choice``.
     """
 
-    def __init__(self, store, membership, gossip, weights):
+    def __init__(self, store, membership, gossip, weights, clock=None):
         self.weights = weights
         self._store = store
         self._membership = membership
         self._gossip = gossip
+        self._clock = clock
         self.chosen = Notes()
+        self.choices, self._shared = 0, None
         # {id of a move: (cores, bytes)}; a plan does not change.
         self._planned = {}
+
+    def for_choice(self, began):
+        """A ClusterSnapshot for the choice of a target. Moves that are planned together share its reads. Only one thread may use it at a time.
+
+        :param began: the value of ``choices`` when the planning began. The reads are newer than that.
+        """
+        if self._shared is None or self.choices <= began or not self._shared[0].is_recent():
+            reads = SharedReads(self._store, self._clock)
+            self._shared, self.choices = (reads, ClusterSnapshot(reads, self._membership, self._gossip, cache(self.weights))), self.choices + 1
+        for name, target in self.chosen.all().items():
+            self._shared[1].chosen.put(name, target)
+        return self._shared[1]
 
     def cores(self, host):
         """Number of cores of a host, 0 if unknown."""

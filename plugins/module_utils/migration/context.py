@@ -4,13 +4,14 @@
 """What the source and the target of a move have in common."""
 from __future__ import annotations
 
-from contextlib import AbstractContextManager
+from contextlib import AbstractContextManager, suppress
 from dataclasses import dataclass, replace
 
+from ..cluster.spec_store import opened
 from ..engine.create_request import name_of
 from ..engine.health import failed_start, has_check, health_of
 from ..errors import EngineError, NoSuchContainer
-from ..names import LABEL_MOVE, UP, is_replica
+from ..names import UP, is_replica
 from .request import coordinator_of, readable_plan
 from .state_machine import MINOR, SOURCE_ENDS, TARGET_ENDS, Copy
 
@@ -60,6 +61,10 @@ class Context:
         with self.pausing:
             pass
 
+    def request_of(self, plan):
+        """The creation request of a MovePlan. Raises as cluster.spec_store.kept does."""
+        return opened(self.store.recent_spec(plan), self.key, plan.name, plan.spec_hash).request
+
     def host_row(self, host):
         """The HostRow of another host. :raises EngineError: it is no longer in the fleet."""
         for row in self.hosts():
@@ -91,10 +96,10 @@ class Recorder:
         self._parts = parts
         self._side = side
 
-    def step(self, move, step, note='', **columns):
-        """Record a step and return the updated MoveRow. ``note`` explains the step or holds data for the other side."""
+    def step(self, move, step, note='', after=(), **columns):
+        """Record a step and return the updated MoveRow. ``note`` explains the step or holds data for the other side. ``after``: steps just before it."""
         now = self._parts.clock.wall()
-        times = dict(getattr(move, self._side + '_times'), **{step: now})
+        times = dict(getattr(move, self._side + '_times'), **dict.fromkeys((*after, step), now))
         columns.update({self._side + '_note': note, self._side + '_times': times, self._side + '_step': step})
         self._parts.store.put_move(move.id, '' if step in MINOR else self._other(move), now, **columns)
         return replace(move, **columns)
@@ -123,25 +128,24 @@ class Watch:
             return Copy()
         if self._parts.giving_away.is_docker_dead():
             return Copy(ref, 'running' if self._parts.giving_away.runs(plan) else 'exited', ran=True)
-        return self._copy(ref, plan, False)
+        try:
+            return self._copy(self._parts.workloads.find(ref), plan, False) if ref else Copy()
+        except NoSuchContainer:
+            return Copy()
 
     def copy_of_move(self, plan):
         """The Copy that move ``plan`` created on this host. Found by its label, because a crash may have prevented the record of its id.
 
         Its state is created until all containers that the move starts have been started.
         """
-        for workload in self._parts.workloads.list():
-            if workload.name == plan.name and workload.labels.get(LABEL_MOVE) == plan.id:
-                return self._copy(workload.id, plan, True)
+        for workload in self._parts.workloads.listing.made_by(plan.id):
+            if workload.name == plan.name:
+                with suppress(NoSuchContainer):  # Removed just now.
+                    return self._copy(workload, plan, True)
         return Copy()
 
-    def _copy(self, ref, plan, new):
-        try:
-            containers = self._parts.workloads.inspect(ref) if ref else []
-        except NoSuchContainer:
-            containers = []
-        if not containers:
-            return Copy()
+    def _copy(self, workload, plan, new):
+        containers = workload.inspected(self._parts.engine)
         wanted = [each for each in containers if name_of(each) not in plan.idle] or containers
         found = [(each, health_of(each)) for each in wanted]
         ran = [not health.started.startswith('0001-') for _each, health in found]
@@ -152,7 +156,7 @@ class Watch:
             state = 'running' if any(health_of(each).status in UP for each in containers) else 'exited' if any(ran) else 'created'
         checks = [health.check for _each, health in found]
         check = next((each for each in ('unhealthy', 'starting', 'healthy') if each in checks), 'none')
-        return Copy(ref, state, check, self._all_healthy(found, plan), any(ran), all(health.status in UP for _each, health in found),
+        return Copy(workload.id, state, check, self._all_healthy(found, plan), any(ran), all(health.status in UP for _each, health in found),
                     tuple(sorted(each['Id'] for each in containers)), new and len(containers) < len(plan.containers))
 
     def _all_healthy(self, found, plan):

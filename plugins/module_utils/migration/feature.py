@@ -27,7 +27,7 @@ _LOST_HINT_S = 1.0
 def install(core):
     """Adds ``scheduler``, ``decisions``, ``move_context`` and ``migrations``."""
     settings = core.settings
-    core.scheduler = ClusterSnapshot(core.store, core.members, core.heartbeats, core.config.weights)
+    core.scheduler = ClusterSnapshot(core.store, core.members, core.heartbeats, core.config.weights, core.clock)
     core.decisions = DecisionLog(core.store, core.clock, core.new_id, core.host, core.pool('decisions', 2))
 
     def ended(what, outcome):

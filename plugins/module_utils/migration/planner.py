@@ -15,12 +15,11 @@ from ..cluster.host_states import DOWN as DOWN_HOST, LEAVING
 from ..cluster.spec_store import keep, kept, spec_of
 from ..cluster.standby_copies import copies_of
 from ..cluster.takeover import in_words, is_down, is_replacing, misfit
-from ..engine.create_request import name_of, ports_of
-from ..engine.health import grace_s
+from ..engine.create_request import name_of
 from ..errors import Conflict, MoveRefused, NoSuchContainer, NotAdopted, NotMovable, UnknownHost
 from ..lib.ids import made_at
 from ..lib.timestamps import time_of
-from ..model import FAILOVER, RUNNING, START_FIRST, STOP_FIRST, WorkloadRow, Decision, HostRow, MovePlan
+from ..model import RUNNING, START_FIRST, STOP_FIRST, WorkloadRow, Decision, HostRow
 from ..names import UP, is_replica
 from ..rpc import envelope
 from ..scheduler.decision_log import Considered
@@ -29,11 +28,11 @@ from ..scheduler.cooldown import DRAIN, DOWN, REBALANCE, cools_s
 from ..scheduler.host_view import Need
 from ..scheduler.placement_labels import problems
 from ..scheduler.select_host import plan as choose_target
-from ..workloads.data import bound_to_host, data_in, mode_of, moved_with
-from ..workloads.workloads import stop_timeout_s
+from ..workloads.data import bound_to_host, data_in, moved_with
 from . import state_machine
 from .context import Recorder, awaits_start, idle_of
 from .data.project_folder import check_project
+from .plans import failover_plan, plan_from, replacement_of
 from .request import open_move_of
 from .standby_data import refusal
 
@@ -64,8 +63,9 @@ class Planner:
         :return: the MovePlan.
         :raises RingfleetError: why the move is not possible. Only the move's own record may have been written; the caller must end it.
         """
+        began = self._parts.snapshot.choices
         if request.trigger == DOWN:
-            return self._plan_failover(move, request)
+            return self._plan_failover(move, request, began)
         parts, name = self._parts, request.name
         row = parts.store.read(WorkloadRow, name)
         self._check_row(row, name)
@@ -113,11 +113,11 @@ class Planner:
         elif plan.mode == STOP_FIRST:
             plan = replace(plan, data_size=parts.workloads.data.size(moved_with(spec.request), containers))
         if version is not None:
-            plan = replace(plan, replacement={**_replacement(row, version), 'deployed': request.deployed})
+            plan = replace(plan, replacement={**replacement_of(row, version), 'deployed': request.deployed})
         keep(parts.store, parts.key, name, spec)
-        return self._claim(move, request, row, plan, need_of(parts.report(name), name, parts.host))
+        return self._claim(move, request, row, plan, need_of(parts.report(name), name, parts.host), began)
 
-    def _plan_failover(self, move, request):
+    def _plan_failover(self, move, request, began):
         """Plan the move of a workload whose host is down, by its stored spec and its last report."""
         parts, name = self._parts, request.name
         row = parts.store.read(WorkloadRow, name)
@@ -148,14 +148,14 @@ class Planner:
         if copy is not None:
             request = replace(request, reasons=request.reasons + ('its data is that of %s' % time_of(copy.taken_at),))
         plan = replace(failover_plan(spec, row, used, copy, id=move.id, planned_at=parts.clock.wall(), source_lives=lives), **sent)
-        return self._claim(move, request, row, plan, need_of(used, name, request.source))
+        return self._claim(move, request, row, plan, need_of(used, name, request.source), began)
 
-    def _decide(self, move, request, need):
+    def _decide(self, move, request, need, snapshot):
         """(target, Decision) for a request. :raises MoveRefused: no host can take the workload, or the requested one cannot."""
         parts = self._parts
-        weights = parts.snapshot.weights()
+        weights = snapshot.weights()
         # Score the hosts even if the request names a target, so that the recorded decision shows the alternatives.
-        choice = choice_for(request, need, parts.snapshot.views(request.source), weights)
+        choice = choice_for(request, need, snapshot.views(request.source), weights)
         target, considered = request.target or choice.host, Considered(choice, weights, need)
         if not target:
             raise MoveRefused(choice.reason, 'It stays on %s.' % request.source, considered)
@@ -169,13 +169,15 @@ class Planner:
             parts.new_id(), parts.host, request.trigger, request.name, move.id, target, self._reason(request, choice), limits=request.limits,
             decided_at=parts.clock.wall(), **considered.columns())
 
-    def _claim(self, move, request, row, plan, need):
+    def _claim(self, move, request, row, plan, need, began):
         """Choose the target, store the decision and the plan, then claim the workload's row for the move. Returns the plan with its target."""
         store, chosen = self._parts.store, self._parts.snapshot.chosen
         # One after the other, because each choice counts what those before it need on their targets.
         with self._parts.choosing:
-            target, decision = self._decide(move, request, need)
-            chosen.put(plan.name, target)
+            snapshot = self._parts.snapshot.for_choice(began)
+            target, decision = self._decide(move, request, need, snapshot)
+            for each in (chosen, snapshot.chosen):
+                each.put(plan.name, target)
         try:
             store.put_decision(decision)
             plan = replace(plan, target=target)
@@ -185,7 +187,7 @@ class Planner:
                 # Its row stays with its host (replicas/relocation.py).
                 return plan
             store.index_move(target, move.id, plan.name)
-            self._swap(row, move=move.id, move_to=target, spec_hash=plan.spec_hash)
+            store.remember(plan, self._swap(row, move=move.id, move_to=target, spec_hash=plan.spec_hash))
         finally:
             chosen.drop(plan.name)
         self._record.step(move, state_machine.CLAIMED, 'requested by %s' % request.by)
@@ -279,34 +281,6 @@ def choice_for(request, need, views, weights):
             excluded[host] = (*excluded.get(host, ()), why)
     views = [replace(view, wrong=(*view.wrong, *excluded.get(view.host, ()))) for view in views]
     return choose_target(need, views, weights, request.cause)
-
-
-def plan_from(spec, row, used, **more):
-    """The MovePlan of a workload. Needs only its Spec, so that a failover can be planned on a host that never ran the workload.
-
-    :param used: the workload's last LoadReport, or None. :param more: id, source, target, trigger, running, planned_at; optionally other fields.
-    """
-    requests, configs = spec.request['containers'], spec.configs
-    mode = mode_of(spec.labels, spec.request['data'] + spec.request['shared']) if more['running'] else STOP_FIRST
-    return MovePlan(
-        name=row.name, exclusive=row.exclusive, epoch=row.epoch, instance=row.instance, spec_hash=spec.digest,
-        images={name: image.to_dict() for name, image in spec.images.items()},
-        stop_timeout=sum(stop_timeout_s({'Config': config}) for config in configs), health_grace=sum(grace_s({'Config': config}) for config in configs),
-        ports=tuple(port for each in requests for port in ports_of(each)),
-        memory=max(sum(config['HostConfig'].get('MemoryReservation') or 0 for config in configs), used.memory_used if used else 0),
-        cpu=used.cpu_used if used else 0.0, **dict({'mode': mode, 'containers': {each['name']: '' for each in requests}}, **more))
-
-
-def _replacement(row, version):
-    """MovePlan.replacement for another version of a workload. :param version: its Spec."""
-    found = plan_from(version, row, None, id='', source='', target='', running=True)
-    return {each: getattr(found, each) for each in ('spec_hash', 'images', 'containers', 'ports', 'health_grace', 'idle', 'running')}
-
-
-def failover_plan(spec, row, used, copy, **more):
-    """The MovePlan of a workload whose host is down. Arguments as for ``plan_from``. :param copy: the StandbyCopy with which it starts, or None."""
-    return plan_from(spec, row, used, source=row.owner, target='', trigger=DOWN, mode=FAILOVER, running=True, idle=row.stopped,
-                     data=tuple(map(str, data_in(spec.request))), data_size=copy.size if copy is not None else 0, **more)
 
 
 def need_of(report, name, source, hosts=None):

@@ -165,7 +165,7 @@ def restore_project(parts, plan):
     if copy is None:
         return ''
     known, found = parts.workloads.data.projects.entries(), []
-    for _number, each in project_data(kept(parts.store, parts.key, plan.name, plan.spec_hash).request):
+    for _number, each in project_data(parts.request_of(plan)):
         path = posixpath.join(folder_of(parts.engine, plan.name, copy.slot), name_of(each))
         if parts.records.kind(path) != MISSING and known.get(each.path, {}).get('move') == plan.id:
             found.append((path, each))

@@ -10,7 +10,6 @@ from dataclasses import replace
 
 from ..cluster.events import EFFECTIVE
 from ..cluster.host_states import DOWN, MEMBERS, PARTING
-from ..cluster.spec_store import kept
 from ..engine import images
 from ..errors import Conflict, EngineError, EngineUnavailable, NoSuchContainer, RingfleetError, StoreError
 from ..model import FAILOVER, WorkloadRow, Placement
@@ -24,7 +23,7 @@ from .data.arriving import ArrivingData
 from .data.creation import create_copy
 from .data.project_folder import other_source
 from .request import as_target
-from .standby_data import is_copied, restore_project
+from .standby_data import restore_project
 from .target_backoff import StuckMoves
 
 _CLAIM_S = 60.0
@@ -110,7 +109,7 @@ class Target:
         source = next((each.state for each in parts.hosts() if each.host == plan.source), '')
         deployed = any(each.name == plan.name for each in parts.workloads.list())
         # The vanished copy may have run, so the data of the source may be older. But it is the only data if that of the copy vanished too.
-        has_data = plan.data and not parts.workloads.data.lost(plan.name, data_in(kept(parts.store, parts.key, plan.name, plan.spec_hash).request))
+        has_data = plan.data and not parts.workloads.data.lost(plan.name, data_in(parts.request_of(plan)))
         if not deployed and not has_data and (source == DOWN or (source in MEMBERS and plan.mode != FAILOVER)):
             self._return_to_source(plan, row, 'the copy vanished and could not be recreated: %s' % why)
             return
@@ -144,9 +143,9 @@ class Target:
             # Before the containers of the new version are removed: they go on waiting.
             self._record.step(move, state_machine.DECLINED, '; '.join(reasons))
             return ''
-        request = kept(parts.store, parts.key, plan.name, plan.spec_hash).request
-        if plan.data and is_copied(plan):
-            # The source has newer data. That of the leftover copies is put aside, where it takes no names.
+        request = parts.request_of(plan)
+        if plan.data:
+            # The source or the standby copy has newer data. That of the leftover copies is put aside, where it takes no names.
             while leftovers:
                 reason = layers.keep(parts.workloads, leftovers[-1].id)
                 if reason:
@@ -164,7 +163,10 @@ class Target:
             parts.workloads.rename_leftover(each.id)
         self._reservations.reserve(plan)
         parts.store.put_placement(Placement(parts.host, plan.name, '', plan.epoch + 1))
-        self._record.step(move, state_machine.ADMITTED)
+        if images.missing(parts.engine, plan.images):
+            self._record.step(move, state_machine.ADMITTED)
+        else:
+            self._record.step(move, state_machine.IMAGE_READY, after=(state_machine.ADMITTED,))
         return ''
 
     def _get_image(self, plan, row, move, copy, why):
@@ -224,8 +226,7 @@ class Target:
     def _give_restart_policy(self, plan, copy):
         """Let Docker restart the containers, as their user chose. Docker must not restart exclusive containers."""
         if not plan.exclusive:
-            spec = kept(self._parts.store, self._parts.key, plan.name, plan.spec_hash)
-            self._parts.workloads.hand_to_docker(copy.id, spec.request)
+            self._parts.workloads.hand_to_docker(copy.id, self._parts.request_of(plan))
 
     def _fail(self, plan, row, move, copy, why):
         self._record.step(move, state_machine.FAILED, why)

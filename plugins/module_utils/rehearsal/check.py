@@ -11,7 +11,7 @@ from ..cluster.spec_store import kept
 from ..cluster.standby_copies import StandbyCopies, all_copies
 from ..errors import EngineUnavailable, RingfleetError, StoreError
 from ..migration.admission import Reservations, leftover_copies, reasons_against
-from ..migration.planner import failover_plan
+from ..migration.plans import failover_plan
 from ..workloads.data import bound_to_host
 from ..workloads.workloads import Workloads
 from .remembering import RememberingEngine
@@ -69,10 +69,12 @@ class Check:
                 return None
             # A move removes them before it looks at the names.
             unstarted = parts.workloads.data.placeholders.unstarted(row.name)
-            leftovers = [*leftover_copies(parts, row.name, row.instance),
-                         *(each for each in parts.workloads.list() if each.id in unstarted)]
+            former = leftover_copies(parts, row.name, row.instance)
+            leftovers = [*former, *(one for one in parts.workloads.list() if one.id in unstarted)]
+            # It puts the data of a leftover copy aside.
+            request = dict(spec.request, data=[]) if former else spec.request
             plan = failover_plan(spec, row, None, copy, id='')
-            return reasons_against(parts, self._reservations, plan, spec.request, leftovers)
+            return reasons_against(parts, self._reservations, plan, request, leftovers)
         except (StoreError, EngineUnavailable):
             raise
         except RingfleetError as exc:

@@ -9,7 +9,8 @@ from typing import Any
 
 from ..errors import EngineError
 
-_QUESTIONS = frozenset(('about', 'containers', 'image', 'inspect', 'networks', 'volume'))
+_QUESTIONS = frozenset(('about', 'containers', 'image', 'inspect', 'matching', 'networks',
+                        'volume'))
 
 
 class RememberingEngine:

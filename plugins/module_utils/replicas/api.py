@@ -106,19 +106,26 @@ class ReplicaApi:
         return int(replicas_of(spec.labels))
 
     @method('replicas.hold')
-    def hold(self, name: str, by: str, renew: bool = False) -> dict[str, Any]:
+    def hold(self, name: str, by: str, renew: bool = False, ends: bool = False) -> dict[str, Any]:
         """Take one replica out of service for a command. Repeat it until ``ready``, and then with
         ``renew`` every 20 s. ``host``: that of the replica; '' while another one is out of service.
 
-        :param by: a text that only this command has.
+        :param by: a text that only this command has. :param ends: whether it ends the application.
+        :raises ScaleRefused: only one replica is left, and the command might break it.
         """
-        alive = self._replicas.hosts().alive
+        hosts = self._replicas.hosts()
+        alive = hosts.alive
 
         def held(now: ReplicaSet) -> ReplicaSet:
             if now.held and now.held_by == by:
                 return replace(now, renewals=now.renewals + renew)
             host = rollout.first_to_deploy(now, alive, self._core.host)
             is_alone = list(now.replicas) == [host] and not now.held
+            if is_alone and not (renew or ends) and rollout.is_last_of_several(now, hosts):
+                raise ScaleRefused(
+                    '%s has only one replica left, which an update might break' % name,
+                    'Bring another host back. To update it anyway, with downtime, run '
+                    '"docker compose up -d" on %s.' % host)
             if renew or not host or now.replicas[host].state in OUT_OF_SERVICE or not (
                     is_alone or rollout.is_spare(now, host, alive)):
                 return now

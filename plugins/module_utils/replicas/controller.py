@@ -13,6 +13,7 @@ from typing import Any
 
 from ..cluster.host_states import DOWN, LEFT, NORMAL, PARTING
 from ..cluster.lookups import is_docker_silent
+from ..cluster.workload_status import OURS
 from ..detector.liveness import HEARTBEAT
 from ..errors import EngineUnavailable, NoSuchContainer, RingfleetError, StoreError
 from ..names import (
@@ -57,7 +58,8 @@ class Replicas:
 
     def __init__(self, core: Any) -> None:
         self._core = core
-        self.sets = Sets(core.store, core.clock, core.lock(), core.heartbeats.announce)
+        self.sets = Sets(core.store, core.clock, core.lock(), core.heartbeats.announce,
+                         lambda name: core.reconciler.view.statuses.get(name) == OURS)
         self._jobs, self._readers = core.pool('replicas', 16), core.pool('replica sets', 2)
         self._preparations = core.pool('preparations', 4)
         self._applications: dict[str, _Application] = {}

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, replace
 
 from ..notation import ALL
-from .replica_set import HEALTHY, REFUSED, UNHEALTHY, WITHDRAWN, ReplicaSet
+from .replica_set import HEALTHY, REFUSED, STARTING, UNHEALTHY, WITHDRAWN, Replica, ReplicaSet
 
 _SHOWN = 5
 
@@ -45,12 +45,19 @@ def pruned(found: ReplicaSet, hosts: Hosts) -> ReplicaSet:
         if each.state != WITHDRAWN and (successor is None or successor.state == UNHEALTHY):
             found = found.changed(host, successor='')
     staying = sorted(
-        (each.state != HEALTHY, each.revision, host) for host, each in found.replicas.items()
+        (*_rank(found, each), host) for host, each in found.replicas.items()
         if host not in hosts.parting and not each.successor
         if not (each.leaves and each.state == WITHDRAWN))
     kept = {host for *_order, host in (staying if found.wanted == ALL else staying[:found.wanted])}
     return replace(found, replicas={host: replace(each, leaves=host not in kept)
                                     for host, each in found.replicas.items()})
+
+
+def _rank(found: ReplicaSet, replica: Replica) -> tuple[bool, bool, int]:
+    """Replicas with a lower rank stay. The first one of a deployment gets time for its start."""
+    is_newest = replica.version == found.version
+    is_on_trial = is_newest and replica.state == STARTING and found.version != found.proven
+    return replica.state != HEALTHY and not is_on_trial, not is_newest, replica.revision
 
 
 def missing(found: ReplicaSet, hosts: Hosts) -> int:

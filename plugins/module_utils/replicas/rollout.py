@@ -11,6 +11,8 @@ from __future__ import annotations
 from collections.abc import Container
 from dataclasses import replace
 
+from ..notation import ALL
+from .placement import Hosts
 from .replica_set import (
     HEALTHY,
     OUT_OF_SERVICE,
@@ -30,6 +32,12 @@ def is_spare(found: ReplicaSet, host: str, alive: Container[str]) -> bool:
         return False
     return found.replicas[host].state != HEALTHY or any(
         each.state == HEALTHY and other in alive for other, each in others.items())
+
+
+def is_last_of_several(found: ReplicaSet, hosts: Hosts) -> bool:
+    """Whether a single healthy replica serves, because the other wanted ones have no host."""
+    lacks_hosts = hosts.parting or hosts.silent if found.wanted == ALL else found.wanted > 1
+    return bool(lacks_hosts) and [each.state for each in found.replicas.values()] == [HEALTHY]
 
 
 def is_going_well(found: ReplicaSet) -> bool:
@@ -71,7 +79,11 @@ def observed(found: ReplicaSet, host: str, state: str) -> ReplicaSet:
     # If the last running replica is lost, the stopped ones do not make the application stopped.
     is_stopped = (found.is_stopped or after != found) and all(
         each.state in (STOPPED, WITHDRAWN) for each in after.replicas.values())
-    return replace(after, refused=refused, is_stopped=is_stopped)
+    # A replica that was to make room for this one may have to stay.
+    has_failed = state == UNHEALTHY and after != found and any(
+        each.leaves for each in after.replicas.values())
+    return replace(after, refused=refused, is_stopped=is_stopped,
+                   is_placed=after.is_placed and not has_failed)
 
 
 def wanted_after(found: ReplicaSet, label: int) -> int:

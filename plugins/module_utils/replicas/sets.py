@@ -8,55 +8,85 @@ Heartbeats name the revisions that their hosts have just written, so nobody poll
 
 from __future__ import annotations
 
+import contextlib
 import json
+import math
 from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
+from ..errors import Conflict
 from ..lib.notes import Notes
 from ..model import FleetRow
 from ..store.retry import tried
-from ..store.values import value_at, value_in
+from ..store.values import value_in
 from .replica_set import ReplicaSet
 
 _KEY = 'replicas of %s'
 # Announce a write for this long. By then, every host has reread the set anyway.
 _ANNOUNCED_S = 120.0
+# A row that was read within this time is probably still the same.
+_RECENT_S = 0.5
 
 
 class Sets:
     """``known``: {application: its ReplicaSet as last read}. Methods raise as the store does.
 
     :param clock: ``monotonic()`` seconds. :param announce: sends a heartbeat.
+    :param is_here: whether this host owns the ordinary workload with a name.
     """
 
-    def __init__(self, store: Any, clock: Any, lock: Any, announce: Callable[[], object]) -> None:
+    def __init__(self, store: Any, clock: Any, lock: Any, announce: Callable[[], object],
+                 is_here: Callable[[str], bool] = lambda name: False) -> None:
         self._store = store
         self._clock = clock
         self._lock = lock
         self._announce = announce
+        self._is_here = is_here
         self._written = Notes()
+        # {application: (when its row was read, the row)}
+        self._rows = Notes()
         self.known: dict[str, ReplicaSet] = {}
 
     def read(self, name: str) -> ReplicaSet:
         """The present set of an application. Its revision is 0 if it never had one."""
-        return self._note(name, value_at(self._store, _KEY % name, ReplicaSet))
+        return self._note(name, value_in(self._row(name), ReplicaSet))
+
+    def _row(self, name: str) -> Any:
+        row = self._store.read(FleetRow, _KEY % name)
+        self._rows.put(name, (self._clock.monotonic(), row))
+        return row
 
     def change(self, name: str, change: Callable[[ReplicaSet], ReplicaSet]) -> ReplicaSet:
         """Replace a set by ``change(set)``, and return it. :raises Conflict: others were faster."""
         def attempt() -> ReplicaSet:
-            row = self._store.read(FleetRow, _KEY % name)
-            before = value_in(row, ReplicaSet)
-            after = change(before)
-            if after != before:
-                after = replace(after, revision=before.revision + 1)
-                self._store.swap(row, FleetRow(_KEY % name, json.dumps(after.to_dict())))
-                self._written.put(name, (after.revision, self._clock.monotonic()))
-                self._note(name, after)
-                self._announce()
-            return after
+            row = self._row(name)
+            return self._write(name, row, change) or value_in(row, ReplicaSet)
 
+        read_at, recent = self._rows.get(name, (-math.inf, None))
+        if self._clock.monotonic() - read_at < _RECENT_S:
+            # The write fails if the row is outdated. Only a read proves that none is needed.
+            with contextlib.suppress(Conflict):
+                if (written := self._write(name, recent, change)) is not None:
+                    return written
         return self._note(name, tried(attempt))
+
+    def _write(self, name: str, row: Any,
+               change: Callable[[ReplicaSet], ReplicaSet]) -> ReplicaSet | None:
+        """Returns the new set, or None if the change leaves the set in this row as it is."""
+        before = value_in(row, ReplicaSet)
+        after = change(before)
+        if after == before:
+            return None
+        after = replace(after, revision=before.revision + 1)
+        self._rows.drop(name)
+        self._store.swap(row, FleetRow(_KEY % name, json.dumps(after.to_dict())))
+        self._written.put(name, (after.revision, self._clock.monotonic()))
+        self._note(name, after)
+        # Until there are replicas, other hosts have nothing to do.
+        if before.replicas or after.replicas or not self._is_here(name):
+            self._announce()
+        return after
 
     def announced(self) -> dict[str, int]:
         """{application: revision} for the heartbeat of this host."""

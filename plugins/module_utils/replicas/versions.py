@@ -15,6 +15,7 @@ from ..migration.planner import pinned
 from ..names import UP, application_of
 from ..store.encryption import spec_hash
 from ..workloads.data import data_in
+from ..workloads.mounts import needed_files
 
 # The first version of ringfleet that knows replicas.
 SINCE = '1.3.0'
@@ -50,7 +51,9 @@ def store(core: Any, workload: Any, revision: int) -> str:
     stopped = {name_of(each) for each in containers
                if row and name_of(each) in row.stopped and each['State']['Status'] not in UP}
     wanted = [each for each in spec.request['containers'] if each['name'] not in stopped]
-    request = dict(spec.request, containers=wanted or spec.request['containers'], revision=revision)
+    request = dict(spec.request, containers=wanted or spec.request['containers'], revision=revision,
+                   needed=needed_files(containers))
     version = str(spec_hash(core.key, request))
     keep(core.store, core.key, application_of(workload.name), Spec(request, version, spec.images))
+    core.workloads.files.share(request)
     return version

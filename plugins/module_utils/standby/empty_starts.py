@@ -15,7 +15,7 @@ from typing import Any
 from ..errors import NoSuchContainer
 from ..files.record import Record
 from ..names import UP
-from ..workloads.host_files import is_below
+from ..workloads.file_versions import is_below
 
 _RECORD = 'empty-folders'
 # These folders are meant to be empty after a boot.

@@ -260,9 +260,10 @@ class CassandraStore(Store):
     def moves(self):
         return [to_row(MoveRow, vars(row)) for row in self._read_rows(self._prepared.moves)]
 
-    def index_move(self, host, ident, name=''):
+    def index_move(self, host, ident, name='', notifies=True):
         self._run(self._prepared.index_move, (host, ident, name))
-        self.notify(host)
+        if notifies:
+            self.notify(host)
 
     def notify(self, host):
         self._run(self._prepared.notify, (int(self._wall() * 1e6), _SHARD, host))

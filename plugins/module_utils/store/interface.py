@@ -244,8 +244,8 @@ class Store(ABC):
         """All MoveRows. They expire after 30 days."""
 
     @abstractmethod
-    def index_move(self, host, ident, name=''):
-        """Add a move of the workload ``name`` to the open moves of a host, and notify it."""
+    def index_move(self, host, ident, name='', notifies=True):
+        """Add a move of the workload ``name`` to the open moves of a host, and notify it unless ``notifies`` is false."""
 
     @abstractmethod
     def notify(self, host):

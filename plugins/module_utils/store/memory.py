@@ -132,11 +132,12 @@ class MemoryStore(Store):
         with self.tables.lock:
             return list(self.tables.moves.values())
 
-    def index_move(self, host, ident, name=''):
+    def index_move(self, host, ident, name='', notifies=True):
         with self.tables.lock:
             listed = self.tables.open_moves.setdefault(host, {})
             listed[ident] = replace(listed.get(ident, OpenMove()), name=name)
-        self.notify(host)
+        if notifies:
+            self.notify(host)
 
     def notify(self, host):
         with self.tables.lock:

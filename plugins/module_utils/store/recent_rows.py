@@ -10,13 +10,15 @@ data or a lease always read both rows again.
 
 from __future__ import annotations
 
+from collections.abc import Container
 from dataclasses import dataclass, replace
 from typing import Any
 
 from ..lib.notes import Notes
 from ..model import MovePlan, MoveRow, WorkloadRow
 
-_VALID_S = 1.5
+# A step of the other host ends this time at once. It is the delay for changes by third hosts.
+_VALID_S = 6.0
 
 
 @dataclass
@@ -24,6 +26,7 @@ class _Rows:
     until: float
     move: MoveRow
     workload: WorkloadRow | None = None
+    is_listed: bool = True
 
 
 class RecentRows:
@@ -34,10 +37,25 @@ class RecentRows:
         self._store = store
         self._clock = clock
         self._rows = Notes()
-        self.forget, self.retain = self._rows.drop, self._rows.retain
+        # {id of a move: (hash of a specification, the sealed specification)}
+        self._specs = Notes()
+        self.forget = self._rows.drop
 
     def __getattr__(self, name: str) -> Any:
         return getattr(self._store, name)
+
+    def retain(self, idents: Container[str]) -> None:
+        """Forget all moves but these."""
+        self._rows.retain(idents)
+        self._specs.retain(idents)
+
+    def recent_spec(self, plan: MovePlan) -> bytes | None:
+        """The sealed specification of a move, or None. Its hash fixes its creation request."""
+        digest, sealed = self._specs.get(plan.id, ('', None))
+        if digest != plan.spec_hash or sealed is None:
+            sealed = self._store.spec(plan.name, plan.spec_hash)
+            self._specs.put(plan.id, (plan.spec_hash, sealed))
+        return sealed
 
     def recent_move(self, ident: str) -> MoveRow | None:
         """The row of a move, or None."""
@@ -54,9 +72,22 @@ class RecentRows:
         """The row of the workload in a move, not older than the last result of ``recent_move``."""
         known = self._rows.get(plan.id)
         row = known and known.workload or self._store.read(WorkloadRow, plan.name)
+        self.remember(plan, row)
+        return row
+
+    def remember(self, plan: MovePlan, row: WorkloadRow | None) -> None:
+        """Use the row of a workload that was just read or written for the next steps of a move."""
+        known = self._rows.get(plan.id)
         if known and row and row.move == plan.id and not (plan.exclusive or plan.data):
             known.workload = row
-        return row
+
+    def unindex_move(self, host: str, ident: str) -> None:
+        """As interface.Store.unindex_move, for this host. Not repeated for the same rows."""
+        known = self._rows.get(ident)
+        if known is None or known.is_listed:
+            self._store.unindex_move(host, ident)
+        if known is not None:
+            known.is_listed = False
 
     def put_move(self, ident: str, to: str = '', changed_at: int = 0, **columns: Any) -> None:
         """As interface.Store.put_move."""

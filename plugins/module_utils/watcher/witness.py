@@ -22,6 +22,10 @@ class AbsentEngine:
 
     helpers = containers
 
+    def matching(self, _key: str, _value: str) -> list[Any]:
+        """None."""
+        return []
+
     def networks(self) -> dict[str, Any]:
         """None."""
         return {}

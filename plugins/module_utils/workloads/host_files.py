@@ -26,6 +26,7 @@ from ..files.data_files import DataFiles
 from ..files.disk import room
 from ..files.identity import identity
 from ..files.mount_table import network_storage
+from .file_versions import PERSONAL, after_unpacking, counted, hidden, is_below, is_settings
 from .snapshot import snapshot
 
 # Largest size of the files of a workload, in bytes and before compression.
@@ -121,46 +122,49 @@ class HostFiles(DataFiles):
         except OSError as exc:
             raise FilesError('The files of the project cannot be read: %s' % exc) from exc
 
-    def conflicts(self, archive):
+    def conflicts(self, archive, needed=None):
         """{packed path: number of files below it that have other content on this host}. Content that this host remembers does not count, nor does its
         own ``.env``: people keep the settings of each host there. It stays as it is. So does a Git repository that has changed here.
-        """
-        own, found, digests = self._remembered(), {}, archives.digests(archive)
-        for root in archives.roots(archive):
-            below = [path for path in digests if is_below(path, (root,)) and os.path.basename(path) != '.env' and not _repository(path)]
-            found[root] = sum(digest_of(path) not in ('', digests[path], own.get(path)) for path in below)
-        return {root: count for root, count in found.items() if count}
 
-    def unpack(self, archive):
+        :param needed: only the files in these paths count, and each is named.
+        """
+        own, digests = self._remembered(), archives.digests(archive)
+        differ = [path for path in digests if not is_settings(path) and not _repository(path) and digest_of(path) not in ('', digests[path], own.get(path))]
+        return counted(differ, archives.roots(archive), needed)
+
+    def unpack(self, archive, personal=(), aside=''):
         """Write the files of an archive, with their owners and permissions. Content that a user of this host has changed stays.
 
+        :param personal: files that the packing host keeps as its own. They replace none.
+        :param aside: with this suffix, files that the archive no longer has are renamed instead of deleted.
         :raises FilesError: they cannot be written.
         """
         own, digests, roots = self._remembered(), archives.digests(archive), archives.roots(archive)
+        stay = {path for path in digests if digest_of(path) not in ('', digests[path], None if path in personal else own.get(path))}
         # Of two versions of a repository, a mixture would be damaged.
-        changed = {_repository(path) for path in digests if _repository(path) and digest_of(path) not in ('', digests[path], own.get(path))}
+        changed = set(map(_repository, stay)) - {''}
         try:
             with archives.opened(archive) as members:
                 # The archive comes from a member of the fleet and contains absolute paths on purpose.
                 members.extraction_filter = lambda member, _path: member
                 for member in members:
                     path = '/' + member.name
-                    if _repository(path) in changed or path in digests and digest_of(path) not in ('', digests[path], own.get(path)):
-                        continue
-                    _make_parents(path)
-                    members.extract(member, '/', set_attrs=not (member.isdir() and os.path.isdir(path)), numeric_owner=True)
+                    if _repository(path) not in changed and path not in stay:
+                        _make_parents(path)
+                        members.extract(member, '/', set_attrs=not (member.isdir() and os.path.isdir(path)), numeric_owner=True)
             for path, digest in own.items():
                 # Without this, a file that was deleted on another host would apply again here.
                 if path not in digests and any(path.startswith(root + '/') for root in roots) and digest_of(path) == digest \
                         and _repository(path) not in changed:
-                    os.unlink(path)
+                    _retire(path, aside)
         except OSError as exc:
             raise FilesError('The files of the project cannot be written: %s' % exc, 'Check the path and the space on its disk.') from exc
-        self.remember(archive)
+        self.note(after_unpacking(digests, own, stay, personal))
 
     def remember(self, archive):
         """Note that the present files of an archive may be overwritten by a later version of it. :raises FilesError: the note cannot be written."""
-        self.note(archives.digests(archive))
+        own = self._remembered()
+        self.note({path: digest for path, digest in archives.digests(archive).items() if own.get(path) != PERSONAL})
 
     def note(self, digests, gone=()):
         """The same for the digests of files. :param gone: paths to forget."""
@@ -272,11 +276,6 @@ class HostFiles(DataFiles):
             os.rename(each, os.path.join(new, os.path.basename(each)))
 
 
-def is_below(path, folders):
-    """Whether a path is one of these folders, or below one of them."""
-    return any((path + '/').startswith(folder + '/') for folder in folders)
-
-
 def _is_data(name):
     return not any(fnmatch(name, pattern) for pattern in NOT_DATA)
 
@@ -285,6 +284,13 @@ def _repository(path):
     """The Git repository to which a path belongs, or ''."""
     folder, found, _rest = (path + '/').partition('/.git/')
     return folder if found else ''
+
+
+def _retire(path, aside):
+    if aside and not _repository(path):
+        os.rename(path, hidden(path, aside))
+    else:
+        os.unlink(path)
 
 
 def _has_content(path):

@@ -19,7 +19,8 @@ from ..old_data.restores import Restores
 from .aside import Aside
 from .contents import Contents
 from .data import LOG, VOLUME
-from .host_files import FILE, FOLDER, MISSING, is_below
+from .file_versions import is_below
+from .host_files import FILE, FOLDER, MISSING
 from .mounts import WIDE, sort_mounts
 from .places import Places
 from .written import Written

@@ -12,7 +12,8 @@ from ..engine.create_request import labels_of, name_of
 from ..notation import ALL, replica_count, word
 from ..names import LABEL_DOCKER, LABEL_REPLICAS, LABEL_VOLUMES
 from .data import VOLUME, Data
-from .host_files import FILE, FOLDER, LIMIT, MISSING, SPECIAL, is_below
+from .file_versions import is_below
+from .host_files import FILE, FOLDER, LIMIT, MISSING, SPECIAL
 
 # Compared before symbolic links are resolved: /etc/localtime leads into /usr/share.
 _OF_THE_HOST = ('/etc/localtime', '/etc/timezone', '/proc', '/sys', '/dev', '/run', '/var/run', '/lib/modules')
@@ -140,6 +141,18 @@ def without(path, data, host_files):
 def working_dir(containers):
     """The folder of the Compose project of inspected containers, or ''."""
     return _project_labels(containers).get(_COMPOSE + 'working_dir', '')
+
+
+def mounted_paths(container):
+    """The sources of the bind mounts of an inspected container."""
+    return [mount['Source'] for mount in container.get('Mounts') or () if mount.get('Type') == 'bind' and mount.get('Source')]
+
+
+def needed_files(containers):
+    """The paths of their host that inspected containers mount, and their Compose files."""
+    named = _project_labels(containers).get(_COMPOSE + 'config_files', '').split(',')
+    mounted = {path for each in containers for path in mounted_paths(each)}
+    return sorted({*mounted, *(posixpath.join(working_dir(containers), each) for each in named if each)})
 
 
 def _project_labels(containers):

@@ -16,15 +16,16 @@ from ..devices.shared import missing, needed
 from ..engine.create_request import differences, name_of, request_of, shared_with, unsupported_options, with_ids
 from ..engine.layer import copied_in, paths_of
 from ..engine.used_images import UsedImages
-from ..errors import EngineError, NoSuchContainer
+from ..errors import EngineError
 from ..files.name_record import NameRecord
-from ..names import LABEL_IMAGE, LABEL_MOVE, LABEL_PROJECT, UP, is_one_off, leftover_name
+from ..names import LABEL_IMAGE, LABEL_MOVE, LABEL_PROJECT, UP, is_one_off, is_replica, leftover_name
 from . import networks, start_order
+from .configuration import Configuration
 from .data import data_in, loses_layer, mode_of
 from .host_files import MISSING
+from .listing import Listing
 from .local_data import LocalData
 from .mounts import ANONYMOUS
-from .workload import group
 
 NO_RESTART = {'Name': 'no', 'MaximumRetryCount': 0}
 _STOP_TIMEOUT_S = 10
@@ -47,8 +48,9 @@ def _restarts(policy):
 class Workloads:
     """The workloads of one host. ``ref`` is the id of a Workload. All methods raise as those of the Engine do.
 
-    ``data``: their data, workloads.local_data.LocalData. ``used_images``: engine.used_images.UsedImages.
+    ``data``: their data, workloads.local_data.LocalData. ``used_images``: engine.used_images.UsedImages. ``listing``: workloads.listing.Listing.
 
+    ``files``: workloads.configuration.Configuration.
     :param engine: engine.interface.Engine. :param host_files: workloads.host_files.HostFiles. :param for_each: as lib.workers.for_each.
     :param lock: () to a new lock.
     """
@@ -63,6 +65,8 @@ class Workloads:
         self._host = host
         # Applications whose containers on this host are one of several replicas (replicas/).
         self.replicated = NameRecord(host_files, 'replicas', lock())
+        self.files = Configuration(host_files, clock)
+        self.listing = Listing(engine, self.replicated, host)
         # The second is held while a helper may have the fixed address of another container (shared_networks/arrangement.py).
         self._network_lock, self.address_lock = lock(), lock()
         self.data = LocalData(engine, host_files, clock, host, lock)
@@ -71,14 +75,11 @@ class Workloads:
 
     def list(self):
         """All Workloads of this host, managed or not."""
-        return group(self._engine.containers(), self.replicated, self._host)
+        return self.listing.all()
 
     def find(self, ref):
         """The Workload with this id. :raises NoSuchContainer: it is not here."""
-        for each in self.list():
-            if each.id == ref:
-                return each
-        raise NoSuchContainer('There is no workload with the id %s' % ref[:12])
+        return self.listing.find(ref)
 
     def inspect(self, ref):
         """The engine's inspects of the containers of a workload."""
@@ -147,7 +148,7 @@ class Workloads:
             'volumes': [self._engine.volume(name) for name in sorted({mount['Name'] for each in containers for mount in each.get('Mounts') or ()
                                                                       if mount.get('Type') == 'volume' and not ANONYMOUS.fullmatch(mount['Name'])})],
             'data': [each.to_dict() for each in mounts.data], 'shared': list(mounts.shared), 'host_paths': mounts.of_the_host, 'paths': list(mounts.files),
-            'files': base64.b64encode(self._pack(mounts.files)).decode('ascii') if mounts.files else '',
+            **self.files.packed(mounts.files, not is_replica(workload.name)),
             **({'project': [each.to_dict() for each in mounts.project]} if mounts.project else {})}
 
     def container_requests(self, containers):
@@ -155,12 +156,6 @@ class Workloads:
         names = {each['Id']: each['Name'] for each in self._engine.networks().values()}
         names.update((each['Id'], name_of(each)) for each in containers)
         return [request_of(each, self.used_images.known(each), names) for level in start_order.levels(containers) for each in level]
-
-    def _pack(self, files):
-        archive = self._host_files.pack(files)
-        # The workload may leave and come back with newer files.
-        self._host_files.remember(archive)
-        return archive
 
     def images(self, containers):
         """{name: ImageIdentity} of the images of inspected containers. Raises as UsedImages.identities does."""
@@ -194,7 +189,7 @@ class Workloads:
                 found.append('%s does not exist on %s' % (path, self._host))
         found.extend('%s has no %s' % (self._host, in_words(each)) for each in missing(self._engine, request['containers']))
         found.extend(self.data.conflicts(data_in(request)))
-        differ = self._host_files.conflicts(base64.b64decode(request['files'])) if request['files'] else {}
+        differ = self.files.conflicts(request)
         return found + ['%s on %s has other content: %d file%s' % (path, self._host, count, ' differs' if count == 1 else 's differ')
                         for path, count in sorted(differ.items())]
 
@@ -206,16 +201,15 @@ class Workloads:
         :param request: as returned by ``request``. :param move: id of the move, stored as a label of the containers.
         :raises EngineError: also if a new container would differ from the original.
         """
-        if request['files']:
-            # Docker creates an empty folder for each bind mount without a source.
-            self._host_files.unpack(base64.b64decode(request['files']))
+        # Docker creates an empty folder for each bind mount without a source.
+        self.files.write(request)
         self.data.prepare(data_in(request))
         with self._network_lock:
             for each in networks.missing(request, self._engine.networks()):
                 self._engine.create_network(each)
         for each in request['volumes']:
             self.data.placeholders.create_volume(each)
-        idents = {each.name: each.id for each in self._engine.containers() if each.labels.get(LABEL_MOVE) == move}
+        idents = {each.name: each.id for each in self._engine.matching(LABEL_MOVE, move)}
         for each in request['containers']:
             ident = idents.get(each['name'])
             if ident and self._differences(each, ident, idents) and self._engine.inspect(ident)['State']['Status'] == 'created':
@@ -275,7 +269,8 @@ class Workloads:
 
     def remove(self, ref):
         """Remove the stopped containers of a workload, and the networks of its project if no other container is attached to them. Put its data aside."""
-        workload, containers = self.find(ref), self.inspect(ref)
+        workload = self.find(ref)
+        containers = workload.inspected(self._engine)
         self.data.plan_aside(workload.name, ref, self.mounts(containers).data, containers)
         project, mine = workload.labels.get(LABEL_PROJECT, ''), {each.id for each in workload.containers}
         if project:
@@ -303,7 +298,8 @@ class Workloads:
 
     def disable_restart(self, ref):
         """Keep Docker from restarting the containers."""
-        self.set_restart(ref, {each.name: NO_RESTART for each in self.find(ref).containers})
+        for each in self.find(ref).containers:
+            self._engine.set_restart(each.id, NO_RESTART)
 
     @staticmethod
     def restart_policies(request):

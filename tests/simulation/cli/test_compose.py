@@ -23,6 +23,8 @@ from ansible_collections.ringfleet.core.plugins.module_utils.cli import main as 
 from ansible_collections.ringfleet.core.plugins.module_utils.transfer import forced_command
 from ansible_collections.ringfleet.core.plugins.module_utils.transfer.data_server import DataServer
 from simulator.fixtures.project import FOLDER, fleet_with_project, states, up
+from simulator.fixtures.replicas import settle
+from simulator.fleet import Fleet
 from simulator.live_fleet import LiveFleet
 
 # Compose finds the project shop in the folder that $FOLDER names. Its other commands ask the engine for its name, print it with their arguments and
@@ -174,6 +176,23 @@ def test_the_project_stays_on_its_host_until_compose_has_ended(fleet: LiveFleet,
     process.communicate(timeout=LIMIT_S)
     assert process.returncode == status
     until(lambda: not folders() and lock(fleet) == "")
+
+
+def test_a_job_locks_the_replica_that_it_uses(tmp_path: Path, fleet: LiveFleet) -> None:
+    made = Fleet()
+    up(made["h1"], labels={"web": {"ringfleet.replicas": "3"}})
+    settle(made)
+    live = LiveFleet(made, tmp_path)
+    try:
+        process = start(live, "h2", "run", "job", path=f"{fleet.folder / 'bin'}:{os.environ['PATH']}")
+        assert process.stdout is not None and b'"run"' in process.stdout.readline()
+        locked = made.row("shop@h2").locked_for
+        process.terminate()
+        process.communicate(timeout=LIMIT_S)
+        until(lambda: not made.row("shop@h2").locked_for)
+    finally:
+        live.close()
+    assert locked == "ringfleet compose run"
 
 
 def test_reading_needs_no_lock(fleet: LiveFleet) -> None:

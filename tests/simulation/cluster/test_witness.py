@@ -9,6 +9,7 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.witness import AbsentEngine
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import RingfleetError
 from simulator.fake_images import image_of
+from simulator.fixtures import standby
 from simulator.fixtures.exclusive import power_off, power_on
 from simulator.fleet import Fleet
 
@@ -64,3 +65,22 @@ def test_without_the_witness_the_applications_run_on_but_no_more_hosts_can_be_lo
     assert fleet["h1"].call("fleet.status")["tolerance"]["hosts"] == 0
     fleet["h1"].call("move.ask", name="web", target="h2")
     fleet.run_until(lambda: owner(fleet) == "h2")
+
+
+def test_a_database_fails_over_and_back_and_its_older_data_is_kept(fleet: Fleet) -> None:
+    h1, h2 = fleet["h1"], fleet["h2"]
+    for host in (h1, h2):
+        host.engine.add_image(image_of("db:1"))
+    standby.write(h1, "copied")
+    h1.engine.run("db", "db:1", standby.LABELS, Binds=["rows:/var/lib/db"])
+    fleet.run_until(lambda: standby.copies(fleet))
+    standby.write(h1, "only on h1")
+    power_off(h1)
+    fleet.run_until(lambda: fleet.row("db").owner == "h2" and not fleet.row("db").move, 900)
+    standby.write(h2, "newest")
+    power_on(h1)
+    fleet.run(400)
+    assert not [each for each in fleet["h3"].call("fleet.status")["problems"] if "exists on h1 already" in each]
+    power_off(h2)
+    fleet.run_until(lambda: fleet.row("db").owner == "h1" and not fleet.row("db").move, 900)
+    assert standby.read(h1) == "newest" and "only on h1" in h1.host_files.content.values()

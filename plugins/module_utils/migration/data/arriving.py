@@ -15,7 +15,6 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from ...cluster.spec_store import kept
 from ...engine.layer import NEVER
 from ...errors import EngineError, MoveRefused, RingfleetError
 from ...files.changes import QUICK
@@ -133,7 +132,7 @@ class ArrivingData:
 
     def _watch(self, plan: MovePlan, instance: str) -> None:
         parts = self._parts
-        data = data_in(kept(parts.store, parts.key, plan.name, plan.spec_hash).request)
+        data = data_in(parts.request_of(plan))
         runs = partial(parts.workloads.data.runs, data, parts.workloads.inspect(instance),
                        with_readers=False)
         if not self._arrived(plan.id):

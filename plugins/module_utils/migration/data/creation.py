@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from typing import Any
 
-from ...cluster.spec_store import kept
 from ...model import MovePlan, MoveRow, WorkloadRow
 from ...workloads.data import data_in
 from ..standby_data import is_copied, lineage_of, seals_of
@@ -24,7 +23,7 @@ def create_copy(parts: Any, arriving: ArrivingData, plan: MovePlan, row: Workloa
     :raises EngineError: it cannot be created, or other data is in its place.
     """
     workloads, local = parts.workloads, parts.workloads.data
-    request = kept(parts.store, parts.key, plan.name, plan.spec_hash).request
+    request = parts.request_of(plan)
     is_committed = committed(plan, row)
     if is_committed:
         arriving.prepare_recreation(plan, request)

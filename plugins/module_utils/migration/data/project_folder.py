@@ -11,7 +11,6 @@ from __future__ import annotations
 import posixpath
 from typing import Any
 
-from ...cluster.spec_store import kept
 from ...errors import EngineError, MoveRefused, NotMovable, RingfleetError, StoreError
 from ...files.source_digest import IGNORED
 from ...lib.texts import size_text
@@ -120,7 +119,7 @@ def copy_project(parts: Any, plan: MovePlan) -> str:
 
 
 def _copy(parts: Any, plan: MovePlan) -> None:
-    numbered = project_data(kept(parts.store, parts.key, plan.name, plan.spec_hash).request)
+    numbered = project_data(parts.request_of(plan))
     if sum(parts.records.disk_usage(each.path) for _number, each in numbered) > LARGEST_PROJECT:
         raise EngineError('it has more than %s' % size_text(LARGEST_PROJECT))
     for number, each in numbered:

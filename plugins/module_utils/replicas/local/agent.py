@@ -46,6 +46,8 @@ _QUIET_S = 3.0
 _HOLD_S = 90.0
 # Pause after a removal has failed. Meanwhile the set shows the reason.
 _AGAIN_S = 30.0
+# This reason stays until the next deployment.
+_NOT_COPIED = 'is not copied to other hosts: '
 
 
 class Agent:
@@ -247,9 +249,11 @@ class Agent:
             label = replicas_of(workload.labels)
             version = own.version if is_same else versions.store(core, workload, found.revision)
         except (ScaleRefused, LabelError) as exc:
-            self._set(own, state=state, reason='is not copied to other hosts: %s%s' % (
-                'it ' if isinstance(exc, ScaleRefused) else '', exc))
+            self._set(own, state=state, reason='%s%s%s' % (
+                _NOT_COPIED, 'it ' if isinstance(exc, ScaleRefused) else '', exc))
             return
+        if own.state == DEPLOYED and not is_same and self._containers.reload(workload):
+            state = STARTING
         made = replace(own, state=state, version=version, containers=ids_of(workload),
                        ports=self._containers.ports(workload), reason='')
         self._write(own, lambda now: rollout.deployed(now, core.host, made, label))
@@ -265,7 +269,8 @@ class Agent:
         is_gone = self._unchanged_s('gone', is_gone and own) >= core.settings.recreate_s and is_gone
         is_outdated = own.version != found.version == found.proven
         if not (is_gone or is_outdated or own.leaves):
-            self._set(own, reason=own.reason if own.state == UNHEALTHY else '')
+            is_lasting = own.state == UNHEALTHY or own.reason.startswith(_NOT_COPIED)
+            self._set(own, reason=own.reason if is_lasting else '')
             return False
         try:
             if not own.leaves and not self._is_prepared(found, found.proven):

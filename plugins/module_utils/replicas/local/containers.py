@@ -11,15 +11,19 @@ from typing import Any
 from ...cluster.spec_store import Spec, kept
 from ...engine import images
 from ...engine.create_request import ports_of
-from ...errors import EngineError, ScaleRefused
+from ...engine.layer import ns_of
+from ...errors import EngineError, EngineUnavailable, ScaleRefused
 from ...images.peer_pull import NOWHERE
 from ...locks.lock import lock_of, released
 from ...mesh.routes import published
 from ...migration.admission import Reservations, reasons_against
-from ...migration.planner import plan_from
+from ...migration.plans import plan_from
 from ...model import GIVEN_UP, RUNNING, Placement, WorkloadRow
-from ...names import LABEL_MOVE, application_of, replica_name
+from ...names import LABEL_MOVE, UP, application_of, replica_name
 from ...workloads import layers
+from ...workloads.file_versions import is_below
+from ...workloads.mounts import mounted_paths
+from ...workloads.workloads import stop_timeout_s
 from ..replica_set import PLANNED, Replica
 from ..versions import OWN_PROJECT
 
@@ -115,6 +119,25 @@ class Containers:
             core.workloads.hand_to_docker(ident, spec.request)
         return not waits
 
+    def reload(self, workload: Any) -> bool:
+        """Restart the containers whose files have changed since their start. Compose does not, and
+        the version would count as healthy without having run. Returns whether there were any."""
+        workloads, containers = self._core.workloads, workload.inspected(self._core.engine)
+        files = workloads.mounts(containers).files
+        outdated = [each for each in containers if each['State']['Status'] in UP
+                    if workloads.files_changed_since(
+                        [path for path in mounted_paths(each) if is_below(path, files)],
+                        ns_of(each['State']['StartedAt']))]
+        for each in outdated:
+            try:
+                self._core.engine.restart(each['Id'], stop_timeout_s(each))
+            except EngineUnavailable:
+                raise
+            except EngineError as exc:
+                # The next pass finds the replica unhealthy, which stops the update.
+                self._core.log.warning('replica %s: %s', self.replica_name, exc)
+        return bool(outdated)
+
     def check_removable(self, workload: Any) -> None:
         """:raises ScaleRefused: the replica is locked, or has data."""
         core = self._core
@@ -139,7 +162,7 @@ class Containers:
     def remove(self, workload: Any, for_good: bool) -> None:
         """Stop and remove a withdrawn replica, and release its row.
 
-        :param for_good: False if a deployment replaces it, which loses its writable layers.
+        :param for_good: False if new containers replace it, even if its files cannot be kept.
         """
         core = self._core
         if workload is not None:
@@ -149,10 +172,10 @@ class Containers:
             self.end_unused(workload)
             core.workloads.stop(workload.id)
             core.shared_networks.left(self._name)
-            if for_good and not workload.labels.get(LABEL_MOVE, '').startswith(_MADE):
+            if not workload.labels.get(LABEL_MOVE, '').startswith(_MADE):
                 # The original container may hold files that no other replica has.
                 reason = layers.keep(core.workloads, workload.id)
-                if reason:
+                if reason and for_good:
                     raise ScaleRefused('its files cannot be put aside (%s)' % reason,
                                        'Save what you need, and remove it with "docker rm".')
             core.workloads.remove(workload.id)

@@ -52,7 +52,7 @@ class Host:
         self.others = others = Mock(**{'%s.%s.return_value' % (part, call): answer for part, calls in ANSWERS.items() for call, answer in calls.items()})
         others.gate.stop.side_effect = self.workloads.stop
         others.gate.start.side_effect = lambda _name, _ident, start: start(lambda: True)
-        snapshot = ClusterSnapshot(self.store, ring, ring, Weights)
+        snapshot = ClusterSnapshot(self.store, ring, ring, Weights, self.clock)
         self.parts = Context(
             name, settings_of(name), RecentRows(self.store, self.clock), self.engine, self.workloads, self.host_files, self.clock, KEY, others.transfer,
             others.events, lambda: new_id(self.clock), lambda: ring.heartbeat_of(name).load, lambda: self.disk, lambda each: snapshot.report(each, name),

@@ -88,7 +88,7 @@ def test_an_exclusive_workload_waits_for_the_lease_of_the_target(ring, h2, step)
     assert (move.target(), move.record) == (Action(WAIT, 'its lease'), before)
 
 
-@pytest.mark.parametrize('end, later_s, step', [('withdrawn', 0, 'admitted'), ('done', 9.5, 'declined'), ('done', 10, 'admitted')])
+@pytest.mark.parametrize('end, later_s, step', [('withdrawn', 0, 'image ready'), ('done', 9.5, 'declined'), ('done', 10, 'image ready')])
 def test_memory_stays_reserved_until_the_move_is_withdrawn_or_the_workload_shows_in_the_load(ring, end, later_s, step):
     first = ring.run().run('blog').ask().replan(memory=MOST_MEMORY).until('admitted')
     if end == 'withdrawn':

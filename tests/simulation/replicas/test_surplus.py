@@ -1,0 +1,49 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Deployments that meet more replicas than are wanted, or only one."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import ScaleRefused
+
+from simulator.fixtures.replicas import deploy, end_hold, fleet_with_replicas, healthy, hold, settle
+from simulator.fleet import Fleet
+
+
+def starting_slowly(label: str) -> Fleet:
+    fleet = fleet_with_replicas(label=label)
+    for host in fleet.hosts.values():
+        host.engine.health_s = 5
+    return fleet
+
+
+@pytest.mark.parametrize("label, count", [("2", 2), ("", 1)])
+def test_a_deployment_may_lower_the_number(label: str, count: int) -> None:
+    fleet = starting_slowly("3")
+    deploy(hold(fleet, "h2"), "web:2", label)
+    assert not end_hold(fleet, "h2")["failure"]
+    assert list(healthy(fleet).values()) == ["web:2"] * count
+
+
+@pytest.mark.parametrize("image, running", [("web:2", "web:2"), ("broken:1", "web:1")])
+def test_docker_may_deploy_on_a_host_without_a_replica(image: str, running: str) -> None:
+    fleet = starting_slowly("2")
+    (free,) = fleet.hosts.keys() - healthy(fleet)
+    deploy(fleet[free], image, "2")
+    for _tick in range(120):
+        fleet.run(0.5)
+        assert len(healthy(fleet)) >= 1 + (running == "web:1")
+    assert list(healthy(fleet).values()) == [running] * 2
+
+
+@pytest.mark.parametrize("label", ["3", "all"])
+def test_an_update_does_not_take_the_only_replica_that_is_left(label: str) -> None:
+    fleet = fleet_with_replicas(label=label)
+    for host in ("h1", "h3"):
+        fleet["h2"].call("drain.start", host=host)
+        settle(fleet)
+    with pytest.raises(ScaleRefused, match="only one replica left.*on h2"):
+        fleet["h1"].call("replicas.hold", name="shop", by="up")
+    assert fleet["h1"].call("replicas.hold", name="shop", by="down", ends=True)["host"] == "h2"
