@@ -13,53 +13,7 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
 from ansible_collections.ringfleet.core.plugins.module_utils.files.moved_note import note
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import FILE, FOLDER, LARGE, LIMIT, MISSING, HostFiles
-from simulator.clock import VirtualClock, VirtualTime
-from simulator.fake_host_files import FakeHostFiles
-
-
-class RealFiles:
-    """Real files below a temporary folder, with the methods of the simulator's files that stand for a user."""
-
-    def __init__(self, folder):
-        self.files = HostFiles(str(folder))
-
-    def write(self, path, text):
-        os.makedirs(os.path.dirname(path), exist_ok=True)
-        with open(path, 'w', encoding='utf-8') as stream:
-            stream.write(text)
-
-    def restore(self, path, text):
-        self.write(path, text)
-        os.utime(path, (10 ** 9, 10 ** 9))
-
-    def read(self, path):
-        with open(path, encoding='utf-8') as stream:
-            return stream.read()
-
-    def remove(self, path):
-        os.unlink(path)
-
-
-class FakeFiles:
-    """The same in memory."""
-
-    def __init__(self, _folder):
-        self.time = VirtualTime()
-        self.files = FakeHostFiles(VirtualClock(self.time))
-
-    def write(self, path, text):
-        self.time.pass_(0.01)
-        self.files.write(path, text)
-
-    def restore(self, path, text):
-        self.time.pass_(0.01)
-        self.files.restore(path, text)
-
-    def read(self, path):
-        return self.files.content[path]
-
-    def remove(self, path):
-        del self.files.content[path]
+from contract.file_hosts import FakeFiles, RealFiles
 
 
 @pytest.fixture(params=[FakeFiles, RealFiles])

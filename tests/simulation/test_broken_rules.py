@@ -30,7 +30,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.standby.proven_dele
 from ansible_collections.ringfleet.core.plugins.module_utils.store.interface import Store
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.aside import Aside
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.local_data import LocalData
-from ansible_collections.ringfleet.core.plugins.module_utils.workloads.places import Places
+from ansible_collections.ringfleet.core.plugins.module_utils.workloads.tracking.places import Places
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.workloads import Workloads
 from simulator.fake_host_files import FakeHostFiles
 from simulator.seeded.ring import RingStore
@@ -101,10 +101,10 @@ def claim_without_a_decision(patch):
     """A move is claimed before its decision is stored."""
     claim = Planner._claim
 
-    def silent(self, move, ask, row, plan, decision):
+    def silent(self, *arguments):
         store = self._parts.store
         patch.setattr(store, 'put_decision', lambda each: None)
-        return claim(self, move, ask, row, plan, decision)
+        return claim(self, *arguments)
     patch.setattr(Planner, '_claim', silent)
 
 

@@ -25,7 +25,7 @@ class StandbyCopy(FromDict):
 
     ``number``: newer copies have higher numbers. ``slot``: 0 or 1, the folder with the copy. ``instance`` and ``spec_hash``: of the workload when it was
     copied, at the wall-clock millisecond ``taken_at`` of its host. ``size``: bytes. ``pause_ms``: how long the workload was paused for it. ``lineage``:
-    which data was copied (workloads/places.py), '' if an older version made the copy. ``seals``: from which states it descends (old_data/ancestry.py).
+    which data was copied (workloads/tracking/places.py), '' if an older version made the copy. ``seals``: from which states it descends (old_data/ancestry.py).
     ``is_superseded``: a person has accepted other data since. ``is_changed``: somebody has changed the copy itself. ``deployment``: a hash of the images,
     commands, variables and data of the workload, '' if an older version made the copy.
     """

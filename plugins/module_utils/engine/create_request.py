@@ -39,6 +39,10 @@ PREDEFINED_NETWORKS = ('default', 'bridge', 'none', 'host')
 _MAC_OF_ENDPOINT = (1, 44)
 # Since this version, one network of a container can be chosen for its default route.
 _PRIORITY = (1, 48)
+# Warnings that are true on every host. The original runs in spite of them.
+HARMLESS_WARNINGS = frozenset((
+    'Published ports are discarded when using host network mode',
+    'OOM killer is disabled for the container, but no memory limit is set, this can result in the system running out of resources.'))
 
 
 def _is_default(key, value):

@@ -16,10 +16,9 @@ from ..lib.shared_call import SharedCall
 from ..names import LABEL_HELPER, LABEL_MOVE
 from .connection import DaemonInfo, check_not_stopped, connect
 from .containerd import Containerd, disk_of
-from .create_request import with_endpoints
+from .create_request import HARMLESS_WARNINGS, with_endpoints
 from .interface import LIFE, STATE, Engine, Event, summary_of, without_helpers
 from .layer import ns_of, own_changes, timed_on_disk
-from .log_lines import log_of
 from .pauses import Pauses
 from .tar_files import dated, joined
 
@@ -39,10 +38,6 @@ _DIRECTORY = 1 << 31
 # The processes of the container wait meanwhile.
 _UNPAUSE_S = 5
 _CHUNK = 1 << 21
-# Warnings that are true on every host. The original runs in spite of them.
-_HARMLESS = frozenset((
-    'Published ports are discarded when using host network mode',
-    'OOM killer is disabled for the container, but no memory limit is set, this can result in the system running out of resources.'))
 _REMEDY = 'Run "systemctl status docker" and "journalctl -u docker" to find the cause.'
 
 
@@ -57,6 +52,22 @@ def _translated(missing=NoSuchContainer):
         raise EngineError('Docker refused: %s' % (exc.explanation or exc)) from exc
     except (docker.errors.DockerException, requests.exceptions.RequestException, OSError) as exc:
         raise EngineUnavailable('The Docker engine cannot be reached: %s' % exc, _REMEDY) from exc
+
+
+def log_of(raw):
+    """Parse the bytes of a log with Docker's timestamps into ``[(nanoseconds, text), ...]``.
+
+    Docker ends a line only at a line feed. Splitting at carriage returns as well would tear progress bars apart.
+    """
+    found = []
+    for line in raw.decode('utf-8', 'replace').split('\n'):
+        stamp, _space, text = line.partition(' ')
+        try:
+            found.append((ns_of(stamp), text))
+        except ValueError:
+            # The rest of a line that exceeded the maximum length, or the end of the log.
+            continue
+    return found
 
 
 class DockerEngine(Engine):
@@ -152,7 +163,7 @@ class DockerEngine(Engine):
         with _translated(NoSuchImage):
             config = with_endpoints(config, endpoints, self._client.api_version)
             made = self._client.create_container_from_config(config, request['name'])
-        ignored = [each for each in made.get('Warnings') or () if each not in _HARMLESS]
+        ignored = [each for each in made.get('Warnings') or () if each not in HARMLESS_WARNINGS]
         if ignored:
             self.remove(made['Id'])
             raise EngineError('Docker would ignore part of the configuration of container %s: %s' % (request['name'], '; '.join(ignored)))

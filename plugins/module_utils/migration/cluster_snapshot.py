@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from functools import cache
+from types import SimpleNamespace
 
 from ..cluster.host_states import DOWN, NORMAL
 from ..cluster.lookups import reports_silent_docker
@@ -19,7 +20,6 @@ from ..lib.timestamps import time_of
 from ..model import WorkloadRow
 from ..names import WITNESS, application_of
 from ..scheduler.host_view import HostView, Origin
-from ..store.shared_reads import SharedReads
 from .planner import need_of
 from .request import readable_plan
 
@@ -29,6 +29,8 @@ _PLANS = 1000
 FEW_REPORTS = 3
 # The reports of more hosts are read together with those of all others.
 _ONE_BY_ONE = 10
+# For so long, choices may use the same reads.
+_SHARED_S = 0.5
 # Why a host is no target while one of its signals has stopped.
 _STALLED = {HEARTBEAT: 'its watcher sends no heartbeat', GOSSIP: 'its ring node does not gossip'}
 
@@ -36,17 +38,18 @@ _STALLED = {HEARTBEAT: 'its watcher sends no heartbeat', GOSSIP: 'its ring node 
 class ClusterSnapshot:
     """The hosts as targets for a workload that leaves a given source. ``chosen``: targets that this host has chosen but not yet written into the rows.
 
-    :param weights: cluster.config.ClusterConfig.weights. :param clock: needed by ``for_choice``.
+    :param weights: cluster.config.ClusterConfig.weights. :param clock: ``monotonic()`` seconds.
     """
 
-    def __init__(self, store, membership, gossip, weights, clock=None):
+    def __init__(self, store, membership, gossip, weights, clock):
         self.weights = weights
         self._store = store
         self._membership = membership
         self._gossip = gossip
         self._clock = clock
         self.chosen = Notes()
-        self.choices, self._shared = 0, None
+        # How many snapshots ``for_choice`` has made, the last one, and until when it is recent.
+        self.choices, self._shared, self._shared_until = 0, None, 0.0
         # {id of a move: (cores, bytes)}; a plan does not change.
         self._planned = {}
 
@@ -55,12 +58,15 @@ class ClusterSnapshot:
 
         :param began: the value of ``choices`` when the planning began. The reads are newer than that.
         """
-        if self._shared is None or self.choices <= began or not self._shared[0].is_recent():
-            reads = SharedReads(self._store, self._clock)
-            self._shared, self.choices = (reads, ClusterSnapshot(reads, self._membership, self._gossip, cache(self.weights))), self.choices + 1
+        now = self._clock.monotonic()
+        if self.choices <= began or now >= self._shared_until:
+            reads = SimpleNamespace(**{name: cache(getattr(self._store, name)) for name in ('scan', 'loads', 'all_loads')}, move=self._store.move)
+            made = ClusterSnapshot(reads, self._membership, self._gossip, cache(self.weights), self._clock)
+            made._planned = (self._shared or self)._planned
+            self.choices, self._shared, self._shared_until = self.choices + 1, made, now + _SHARED_S
         for name, target in self.chosen.all().items():
-            self._shared[1].chosen.put(name, target)
-        return self._shared[1]
+            self._shared.chosen.put(name, target)
+        return self._shared
 
     def cores(self, host):
         """Number of cores of a host, 0 if unknown."""

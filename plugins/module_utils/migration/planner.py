@@ -32,8 +32,7 @@ from ..workloads.data import bound_to_host, data_in, moved_with
 from . import state_machine
 from .context import Recorder, awaits_start, idle_of
 from .data.project_folder import check_project
-from .plans import failover_plan, plan_from, replacement_of
-from .request import open_move_of
+from .request import failover_plan, open_move_of, plan_from, replacement_of
 from .standby_data import refusal
 
 RECEIVE = 'workload.receive'

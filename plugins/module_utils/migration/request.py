@@ -7,11 +7,15 @@ from __future__ import annotations
 from dataclasses import dataclass, field, replace
 
 from ..cluster.host_states import DOWN
+from ..engine.create_request import ports_of
+from ..engine.health import grace_s
 from ..errors import MoveRefused, ProtocolError
 from ..from_dict import FromDict
-from ..model import FAILOVER, MovePlan
+from ..model import FAILOVER, STOP_FIRST, MovePlan
 from ..rpc import envelope
-from ..scheduler.cooldown import ASKED, Cause
+from ..scheduler.cooldown import ASKED, DOWN as HOST_IS_DOWN, Cause
+from ..workloads.data import data_in, mode_of
+from ..workloads.workloads import stop_timeout_s
 from .state_machine import COMMITTED, DECLINED, IMAGE_READY, IMAGE_WANTED, NO_IMAGE, SOURCE_ENDS, TARGET_ENDS
 
 METHOD = 'move.ask'
@@ -79,6 +83,34 @@ def plan_of(move):
         return None
     _ident, _method, params = envelope.parse_request(move.request)
     return MovePlan.from_dict(params)
+
+
+def plan_from(spec, row, used, **more):
+    """The MovePlan of a workload. Needs only its Spec, so that a failover can be planned on a host that never ran the workload.
+
+    :param used: the workload's last LoadReport, or None. :param more: id, source, target, trigger, running, planned_at; optionally other fields.
+    """
+    requests, configs = spec.request['containers'], spec.configs
+    mode = mode_of(spec.labels, spec.request['data'] + spec.request['shared']) if more['running'] else STOP_FIRST
+    return MovePlan(
+        name=row.name, exclusive=row.exclusive, epoch=row.epoch, instance=row.instance, spec_hash=spec.digest,
+        images={name: image.to_dict() for name, image in spec.images.items()},
+        stop_timeout=sum(stop_timeout_s({'Config': config}) for config in configs), health_grace=sum(grace_s({'Config': config}) for config in configs),
+        ports=tuple(port for each in requests for port in ports_of(each)),
+        memory=max(sum(config['HostConfig'].get('MemoryReservation') or 0 for config in configs), used.memory_used if used else 0),
+        cpu=used.cpu_used if used else 0.0, **dict({'mode': mode, 'containers': {each['name']: '' for each in requests}}, **more))
+
+
+def replacement_of(row, version):
+    """MovePlan.replacement for another version of a workload. :param version: its Spec."""
+    found = plan_from(version, row, None, id='', source='', target='', running=True)
+    return {each: getattr(found, each) for each in ('spec_hash', 'images', 'containers', 'ports', 'health_grace', 'idle', 'running')}
+
+
+def failover_plan(spec, row, used, copy, **more):
+    """The MovePlan of a workload whose host is down. Arguments as for ``plan_from``. :param copy: the StandbyCopy with which it starts, or None."""
+    return plan_from(spec, row, used, source=row.owner, target='', trigger=HOST_IS_DOWN, mode=FAILOVER, running=True, idle=row.stopped,
+                     data=tuple(map(str, data_in(spec.request))), data_size=copy.size if copy is not None else 0, **more)
 
 
 def as_target(plan):

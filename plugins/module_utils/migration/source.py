@@ -216,6 +216,7 @@ class Source:
             raise
 
     def _request_of(self, plan):
+        # Not Context.request_of: this read fails before the stop if the ring is out of reach.
         return kept(self._parts.store, self._parts.key, plan.name, plan.spec_hash).request
 
     def _abort(self, plan, row, move, copy, why):

@@ -186,7 +186,7 @@ def is_copied(plan):
 
 
 def lineage_of(parts, plan):
-    """Which data a move brings to this host (workloads/places.py); '' if an older version planned it."""
+    """Which data a move brings to this host (workloads/tracking/places.py); '' if an older version planned it."""
     if is_copied(plan):
         return plan.lineage
     copy = copies_of(parts.store, plan.name).hosts.get(parts.host)

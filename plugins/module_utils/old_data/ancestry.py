@@ -28,7 +28,7 @@ class Ancestry:
 
     def of(self, name: str, lineage: str) -> tuple[str, ...]:
         """Ids of the moves, oldest first. :param lineage: that of the present data, as in
-        workloads/places.py. If the recorded data had another one, a person has replaced it.
+        workloads/tracking/places.py. If the recorded data had another one, a person replaced it.
         """
         known = self._record.entries().get(name)
         return tuple(known['seals']) if lineage and known and known['lineage'] == lineage else ()

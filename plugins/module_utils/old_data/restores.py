@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Notices that a backup was restored into the present folders of a workload.
 
-The folders stay the same, so workloads/places.py does not see that. The sign is a file with an old
-time that was created while no container used the data. Applications create such files too, for
-example for uploads, but only while they run.
+The folders stay the same, so workloads/tracking/places.py does not see that. The sign is a file
+with an old time that was created while no container used the data. Applications create such files
+too, for example for uploads, but only while they run.
 """
 
 from __future__ import annotations

@@ -11,7 +11,7 @@ from ..cluster.spec_store import kept
 from ..cluster.standby_copies import StandbyCopies, all_copies
 from ..errors import EngineUnavailable, RingfleetError, StoreError
 from ..migration.admission import Reservations, leftover_copies, reasons_against
-from ..migration.plans import failover_plan
+from ..migration.request import failover_plan
 from ..workloads.data import bound_to_host
 from ..workloads.workloads import Workloads
 from .remembering import RememberingEngine

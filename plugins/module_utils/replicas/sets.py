@@ -37,7 +37,7 @@ class Sets:
     """
 
     def __init__(self, store: Any, clock: Any, lock: Any, announce: Callable[[], object],
-                 is_here: Callable[[str], bool] = lambda name: False) -> None:
+                 is_here: Callable[[str], bool]) -> None:
         self._store = store
         self._clock = clock
         self._lock = lock

@@ -19,9 +19,8 @@ from .file_versions import PERSONAL
 class Configuration:
     """Methods raise FilesError. :param host_files: workloads.host_files.HostFiles."""
 
-    def __init__(self, host_files: Any, clock: Any) -> None:
+    def __init__(self, host_files: Any) -> None:
         self._files = host_files
-        self._clock = clock
 
     def packed(self, paths: Sequence[str], follows: bool) -> dict[str, Any]:
         """The keys of a request for these files.
@@ -31,9 +30,10 @@ class Configuration:
         """
         if not paths:
             return {'files': ''}
-        found: dict[str, Any] = {'files': base64.b64encode(self._files.pack(paths)).decode('ascii')}
+        archive = self._files.pack(paths)
         if follows:
-            self.share(found)
+            self._files.remember(archive)
+        found = {'files': base64.b64encode(archive).decode('ascii')}
         personal = sorted(path for path, digest in self._files.noted(paths).items()
                           if digest == PERSONAL)
         return {**found, 'personal': personal} if personal else found
@@ -49,11 +49,3 @@ class Configuration:
             return {}
         archive = base64.b64decode(request['files'])
         return dict(self._files.conflicts(archive, request.get('needed')))
-
-    def write(self, request: dict[str, Any]) -> None:
-        """Write the files of a request."""
-        if request['files']:
-            # The host of a deployment may never have had a file that it lacks.
-            aside = '%012x' % self._clock.wall() if 'needed' in request else ''
-            self._files.unpack(base64.b64decode(request['files']),
-                               request.get('personal', ()), aside)

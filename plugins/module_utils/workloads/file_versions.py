@@ -28,6 +28,12 @@ def is_settings(path: str) -> bool:
     return posixpath.basename(path) == '.env'
 
 
+def repository_of(path: str) -> str:
+    """The Git repository to which a path belongs, or ''."""
+    folder, found, _rest = (path + '/').partition('/.git/')
+    return folder if found else ''
+
+
 def hidden(path: str, suffix: str) -> str:
     """The path of a file that is put aside in its folder."""
     parent, name = posixpath.split(path)

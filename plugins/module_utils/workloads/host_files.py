@@ -26,7 +26,7 @@ from ..files.data_files import DataFiles
 from ..files.disk import room
 from ..files.identity import identity
 from ..files.mount_table import network_storage
-from .file_versions import PERSONAL, after_unpacking, counted, hidden, is_below, is_settings
+from .file_versions import PERSONAL, after_unpacking, counted, hidden, is_below, is_settings, repository_of
 from .snapshot import snapshot
 
 # Largest size of the files of a workload, in bytes and before compression.
@@ -129,7 +129,7 @@ class HostFiles(DataFiles):
         :param needed: only the files in these paths count, and each is named.
         """
         own, digests = self._remembered(), archives.digests(archive)
-        differ = [path for path in digests if not is_settings(path) and not _repository(path) and digest_of(path) not in ('', digests[path], own.get(path))]
+        differ = [path for path in digests if not is_settings(path) and not repository_of(path) and digest_of(path) not in ('', digests[path], own.get(path))]
         return counted(differ, archives.roots(archive), needed)
 
     def unpack(self, archive, personal=(), aside=''):
@@ -142,20 +142,20 @@ class HostFiles(DataFiles):
         own, digests, roots = self._remembered(), archives.digests(archive), archives.roots(archive)
         stay = {path for path in digests if digest_of(path) not in ('', digests[path], None if path in personal else own.get(path))}
         # Of two versions of a repository, a mixture would be damaged.
-        changed = set(map(_repository, stay)) - {''}
+        changed = set(map(repository_of, stay)) - {''}
         try:
             with archives.opened(archive) as members:
                 # The archive comes from a member of the fleet and contains absolute paths on purpose.
                 members.extraction_filter = lambda member, _path: member
                 for member in members:
                     path = '/' + member.name
-                    if _repository(path) not in changed and path not in stay:
+                    if repository_of(path) not in changed and path not in stay:
                         _make_parents(path)
                         members.extract(member, '/', set_attrs=not (member.isdir() and os.path.isdir(path)), numeric_owner=True)
             for path, digest in own.items():
                 # Without this, a file that was deleted on another host would apply again here.
                 if path not in digests and any(path.startswith(root + '/') for root in roots) and digest_of(path) == digest \
-                        and _repository(path) not in changed:
+                        and repository_of(path) not in changed:
                     _retire(path, aside)
         except OSError as exc:
             raise FilesError('The files of the project cannot be written: %s' % exc, 'Check the path and the space on its disk.') from exc
@@ -177,7 +177,7 @@ class HostFiles(DataFiles):
 
     def noted(self, paths):
         """{path: digest} of the files in these paths that may be overwritten. Some may not exist any more."""
-        return {path: digest for path, digest in self._remembered().items() if is_below(path, paths) and not _repository(path)}
+        return {path: digest for path, digest in self._remembered().items() if is_below(path, paths) and not repository_of(path)}
 
     def digest(self, path):
         """The digest of the content of a file, '' if there is none or a placeholder, or another text for what cannot be configuration."""
@@ -189,7 +189,7 @@ class HostFiles(DataFiles):
         :raises FilesError: they cannot be read.
         """
         try:
-            found = {each: self.digest(each) for path in paths for each in _walk(path) if not _repository(each) and _has_content(each)}
+            found = {each: self.digest(each) for path in paths for each in _walk(path) if not repository_of(each) and _has_content(each)}
         except OSError as exc:
             raise FilesError('The files of the project cannot be read: %s' % exc) from exc
         return {path: digest for path, digest in found.items() if digest}
@@ -280,14 +280,8 @@ def _is_data(name):
     return not any(fnmatch(name, pattern) for pattern in NOT_DATA)
 
 
-def _repository(path):
-    """The Git repository to which a path belongs, or ''."""
-    folder, found, _rest = (path + '/').partition('/.git/')
-    return folder if found else ''
-
-
 def _retire(path, aside):
-    if aside and not _repository(path):
+    if aside and not repository_of(path):
         os.rename(path, hidden(path, aside))
     else:
         os.unlink(path)

@@ -17,13 +17,13 @@ from ..old_data.ancestry import Ancestry
 from ..old_data.placeholders import Placeholders, is_placeholder
 from ..old_data.restores import Restores
 from .aside import Aside
-from .contents import Contents
+from .tracking.contents import Contents
 from .data import LOG, VOLUME
 from .file_versions import is_below
 from .host_files import FILE, FOLDER, MISSING
 from .mounts import WIDE, sort_mounts
-from .places import Places
-from .written import Written
+from .tracking.places import Places
+from .tracking.written import Written
 
 # Name of the record of moves whose data arrives here.
 _EXPECTED = 'expected'
@@ -37,7 +37,8 @@ _VOLUME = re.compile('/volumes/([^/]+)/_data')
 
 class LocalData:
     """The data on one host. ``aside``: data that workloads left behind, workloads.aside.Aside. ``places``: where the data of workloads is,
-    workloads.places.Places. ``written``: where containers write, workloads.written.Written. ``contents``: workloads.contents.Contents.
+    workloads.tracking.places.Places. ``written``: where containers write, workloads.tracking.written.Written.
+    ``contents``: workloads.tracking.contents.Contents.
     ``placeholders``: what stands in the place of data that has left, old_data.placeholders.Placeholders. ``ancestry``: old_data.ancestry.Ancestry.
     ``restores``: old_data.restores.Restores.
 

@@ -53,7 +53,7 @@ def sort_mounts(containers, host_files, volume, may_be_data):
     """The Mounts of a workload.
 
     :param containers: its inspected containers. :param host_files: workloads.host_files.HostFiles. :param volume: as engine.interface.Engine.volume.
-    :param may_be_data: as workloads.written.Written.is_data.
+    :param may_be_data: as workloads.tracking.written.Written.is_data.
     """
     files, of_the_host, shared, data, reasons = set(), {}, set(), {}, []
     is_agent = any(replica_count(labels_of(each).get(LABEL_REPLICAS, '')) == ALL for each in containers)
@@ -150,9 +150,14 @@ def mounted_paths(container):
 
 def needed_files(containers):
     """The paths of their host that inspected containers mount, and their Compose files."""
-    named = _project_labels(containers).get(_COMPOSE + 'config_files', '').split(',')
     mounted = {path for each in containers for path in mounted_paths(each)}
-    return sorted({*mounted, *(posixpath.join(working_dir(containers), each) for each in named if each)})
+    return sorted({*mounted, *_named_files(containers, 'config_files')})
+
+
+def _named_files(containers, *keys):
+    """The paths in these labels of the project."""
+    labels, folder = _project_labels(containers), working_dir(containers)
+    return [posixpath.join(folder, each) for key in keys for each in labels.get(_COMPOSE + key, '').split(',') if each]
 
 
 def _project_labels(containers):
@@ -174,5 +179,5 @@ def project_files(containers, host_files, data):
             return found, []
         return [each for each in host_files.children(folder)
                 if host_files.kind(each) == FILE and host_files.size(each) <= LIMIT // 64 and not _BUILD_FILE.search(posixpath.basename(each))], found
-    named = [each for key in ('config_files', 'environment_file') for each in labels.get(_COMPOSE + key, '').split(',') if each]
-    return [path for path in (posixpath.join(folder, each) for each in [*named, '.env']) if host_files.kind(path) != MISSING], []
+    named = [*_named_files(containers, 'config_files', 'environment_file'), posixpath.join(folder, '.env')]
+    return [path for path in named if host_files.kind(path) != MISSING], []

@@ -49,8 +49,8 @@ class Workloads:
     """The workloads of one host. ``ref`` is the id of a Workload. All methods raise as those of the Engine do.
 
     ``data``: their data, workloads.local_data.LocalData. ``used_images``: engine.used_images.UsedImages. ``listing``: workloads.listing.Listing.
-
     ``files``: workloads.configuration.Configuration.
+
     :param engine: engine.interface.Engine. :param host_files: workloads.host_files.HostFiles. :param for_each: as lib.workers.for_each.
     :param lock: () to a new lock.
     """
@@ -58,14 +58,14 @@ class Workloads:
     def __init__(self, engine, host_files, for_each, clock, host, lock=threading.Lock):
         self._engine = engine
         self._host_files = host_files
-        self._for_each = for_each
+        self._for_each, self._clock = for_each, clock
         self.used_images = UsedImages(engine)
         # () to whether containers on the same network find each other on all hosts (shared_networks/).
         self.connects_hosts = lambda: True
         self._host = host
         # Applications whose containers on this host are one of several replicas (replicas/).
         self.replicated = NameRecord(host_files, 'replicas', lock())
-        self.files = Configuration(host_files, clock)
+        self.files = Configuration(host_files)
         self.listing = Listing(engine, self.replicated, host)
         # The second is held while a helper may have the fixed address of another container (shared_networks/arrangement.py).
         self._network_lock, self.address_lock = lock(), lock()
@@ -201,8 +201,11 @@ class Workloads:
         :param request: as returned by ``request``. :param move: id of the move, stored as a label of the containers.
         :raises EngineError: also if a new container would differ from the original.
         """
-        # Docker creates an empty folder for each bind mount without a source.
-        self.files.write(request)
+        if request['files']:
+            # The host that has deployed a replica may never have had a file that it lacks.
+            aside = '%012x' % self._clock.wall() if 'needed' in request else ''
+            # Docker creates an empty folder for each bind mount without a source.
+            self._host_files.unpack(base64.b64decode(request['files']), request.get('personal', ()), aside)
         self.data.prepare(data_in(request))
         with self._network_lock:
             for each in networks.missing(request, self._engine.networks()):

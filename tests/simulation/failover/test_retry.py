@@ -137,11 +137,11 @@ def test_the_next_host_is_tried_even_if_the_request_was_indexed_late(fleet, monk
     def unlisted(store):
         index_move = store.index_move
 
-        def index(host, ident, name=''):
+        def index(host, ident, name='', notifies=True):
             if ident.endswith('-2') and fleet.time.now - (failed or [fleet.time.now])[0] < 3:
                 failed.append(fleet.time.now)
                 raise StoreUnavailable('The ring did not serve a request: index_move', 'Look at ringfleet-node.')
-            index_move(host, ident, name)
+            index_move(host, ident, name, notifies)
         monkeypatch.setattr(store, 'index_move', index)
 
     for host in fleet.hosts.values():

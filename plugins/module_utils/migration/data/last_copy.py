@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from typing import Any, NamedTuple
 
-from ...cluster.spec_store import kept
 from ...lib.clock import STEP_MS, offset_ms
 from ...lib.notes import Notes
 from ...model import STOP_FIRST, MovePlan, MoveRow
@@ -92,7 +91,7 @@ class LastCopies:
         starts = self._starts
         if starts == made.starts:
             return ''
-        request = kept(self._parts.store, self._parts.key, plan.name, plan.spec_hash).request
+        request = self._parts.request_of(plan)
         for name, (is_up, _started) in sorted(self._runs(plan, request, False).items()):
             if is_up:
                 return 'container %s was started after the last copy of its data' % name

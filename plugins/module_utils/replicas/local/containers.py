@@ -17,7 +17,7 @@ from ...images.peer_pull import NOWHERE
 from ...locks.lock import lock_of, released
 from ...mesh.routes import published
 from ...migration.admission import Reservations, reasons_against
-from ...migration.plans import plan_from
+from ...migration.request import plan_from
 from ...model import GIVEN_UP, RUNNING, Placement, WorkloadRow
 from ...names import LABEL_MOVE, UP, application_of, replica_name
 from ...workloads import layers

@@ -15,7 +15,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.errors import Engin
 from ansible_collections.ringfleet.core.plugins.module_utils.migration import standby_data
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.data import Data
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import LIMIT
-from ansible_collections.ringfleet.core.plugins.module_utils.workloads.places import Places
+from ansible_collections.ringfleet.core.plugins.module_utils.workloads.tracking.places import Places
 from simulator.fixtures.project import FOLDER, up
 from simulator.fixtures.standby import VOLUME
 

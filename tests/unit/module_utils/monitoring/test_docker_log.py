@@ -4,7 +4,7 @@
 """Docker's log is read line by line, whatever the lines contain."""
 from __future__ import annotations
 
-from ansible_collections.ringfleet.core.plugins.module_utils.engine.log_lines import log_of
+from ansible_collections.ringfleet.core.plugins.module_utils.engine.docker import log_of
 
 SECOND = 1767225600 * 10 ** 9
 

@@ -16,7 +16,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.workloads.data impo
 from ansible_collections.ringfleet.core.plugins.module_utils.files.disk import Room, room
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import HostFiles
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.local_data import LocalData
-from ansible_collections.ringfleet.core.plugins.module_utils.workloads.places import Places
+from ansible_collections.ringfleet.core.plugins.module_utils.workloads.tracking.places import Places
 
 GB = 10 ** 9
 

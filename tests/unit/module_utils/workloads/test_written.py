@@ -9,7 +9,7 @@ from unittest.mock import Mock
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
-from ansible_collections.ringfleet.core.plugins.module_utils.workloads.written import Written
+from ansible_collections.ringfleet.core.plugins.module_utils.workloads.tracking.written import Written
 from simulator.clock import VirtualClock, VirtualTime
 from simulator.fake_host_files import FakeHostFiles
 from simulator.fake_resources import time_of

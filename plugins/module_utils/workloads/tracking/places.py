@@ -14,8 +14,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from typing import Any, Protocol
 
-from ..files.record import Record, RecordFiles
-from .data import Data
+from ...files.record import Record, RecordFiles
+from ..data import Data
 
 _RECORD = 'places'
 

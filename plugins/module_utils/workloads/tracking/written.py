@@ -12,7 +12,7 @@ from __future__ import annotations
 import threading
 from typing import Any, Protocol
 
-from ..engine.layer import ns_of
+from ...engine.layer import ns_of
 
 _RECORD = 'written'
 # In the record: a container has written there.

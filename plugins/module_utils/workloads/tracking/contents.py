@@ -14,7 +14,7 @@ import re
 from collections.abc import Iterable
 from typing import Any, Protocol
 
-from ..files.record import Record, RecordFiles
+from ...files.record import Record, RecordFiles
 
 _RECORD = 'contents'
 # Smaller data often shrinks by itself.
