@@ -8,6 +8,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
 
 from simulator.fixtures import project
 from simulator.fixtures.replicas import boxes, deploy, end_hold, fleet_with_replicas, hold, set_of, settle
@@ -120,3 +121,15 @@ def test_the_files_in_the_original_container_are_put_aside_when_it_is_replaced(m
     monkeypatch.setattr(fleet["h1"].watcher.workloads.data.aside, "keep_layers", lambda _name, ident, _layers: kept.append(ident))
     restart_from(fleet, "h2")
     assert kept == [original["Id"]] and original["Id"] not in fleet["h1"].engine.boxes
+
+
+def test_files_that_an_update_cannot_put_aside_are_reported(monkeypatch: pytest.MonkeyPatch) -> None:
+    def full_disk(*_arguments: Any) -> None:
+        raise FilesError("No space left on device")
+
+    fleet, warnings = fleet_with_replicas(), []
+    watcher = fleet["h1"].watcher
+    monkeypatch.setattr(watcher.workloads.data.aside, "keep_layers", full_disk)
+    monkeypatch.setattr(watcher.log, "warning", lambda text, *values: warnings.append(text % values))
+    assert not restart_from(fleet, "h2")["failure"]
+    assert ["shop@h1" in each for each in warnings if "No space left on device" in each] == [True]

@@ -178,6 +178,9 @@ class Containers:
                 if reason and for_good:
                     raise ScaleRefused('its files cannot be put aside (%s)' % reason,
                                        'Save what you need, and remove it with "docker rm".')
+                if reason:
+                    core.log.warning('replica %s is replaced, but the files inside its containers '
+                                     'cannot be put aside: %s', self.replica_name, reason)
             core.workloads.remove(workload.id)
         self.release_row()
 
