@@ -294,3 +294,13 @@ def test_the_logs_include_a_replica_that_is_not_adopted_yet(monkeypatch):
     boxes(fleet[free])[0]["log"] = [(10 ** 18, "listening")]
     assert fleet["h1"].call("workload.logs", name="shop")["text"].endswith(f" UTC {free} | listening\n")
     assert fleet["h1"].call("workload.logs", name=f"shop@{free}")["text"].endswith(" UTC listening\n")
+
+
+@pytest.mark.parametrize("label", ["3", "all"])
+def test_a_dead_host_leaves_the_fleet_without_abandoning_its_replica(label):
+    fleet = fleet_with_replicas(4, label)
+    power_off(fleet["h1"])
+    fleet.run(40)
+    assert not fleet["h2"].call("exit.leave", host="h1", dead=True)["abandoned"]
+    assert settle(fleet, "h2")["message"] == "3 of 3 replicas are healthy"
+    assert sorted(healthy(fleet)) == sorted(rows(fleet).values()) == ["h2", "h3", "h4"]
