@@ -20,6 +20,8 @@ from ..notation import MOST_REPLICAS, replica_count
 from ..rpc.registry import method, query
 from . import progress, rollout, versions
 from .controller import Replicas
+from .coordinator import Coordinator
+from .placement import Hosts
 from .replica_set import DEPLOYED, HELD, OUT_OF_SERVICE, RESTARTED, ReplicaSet
 
 
@@ -108,7 +110,7 @@ class ReplicaApi:
     @method('replicas.hold')
     def hold(self, name: str, by: str, renew: bool = False, ends: bool = False) -> dict[str, Any]:
         """Take one replica out of service for a command. Repeat it until ``ready``, and then with
-        ``renew`` every 20 s. ``host``: that of the replica; '' while another one is out of service.
+        ``renew`` every 20 s. ``host``: that of the replica; '' while none can be spared.
 
         :param by: a text that only this command has. :param ends: whether it ends the application.
         :raises ScaleRefused: only one replica is left, and the command might break it.
@@ -120,21 +122,32 @@ class ReplicaApi:
             if now.held and now.held_by == by:
                 return replace(now, renewals=now.renewals + renew)
             host = rollout.first_to_deploy(now, alive, self._core.host)
-            is_alone = list(now.replicas) == [host] and not now.held
-            if is_alone and not (renew or ends) and rollout.is_last_of_several(now, hosts):
-                raise ScaleRefused(
-                    '%s has only one replica left, which an update might break' % name,
-                    'Bring another host back. To update it anyway, with downtime, run '
-                    '"docker compose up -d" on %s.' % host)
-            if renew or not host or now.replicas[host].state in OUT_OF_SERVICE or not (
-                    is_alone or rollout.is_spare(now, host, alive)):
+            if renew or not host or now.replicas[host].state in OUT_OF_SERVICE:
                 return now
+            if not rollout.is_spare(now, host, alive):
+                if now.held or len(now.replicas) > 1:
+                    return now
+                if not ends and self._expects_more(name, now, hosts):
+                    return now
             return replace(now, held=host, held_by=by, renewals=now.renewals + 1, ended_by='')
 
         found = self._sets.change(check_workload_name(name), held)
         self._core.hurry('replicas')
         host = found.held if found.held_by == by else ''
         return {'host': host, 'ready': bool(host) and found.replicas[host].state == HELD}
+
+    def _expects_more(self, name: str, found: ReplicaSet, hosts: Hosts) -> bool:
+        """Whether the coordinator is about to add to a single healthy replica.
+
+        :raises ScaleRefused: more replicas are wanted, but no host can take one.
+        """
+        placed = Coordinator(self._core, self._sets, name).placed(found, hosts)
+        if rollout.is_last_of_several(placed, hosts):
+            raise ScaleRefused(
+                '%s has only one replica left, which an update might break' % name,
+                'Make another host available; see "ringfleet why %s". To update it anyway, with '
+                'downtime, run "docker compose up -d" on %s.' % (name, min(found.replicas)))
+        return len(placed.replicas) > 1
 
     @method('replicas.unhold')
     def unhold(self, name: str, by: str, outcome: str = '') -> dict[str, Any]:

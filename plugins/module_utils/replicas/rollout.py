@@ -35,8 +35,12 @@ def is_spare(found: ReplicaSet, host: str, alive: Container[str]) -> bool:
 
 
 def is_last_of_several(found: ReplicaSet, hosts: Hosts) -> bool:
-    """Whether a single healthy replica serves, because the other wanted ones have no host."""
-    lacks_hosts = hosts.parting or hosts.silent if found.wanted == ALL else found.wanted > 1
+    """Whether a single healthy replica serves, because the other wanted ones have no host.
+
+    :param found: a set whose replicas have just been placed.
+    """
+    lacks_hosts = found.wanted > 1 if found.wanted != ALL else (
+        hosts.parting or hosts.silent or found.shortage)
     return bool(lacks_hosts) and [each.state for each in found.replicas.values()] == [HEALTHY]
 
 

@@ -15,7 +15,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
-from ..errors import Conflict
+from ..errors import Conflict, ScaleRefused
 from ..lib.notes import Notes
 from ..model import FleetRow
 from ..store.retry import tried
@@ -65,8 +65,9 @@ class Sets:
 
         read_at, recent = self._rows.get(name, (-math.inf, None))
         if self._clock.monotonic() - read_at < _RECENT_S:
-            # The write fails if the row is outdated. Only a read proves that none is needed.
-            with contextlib.suppress(Conflict):
+            # The write fails if the row is outdated. Only a read proves that none is needed,
+            # or that a refusal is justified.
+            with contextlib.suppress(Conflict, ScaleRefused):
                 if (written := self._write(name, recent, change)) is not None:
                     return written
         return self._note(name, tried(attempt))

@@ -7,8 +7,10 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import ScaleRefused
+from ansible_collections.ringfleet.core.plugins.module_utils.replicas.coordinator import Coordinator
 
-from simulator.fixtures.replicas import deploy, end_hold, fleet_with_replicas, healthy, hold, settle
+from simulator.fake_images import image_of
+from simulator.fixtures.replicas import PORTS, deploy, end_hold, fleet_with_replicas, healthy, hold, settle
 from simulator.fleet import Fleet
 
 
@@ -16,6 +18,14 @@ def starting_slowly(label: str) -> Fleet:
     fleet = fleet_with_replicas(label=label)
     for host in fleet.hosts.values():
         host.engine.health_s = 5
+    return fleet
+
+
+def with_one_replica_left(label: str) -> Fleet:
+    fleet = fleet_with_replicas(label=label)
+    for host in ("h1", "h3"):
+        fleet["h2"].call("drain.start", host=host)
+        settle(fleet)
     return fleet
 
 
@@ -40,10 +50,44 @@ def test_docker_may_deploy_on_a_host_without_a_replica(image: str, running: str)
 
 @pytest.mark.parametrize("label", ["3", "all"])
 def test_an_update_does_not_take_the_only_replica_that_is_left(label: str) -> None:
-    fleet = fleet_with_replicas(label=label)
-    for host in ("h1", "h3"):
-        fleet["h2"].call("drain.start", host=host)
-        settle(fleet)
+    fleet = with_one_replica_left(label)
     with pytest.raises(ScaleRefused, match="only one replica left.*on h2"):
         fleet["h1"].call("replicas.hold", name="shop", by="up")
     assert fleet["h1"].call("replicas.hold", name="shop", by="down", ends=True)["host"] == "h2"
+
+
+@pytest.mark.parametrize("label", ["3", "all"])
+def test_an_update_waits_for_replicas_that_are_about_to_be_placed(label: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    fleet = with_one_replica_left(label)
+    with monkeypatch.context() as patch:
+        patch.setattr(Coordinator, "run", lambda *_arguments: None)
+        for host in ("h1", "h3"):
+            fleet["h2"].call("drain.cancel", host=host)
+        fleet.run(10)
+        assert not fleet["h2"].call("replicas.hold", name="shop", by="pipeline")["host"]
+    held = hold(fleet, "h2")
+    assert healthy(fleet).keys() - {held.name}
+
+
+def test_an_update_is_not_refused_because_of_an_outdated_row() -> None:
+    fleet = with_one_replica_left("3")
+    fleet["h1"].call("replicas.info", name="shop")
+    fleet["h2"].call("replicas.scale", name="shop", replicas="1")
+    assert fleet["h1"].call("replicas.hold", name="shop", by="up")["host"] == "h2"
+
+
+@pytest.mark.parametrize("label", ["3", "all"])
+def test_an_update_does_not_take_the_replica_that_all_other_hosts_refuse(label: str) -> None:
+    fleet = Fleet()
+    for host in ("h2", "h3"):
+        fleet[host].engine.add_image(image_of("web:1"))
+        fleet[host].engine.run("other", "web:1", {}, PortBindings=PORTS)
+    deploy(fleet["h1"], label=label)
+    settle(fleet)
+    with pytest.raises(ScaleRefused, match="only one replica left"):
+        hold(fleet, "h1")
+
+
+def test_all_may_mean_a_single_replica_which_can_be_updated() -> None:
+    fleet = fleet_with_replicas(label="all", labels={"ringfleet.require": "host=h1"})
+    assert list(healthy(fleet)) == [hold(fleet, "h2").name] == ["h1"]
