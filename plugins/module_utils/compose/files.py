@@ -15,7 +15,7 @@ from typing import Any
 
 from ..errors import FilesError, NoSuchContainer
 from ..model import HostRow
-from ..names import check_workload_name
+from ..names import application_of, check_workload_name
 from ..rpc.registry import method
 from ..workloads.data import VOLUME
 from ..workloads.file_versions import hidden, is_below
@@ -178,7 +178,7 @@ class ProjectFiles:
         found = set(workloads.data.written.by_containers())
         found.update(workloads.data.placeholders.known().get(name, {}).get('paths', ()))
         for workload in workloads.list():
-            if workload.name == name:
+            if application_of(workload.name) == name:
                 found.update(self._mounted_data(workload.id))
         return sorted(found)
 

@@ -133,3 +133,17 @@ def test_files_that_an_update_cannot_put_aside_are_reported(monkeypatch: pytest.
     monkeypatch.setattr(watcher.log, "warning", lambda text, *values: warnings.append(text % values))
     assert not restart_from(fleet, "h2")["failure"]
     assert ["shop@h1" in each for each in warnings if "No space left on device" in each] == [True]
+
+
+def test_the_data_of_a_replica_is_neither_sent_nor_overwritten() -> None:
+    fleet, uploads = Fleet(), "/srv/shop/uploads"
+    fleet["h1"].host_files.edit(f"{uploads}/index", "empty")
+    deploy(fleet["h1"], label="3", Binds=[f"{uploads}:/uploads"])
+    assert settle(fleet)["healthy"] == 3
+    # No write of a container was seen.
+    fleet["h2"].host_files.edit(f"{uploads}/shop.db", "SQLite format 3\0")
+    fleet["h1"].host_files.edit(f"{uploads}/index", "edited")
+    for source, target in (("h1", "h2"), ("h2", "h3")):
+        sent = fleet[source].call("compose.send", name="shop", host=target, folder="/srv/shop", named=[], used=[uploads])
+        assert not sent["write"]
+    assert texts(fleet, f"{uploads}/index") == ["edited", "empty", "empty"]
