@@ -47,7 +47,7 @@ _OTHER_ENGINE = ('DOCKER_CONTEXT', 'DOCKER_TLS', 'DOCKER_TLS_VERIFY', 'DOCKER_CE
 
 
 def compose(client: Client, arguments: Namespace) -> NoReturn:
-    """Run any command of Docker Compose on the host where the project of this folder runs."""
+    """Find and lock the project, then become Docker Compose or run it for the replicas."""
     words = split(arguments.words)
     if not words.needs_project:
         run(arguments.words, {})

@@ -95,7 +95,8 @@ COMMANDS = {
 ALIASES = {'containers': 'ps', 'log': 'events'}
 
 
-def _parser():
+def _parser(first=''):
+    """:param first: the first argument. If it is a command, the others are left out for a faster start."""
     parser = argparse.ArgumentParser(prog='ringfleet', description='Show and control the fleet through the watcher of this host.',
                                      epilog='For completion in bash, add this line to ~/.bashrc: source <(ringfleet --completion)')
     parser.add_argument('--version', action='version', version=VERSION)
@@ -110,6 +111,8 @@ def _parser():
         target.add_argument('--socket', default=default.get('socket', argparse.SUPPRESS), help=argparse.SUPPRESS)
     commands = parser.add_subparsers(dest='command', required=True, metavar='COMMAND')
     for name, (call, options) in COMMANDS.items():
+        if first in COMMANDS and name != first:
+            continue
         former = [old for old, new in ALIASES.items() if new == name]
         one = commands.add_parser(name, aliases=former, help=call.__doc__, description=call.__doc__, parents=[common])
         for names, settings in options:
@@ -132,7 +135,7 @@ def main(argv=None, out=sys.stdout, err=sys.stderr):
         return HEALTHY
     # All that follows is for Docker Compose.
     end = argv.index(_COMPOSE) + 1 if _COMPOSE in argv and not {*COMMANDS, *ALIASES}.intersection(argv[:argv.index(_COMPOSE)]) else len(argv)
-    arguments = _parser().parse_args(argv[:end])
+    arguments = _parser(*argv[:1]).parse_args(argv[:end])
     arguments.words = argv[end:]
     arguments.say = lambda text: (err.write('%s\n' % text), err.flush())
     client = Client(arguments.socket)

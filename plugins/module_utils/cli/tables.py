@@ -4,15 +4,14 @@
 """Formats the watcher's answers as tables and sentences. Pure."""
 from __future__ import annotations
 
-from dataclasses import dataclass
 from datetime import datetime, timezone
+from typing import NamedTuple
 
 from ..lib.texts import age, liveness, stuck
 from ..names import WITNESS
 
 
-@dataclass(frozen=True)
-class Table:
+class Table(NamedTuple):
     """``narrow``: the columns that are shown unless all are asked for; () for all. ``after``: a line below the table, or ''."""
     head: tuple
     rows: list
