@@ -67,7 +67,7 @@ class ReplicaApi:
         found, hosts = self._sets.read(name), self._replicas.hosts()
         row = self._core.store.read(WorkloadRow, name)
         is_single = not found.replicas and (not found.version or row is not None and row.owner)
-        label = self._checked_label(name, wanted) if is_single else found.label
+        label = self._checked_label(name, row, wanted) if is_single else found.label
 
         def scaled(now: ReplicaSet) -> ReplicaSet:
             if is_single and not now.replicas:
@@ -80,10 +80,10 @@ class ReplicaApi:
         return dict(progress.describe(name, after, hosts), changed=not _has(found, wanted),
                     before=progress.describe(name, found, hosts)['wanted'])
 
-    def _checked_label(self, name: str, wanted: int) -> int:
+    def _checked_label(self, name: str, row: Any, wanted: int) -> int:
         """ReplicaSet.label of an ordinary workload. :raises ScaleRefused: it stays one."""
         core = self._core
-        row = row_of(core, name)
+        row = row if row is not None and row.owner else row_of(core, name)
         spec = kept(core.store, core.key, name, row.spec_hash) if row.spec_hash else None
         if wanted == 1 and row.owner:
             return replicas_of(spec.labels) if spec else 1

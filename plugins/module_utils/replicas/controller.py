@@ -92,6 +92,11 @@ class Replicas:
         elif LABEL_HELPER not in event.labels:
             self._starting_until = -math.inf
 
+    def _wake(self, name: str) -> None:
+        if (found := self._applications.get(name)) is not None:
+            found.seen = None
+        self._core.hurry('replicas')
+
     def hosts(self) -> Hosts:
         """The hosts, as this one sees them now."""
         core = self._core
@@ -113,7 +118,8 @@ class Replicas:
         core, now = self._core, self._core.clock.monotonic()
         revisions = self._revisions()
         self._applications = {name: self._applications.get(name) or _Application(
-            Agent(core, self.sets, name, self._preparations, self._route),
+            Agent(core, self.sets, name, self._preparations, self._route,
+                  partial(self._wake, name)),
             Coordinator(core, self.sets, name), well_at=now) for name in sorted(revisions)}
         hosts = self.hosts() if revisions else Hosts()
         for name, each in self._applications.items():
@@ -180,7 +186,7 @@ class Replicas:
         self._route()
         try:
             is_busy = not core.engine_watch.silent_s() and each.agent.run(
-                hosts, partial(each.coordinator.placed, hosts=hosts))
+                hosts, lambda found, spec: each.coordinator.placed(found, hosts, spec))
         finally:
             each.coordinator.run(hosts)
         each.error = ''
@@ -188,9 +194,11 @@ class Replicas:
             each.due = 0.0
         if self.sets.known[name] is not before:
             self._route()
-            core.hurry('replicas')
         if is_busy or self.sets.known[name] is not before:
             self._busy_until = core.clock.monotonic() + _CALM_S
+        # An event or a preparation during this pass could not start the next one.
+        if each.seen is None or self.sets.known[name] is not before:
+            core.hurry('replicas')
 
     def _route(self) -> None:
         """Let ports and names lead to the replicas that serve now."""

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
-from ..cluster.spec_store import kept
+from ..cluster.spec_store import Spec, kept
 from ..lib.fingerprint import without_figures
 from ..locks.lock import released
 from ..model import WorkloadRow
@@ -17,6 +17,7 @@ from ..notation import ALL
 from ..scheduler import select_host
 from ..scheduler.constraints import parse_rules, unmet_requirements
 from ..scheduler.host_view import Need
+from ..scheduler.score import Weights
 from . import placement
 from .placement import Hosts
 from .replica_set import Replica, ReplicaSet
@@ -49,10 +50,13 @@ class Coordinator:
         if _bare(after) != _bare(found):
             self._sets.change(self._name, lambda now: after if now == found else now)
 
-    def placed(self, found: ReplicaSet, hosts: Hosts) -> ReplicaSet:
-        """A set with a version, after its replicas were placed. Raises as the store does."""
+    def placed(self, found: ReplicaSet, hosts: Hosts, spec: Spec | None = None) -> ReplicaSet:
+        """A set with a version, after its replicas were placed. Raises as the store does.
+
+        :param spec: that which new replicas get, if the caller has it.
+        """
         pruned = placement.pruned(found, hosts)
-        return placement.filled(pruned, hosts, self._candidates(pruned, hosts))
+        return placement.filled(pruned, hosts, self._candidates(pruned, hosts, spec))
 
     def _release_lost(self, found: ReplicaSet, hosts: Hosts) -> None:
         core = self._core
@@ -68,7 +72,7 @@ class Coordinator:
                 core.store.swap(row, released(replace(row, owner='', instance='')))
             core.look_again()
 
-    def _candidates(self, found: ReplicaSet, hosts: Hosts) -> dict[str, str]:
+    def _candidates(self, found: ReplicaSet, hosts: Hosts, spec: Spec | None) -> dict[str, str]:
         """As placement.filled expects them."""
         core, now = self._core, self._core.clock.monotonic()
         if hosts.lost - self._lost:
@@ -77,9 +81,10 @@ class Coordinator:
         self._lost = hosts.lost
         self._refused = {host: self._refused.get(host, now) for host in found.refused
                          if host not in found.replicas and host in hosts.normal}
-        if not placement.missing(found, hosts) or hosts.normal <= found.replicas.keys():
+        missing, free = placement.missing(found, hosts), hosts.normal.difference(found.replicas)
+        if not missing or not free:
             return {}
-        spec = kept(core.store, core.key, self._name, found.proven or found.version)
+        spec = spec or kept(core.store, core.key, self._name, found.proven or found.version)
         report = core.load.report(replica_name(self._name, core.host)) or core.load.report(
             self._name)
         need = Need(self._name, '', 0.0, report.memory_used if report else 0,
@@ -88,7 +93,9 @@ class Coordinator:
         if found.wanted == ALL:
             views = [each for each in views
                      if not unmet_requirements(need.rules, each.facts or {}, each.workloads)]
-        choice = select_host.plan(need, views, core.config.weights())
+        # If every free host gets a replica, their order is not worth a read.
+        weights = core.config.weights() if missing < len(free) else Weights()
+        choice = select_host.plan(need, views, weights)
         waiting = {host: found.refused[host] for host, since in self._refused.items()
                    if now - since < _AGAIN_S}
         self._refused = {host: self._refused[host] for host in waiting}

@@ -34,8 +34,10 @@ def check(spec: Spec) -> None:
                            'Remove the labels ringfleet.exclusive and ringfleet.standby.')
 
 
-def store(core: Any, workload: Any, revision: int) -> str:
-    """Store what a user has deployed on this host, without stopped services. Returns its version.
+def store(core: Any, workload: Any, revision: int) -> Spec:
+    """Store what a user has deployed on this host, without stopped services.
+
+    The digest of the result is its version.
 
     :param revision: that of the set. With it, a new image of the same name is a new version.
     :raises ScaleRefused: other hosts cannot run it. Also raises as store and engine do.
@@ -53,7 +55,7 @@ def store(core: Any, workload: Any, revision: int) -> str:
     wanted = [each for each in spec.request['containers'] if each['name'] not in stopped]
     request = dict(spec.request, containers=wanted or spec.request['containers'], revision=revision,
                    needed=needed_files(containers))
-    version = str(spec_hash(core.key, request))
-    keep(core.store, core.key, application_of(workload.name), Spec(request, version, spec.images))
+    stored = Spec(request, spec_hash(core.key, request), spec.images)
+    keep(core.store, core.key, application_of(workload.name), stored)
     core.workloads.files.share(request)
-    return version
+    return stored

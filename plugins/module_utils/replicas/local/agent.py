@@ -12,6 +12,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
+from ...cluster.spec_store import Spec
 from ...cluster.workload_status import LEFTOVER
 from ...engine.labels import replicas_of
 from ...errors import EngineError, EngineUnavailable, FilesError, LabelError, ScaleRefused
@@ -54,11 +55,11 @@ class Agent:
     """``state``: the last observed state of the replica, or ''. The ring may not have it yet.
 
     :param core: watcher.core.Core. :param jobs: lib.workers.Workers for preparations.
-    :param route: applies the known states to ports and names.
+    :param route: applies the known states to ports and names. :param wake: requests another pass.
     """
 
     def __init__(self, core: Any, sets: Sets, name: str, jobs: Any,
-                 route: Callable[[], None]) -> None:
+                 route: Callable[[], None], wake: Callable[[], None]) -> None:
         self._core = core
         self._sets = sets
         self._name = name
@@ -67,13 +68,13 @@ class Agent:
         self._readiness = Readiness(core.clock, core.settings)
         self._preparation = Preparation(
             self._containers.prepare, lambda call: jobs.start('prepare ' + name, call), core.clock,
-            lambda: core.hurry('replicas'))
+            wake)
         # {what is watched: (its last value, since when)}
         self._since: dict[str, tuple[object, float]] = {}
         self._again_at = 0.0
         self.state = ''
 
-    def run(self, hosts: Hosts, place: Callable[[ReplicaSet], ReplicaSet]) -> bool:
+    def run(self, hosts: Hosts, place: Callable[[ReplicaSet, Spec], ReplicaSet]) -> bool:
         """Take the next step. Returns whether to look again at once.
 
         :param place: as Coordinator.placed.
@@ -133,7 +134,7 @@ class Agent:
         return state
 
     def _convert(self, workload: Any, own: Replica | None,
-                 place: Callable[[ReplicaSet], ReplicaSet]) -> None:
+                 place: Callable[[ReplicaSet, Spec], ReplicaSet]) -> None:
         if own is not None and own.state == PLANNED:
             self._set(own, state=REFUSED, reason='it has other containers of this name')
         # It has answered all requests so far, unless there are other replicas.
@@ -247,7 +248,8 @@ class Agent:
             not core.workloads.files_differ(self._containers.spec(own.version).request))
         try:
             label = replicas_of(workload.labels)
-            version = own.version if is_same else versions.store(core, workload, found.revision)
+            version = own.version if is_same else versions.store(
+                core, workload, found.revision).digest
         except (ScaleRefused, LabelError) as exc:
             self._set(own, state=state, reason='%s%s%s' % (
                 _NOT_COPIED, 'it ' if isinstance(exc, ScaleRefused) else '', exc))

@@ -14,6 +14,7 @@ from dataclasses import replace
 from typing import Any
 
 from ...cluster.name_conflict import is_same_project, rival_of
+from ...cluster.spec_store import Spec
 from ...cluster.versions import all_have
 from ...cluster.workload_status import LEFTOVER
 from ...engine.labels import replicas_of
@@ -56,7 +57,7 @@ def claim_leftover(core: Any, found: ReplicaSet, workload: Any) -> bool:
 
 
 def convert(core: Any, sets: Sets, workload: Any, replica: Replica,
-            place: Callable[[ReplicaSet], ReplicaSet]) -> None:
+            place: Callable[[ReplicaSet, Spec], ReplicaSet]) -> None:
     """Make an ordinary Workload of this host a replica if more than one is wanted.
 
     :param replica: its state and ports. :param place: as Coordinator.placed.
@@ -81,14 +82,15 @@ def convert(core: Any, sets: Sets, workload: Any, replica: Replica,
         return
     if found.replicas.get(core.host, Replica()).containers != ids_of(workload):
         _check(core, found, workload)
-        made = replace(replica, version=versions.store(core, workload, found.revision),
-                       revision=found.revision, containers=ids_of(workload))
+        spec = versions.store(core, workload, found.revision)
+        made = replace(replica, version=spec.digest, revision=found.revision,
+                       containers=ids_of(workload))
 
         def deployed(now: ReplicaSet) -> ReplicaSet:
             after = rollout.deployed(now, core.host, made, label)
             # This host coordinates a new set, and one write starts the other replicas sooner. They
             # get a later revision, so that they are the first to leave.
-            return after if now.replicas else place(replace(after, revision=now.revision + 1))
+            return after if now.replicas else place(replace(after, revision=now.revision + 1), spec)
 
         sets.change(name, deployed)
     core.workloads.replicated.add(name)
