@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Deployments that meet more replicas than are wanted, or only one."""
+"""Deployments that meet more replicas than are wanted, only one, or a locked one."""
 
 from __future__ import annotations
 
@@ -91,3 +91,11 @@ def test_an_update_does_not_take_the_replica_that_all_other_hosts_refuse(label: 
 def test_all_may_mean_a_single_replica_which_can_be_updated() -> None:
     fleet = fleet_with_replicas(label="all", labels={"ringfleet.require": "host=h1"})
     assert list(healthy(fleet)) == [hold(fleet, "h2").name] == ["h1"]
+
+
+def test_an_update_reports_a_locked_replica_and_goes_on_after_the_lock() -> None:
+    fleet = fleet_with_replicas()
+    fleet["h1"].call("lock.take", name="shop@h3", by="job", reason="report", for_s=60)
+    deploy(hold(fleet, "h2"), "web:2", "3")
+    assert "shop@h3 cannot be replaced: it is locked" in end_hold(fleet, "h2")["failure"]
+    fleet.run_until(lambda: list(healthy(fleet).values()) == ["web:2"] * 3, 90)
