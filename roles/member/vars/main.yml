@@ -119,8 +119,10 @@ member_base:
   server_encryption_options: "{{ member_tls | combine(member_tls_server) }}"
   client_encryption_options: "{{ member_tls | combine({'enabled': true, 'optional': false, 'require_client_auth': false}) }}"
   # The fleet's data is small. The memory is for the containers.
-  memtable_heap_space: 64MiB
-  memtable_offheap_space: 64MiB
+  memtable_heap_space: 32MiB
+  memtable_offheap_space: 32MiB
+  # The default takes 1 MiB for each table with its first write.
+  memtable_allocation_type: offheap_objects
   memtable_flush_writers: 1
   file_cache_size: 64MiB
   networking_cache_size: 32MiB
