@@ -22,6 +22,16 @@ class HeartbeatRounds:
         self._sent = False
         self._suspects = ()
         self._notified_at = 0
+        self._quiet = set()
+
+    def beat(self):
+        """Send the direct heartbeats, and notice hosts that have become quiet. Returns and raises as hints.exchange.Hints.beat."""
+        core = self._core
+        before, self._quiet = self._quiet, set(core.detector.quiet())
+        if self._quiet - before:
+            # The ring node stops asking a lost replica only after a scan has timed out. That should not happen during the failover.
+            core.hurry('early plans', 'members')
+        return core.hints.beat(core.detector.observers)
 
     def tend(self):
         """Run a round if one is due. Returns the seconds until the next one. Raises the errors of the store."""

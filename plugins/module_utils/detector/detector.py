@@ -22,6 +22,8 @@ SWEEP_S = 30.0
 _BACKUPS_S = 10.0
 # Without direct heartbeats for so long, a host has probably failed.
 QUIET_S = 1.5
+# The first observer of a host has this time to mark it down.
+_HEAD_START_S = 0.75
 
 
 class FailureDetector:
@@ -145,13 +147,27 @@ class FailureDetector:
         mine = [row for row in hosts if row.host in observers and row.state != DOWN and self._is_mine(row, observers[row.host])]
         return {row.host: finding.reason for row, finding in self._findings(hosts, mine, observers) if finding.status == liveness.DOWN}
 
+    def is_first_observer(self, host):
+        """Whether this host would be the first to mark another one down, and so would coordinate its failover."""
+        return not self.detector_suspended() and self._me in self._able_observers(self._members()).get(host, ())[:1]
+
     def _observers(self, hosts):
         """{suspected host: names of the hosts that observe it}, as far as this host knows: the next two on the ring whose failure detectors work."""
         suspects = {row.host for row in hosts if row.host != self._me and self.judgement(row).status == liveness.DOWN}
         if not suspects:
             return {}
+        return {host: names for host, names in self._able_observers(hosts).items() if host in suspects}
+
+    def _able_observers(self, hosts):
         able = [replace(self._place(each), living=each.state == NORMAL and self._is_able(each)) for each in hosts]
-        return {host: names for host, names in backup_hosts.all_backups(able, self._token_of).items() if host in suspects}
+        return backup_hosts.all_backups(able, self._token_of)
+
+    def may_claim(self, row):
+        """Whether it is the turn of this host to mark a lost one down.
+
+        If two hosts write a row at once while one of its replicas is down, the loser waits for that replica until its request times out.
+        """
+        return self.is_first_observer(row.host) or (self.judgement(row).since_s or 0.0) >= self._suspect_after_s + _HEAD_START_S
 
     def _is_able(self, row):
         # ``_opinion`` is about other hosts. If the detector of this host is suspended, its own judgements show that.

@@ -43,8 +43,9 @@ def install(core):
             core.heartbeats.read_news()
             core.hurry('failover', 'replicas', 'shared networks')
 
-    core.loop.apart('heartbeats', HeartbeatRounds(core, probes).tend)
-    core.loop.apart('direct heartbeats', lambda: core.hints.beat(core.detector.observers))
+    rounds = HeartbeatRounds(core, probes)
+    core.loop.apart('heartbeats', rounds.tend)
+    core.loop.apart('direct heartbeats', rounds.beat)
     core.loop.every(_RARELY_S, 'news', read_news, core.pool('news', 1))
     core.hints.on(HEARTBEATS, lambda: core.hurry('news'))
     core.loop.every(lambda: core.settings.probe_s if len(core.members.hosts()) > 1 else 1.0, 'routes', measure)

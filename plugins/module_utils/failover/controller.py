@@ -102,7 +102,7 @@ class FailoverController:
         losses = self._core.detector.losses()
         mine = [row for row in rows.values() if row.coordinator == me != row.host and (row.state == DOWN or row.lease_expired)]
         gone = self.gone() if any(row.state == DOWN or row.lease_expired for row in rows.values()) else ()
-        failed = [row for row in rows.values() if row.state in MEMBERS and row.host in losses]
+        failed = [row for row in rows.values() if row.state in MEMBERS and row.host in losses and self._core.detector.may_claim(row)]
         orphaned = [row for row in rows.values() if row.coordinator != me != row.host and row.coordinator in gone and (
             row.state == DOWN or row.lease_expired)]
         claimable = failed + [row for row in orphaned if row not in failed]

@@ -8,17 +8,21 @@ from ..observability.prometheus import Gauge
 from .api import FailoverApi
 from .controller import FailoverController
 from .dead_docker import DeadDocker
+from .early_plans import EarlyPlans
 from .forecast import tolerance_of
 from .lost_data import LostData
 from .pending import PendingWorkloads
+from .preparation import Preparation
 
 _TOLERANCE_S = 60.0
 _LOST_S = 10.0
 _DOCKER_S = 5.0
+# The failure detector starts this task when a host becomes quiet.
+_EARLY_PLANS_S = 3600.0
 
 
 def install(core):
-    """Adds ``pending`` and ``failover``."""
+    """Adds ``pending``, ``early_plans`` and ``failover``."""
     core.pending = PendingWorkloads(core)
     core.failover = FailoverController(core)
     tolerance = []
@@ -32,6 +36,10 @@ def install(core):
         core.hooks.pending({name: (rows[name].owner if name in rows else '', why) for name, why in core.failover.reasons.items()})
 
     core.loop.every(1.0, 'failover', core.members.only(core.failover.run))
+    core.early_plans, preparation = EarlyPlans(core), Preparation(core)
+    core.loop.every(_EARLY_PLANS_S, 'early plans', core.members.only(core.early_plans.run), core.pool('early plans', 1))
+    core.loop.every(1.0, 'prepared containers', preparation.clean)
+    core.peer_api.register(preparation)
     core.loop.every(_LOST_S, 'lost data', core.members.only(LostData(core).run), core.pool('lost data', 1))
     docker = DeadDocker(core)
     core.loop.every(_DOCKER_S, 'dead Docker', core.members.only(docker.run), core.pool('dead Docker', 1))

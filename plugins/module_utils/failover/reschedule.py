@@ -172,8 +172,9 @@ class Rescheduler:
             self._asked[row.name] = _Asked(row.owner, '', now, choice.reason, again_s, refused, now if trusted_at is None else trusted_at)
             core.decisions.refuse(request, choice.reason, Considered(choice, weights, need))
             return Wait(row.owner, choice.reason, NO_PLACE)
-        ident = core.new_id()
-        send(core.store, ident, replace(request, target=choice.host if copies else ''), core.settings.host)
+        early = core.early_plans.take(row.owner, row.name)
+        ident = early.move or core.new_id()
+        send(core.store, ident, replace(request, target=choice.host if copies else '', prepared_on=early.target), core.settings.host)
         again_s = min(2 * before.again_s, _SELDOM_S) if before.ident else _AGAIN_S
         self._asked[row.name] = _Asked(row.owner, ident, now, again_s=again_s, refused=refused)
         self._sent += 1

@@ -12,7 +12,7 @@ from ..engine.interface import architecture_of
 from ..errors import NoSuchContainer
 from ..lib.notes import Notes
 from ..model import FAILOVER
-from ..names import UP, container_of, has_leftover_name
+from ..names import LABEL_MOVE, UP, container_of, has_leftover_name
 from ..scheduler.cooldown import ASKED, DOWN
 from ..scheduler.host_view import CALM_BELOW
 from ..scheduler.placement_labels import priority
@@ -44,11 +44,11 @@ class Reservations:
         """Drop the reservation of a move that has ended."""
         self._reserved.pop(ident, None)
 
-    def capacity(self, leftovers):
-        """This host's Capacity. The names of the Workloads ``leftovers`` count as free."""
+    def capacity(self, leftovers, move=''):
+        """This host's Capacity. The names of the Workloads ``leftovers``, and of those that were prepared for the move with this id, count as free."""
         parts, load = self._parts, self._parts.host_load()
         ports = {'0.0.0.0:%s' % port: 'another program' for port in parts.mesh.programs()}
-        staying = [each for each in parts.workloads.list() if each not in leftovers]
+        staying = [each for each in parts.workloads.list() if each not in leftovers and each.labels.get(LABEL_MOVE) != move]
         reserved = self._all_reserved()
         for summary in parts.engine.containers():
             # A container that its user removes meanwhile has no ports any more.
@@ -115,7 +115,7 @@ def reasons_against(parts, reservations, plan, request, leftovers):
 
     :param request: the creation request of the workload. :param leftovers: its leftover copies on this host.
     """
-    found = [*reasons_to_decline(plan, reservations.capacity(leftovers)), *parts.workloads.conflicts(request),
+    found = [*reasons_to_decline(plan, reservations.capacity(leftovers, plan.id)), *parts.workloads.conflicts(request),
              *parts.shared_networks.conflicts(plan.name, plan.source)]
     # In a failover, the application is down and has nothing to lose.
     found.extend(parts.shared_networks.cut_off(plan.name, plan.source) if plan.mode != FAILOVER else ())

@@ -279,7 +279,11 @@ def choice_for(request, need, views, weights):
         for host in hosts:
             excluded[host] = (*excluded.get(host, ()), why)
     views = [replace(view, wrong=(*view.wrong, *excluded.get(view.host, ()))) for view in views]
-    return choose_target(need, views, weights, request.cause)
+    choice = choose_target(need, views, weights, request.cause)
+    if any(each.host == request.prepared_on != choice.host and not each.excluded for each in choice.scores):
+        return replace(choice, host=request.prepared_on,
+                       reason='workload %s: %s was the best host when the failover was prepared' % (need.name, request.prepared_on))
+    return choice
 
 
 def need_of(report, name, source, hosts=None):

@@ -32,6 +32,7 @@ class MoveRequest(FromDict):
     ``declined`` have just declined the workload, ``failed`` recently failed to start it, ``avoid`` will be drained next.
     ``notes``: {host: why it declined}. ``limits``: why other workloads stay that might have moved instead.
     ``version``: hash of the stored creation request of another version, which is to run on the target with the data. ``deployed``: see ``as_target``.
+    ``prepared_on``: the host that has prepared a failover. It is chosen if it can take the workload.
     """
     name: str
     source: str
@@ -47,6 +48,7 @@ class MoveRequest(FromDict):
     limits: tuple = ()
     version: str = ''
     deployed: str = ''
+    prepared_on: str = ''
 
     @property
     def cause(self):

@@ -26,7 +26,7 @@ from .request import as_target
 from .standby_data import restore_project
 from .target_backoff import StuckMoves
 
-_CLAIM_S = 60.0
+_CLAIMING_S, _CLAIM_S = 2.0, 60.0
 
 
 class Target:
@@ -57,6 +57,9 @@ class Target:
         :param waited_s: seconds since the move last took a step on this host.
         """
         parts, plan = self._parts, as_target(plan)
+        if move.source_step == state_machine.PLANNED and not move.target_step and waited_s < _CLAIMING_S:
+            # A serial read would compete with the claim, and make it start again.
+            return state_machine.Action(state_machine.WAIT_FOR_OTHER, 'the source to claim the workload')
         row = parts.store.recent_workload(plan)
         parts.mesh.update(row)
         copy = self.arriving.checked(plan, row, move, self._watch.copy_of_move(plan))
@@ -132,6 +135,7 @@ class Target:
         waits = parts.gate.ready() if plan.exclusive else ''
         if waits:
             return waits
+        parts.prepared.hand_over(plan)
         leftovers = leftover_copies(parts, plan.name, row.instance) + deployed_copy(parts, plan)
         state = next((each.state for each in parts.hosts() if each.host == parts.host), '')
         if state in PARTING:

@@ -20,6 +20,7 @@ from ..observability.prometheus import Metrics
 from ..rpc.registry import Registry
 from ..store.instrumented import InstrumentedStore
 from ..version import VERSION
+from ..workloads.prepared import PreparedContainers, WithoutPrepared
 from ..workloads.workloads import Workloads
 from .loop import Loop
 
@@ -89,11 +90,12 @@ class Core:
 
     def __init__(self, outside, wake):
         self.settings, self.host = outside.settings, outside.settings.host
-        self.key, self.clock, self.engine, self.cgroups = outside.key, outside.clock, outside.engine, outside.cgroups
+        self.prepared = PreparedContainers(outside.engine, outside.host_files, outside.lock())
+        self.key, self.clock, self.engine, self.cgroups = outside.key, outside.clock, WithoutPrepared(outside.engine, self.prepared), outside.cgroups
         self.transfer, self.pool, self.engine_events, self.me = outside.transfer, outside.pool, outside.engine_events, outside.me
         self.free_disk, self.probe, self.post, self.log, self.lock = outside.free_disk, outside.probe, outside.post, outside.log, outside.lock
         self.processes, self.for_each, self.namespaces = outside.processes, outside.for_each, outside.namespaces
-        self.workloads = Workloads(outside.engine, outside.host_files, outside.for_each, self.clock, self.host, self.lock)
+        self.workloads = Workloads(self.engine, outside.host_files, outside.for_each, self.clock, self.host, self.lock)
         self.netfilter, self.tunnel_device = outside.netfilter, outside.tunnel_device
         self.execute, self.fence = outside.execute, outside.fence
         # Notes that survive a crash of this host.

@@ -41,9 +41,11 @@ def create_copy(parts: Any, arriving: ArrivingData, plan: MovePlan, row: Workloa
         return instance
     if plan.data and not is_copied(plan):
         arriving.restore(plan, request, instance)
-    lineage = lineage_of(parts, plan)
+    # A failover without data need not ask the ring for standby copies.
+    has_history = bool(plan.data) or is_copied(plan)
+    lineage = lineage_of(parts, plan) if has_history else ''
     local.record_places(plan.name, instance, data_in(request), workloads.inspect(instance), lineage)
     # From here on, the recorded places show a disk that is mounted.
     arriving.folders.check(plan.id)
-    local.ancestry.record(plan.name, lineage or instance, seals_of(parts, plan))
+    local.ancestry.record(plan.name, lineage or instance, seals_of(parts, plan) if has_history else ())
     return instance

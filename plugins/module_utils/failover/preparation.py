@@ -1,0 +1,117 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Prepares this host for the workloads of a quiet one: its lease, images, and created containers.
+
+The alarm may be false, so no file, volume or name of an image changes, and nothing starts.
+"""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import Any
+
+from ..cluster.spec_store import Spec, kept
+from ..engine import images
+from ..errors import RingfleetError
+from ..lib.notes import Notes
+from ..migration.request import failover_plan
+from ..model import WorkloadRow
+from ..rpc.registry import method
+from ..workloads import networks
+
+PREPARE = 'failover.prepare'
+# Containers that no move has taken over are removed after this time at the latest.
+KEPT_S = 60.0
+
+
+class Preparation:
+    """:param core: watcher.core.Core."""
+
+    def __init__(self, core: Any) -> None:
+        self._core = core
+        self._jobs = core.pool('preparation', 2)
+        # A slow registry must not delay the creation or the removal of containers.
+        self._pulls = core.pool('early pulls', 2)
+        # {workload: (its host, when its preparation was requested)}
+        self._asked = Notes()
+
+    @method(PREPARE)
+    def prepare(self, host: str, moves: list) -> dict[str, Any]:  # type: ignore[type-arg]
+        """Begin to prepare. :param moves: [workload of that host, id of its future move or '']."""
+        for name, move in moves:
+            self._asked.put(name, (host, self._core.clock.monotonic()))
+            self._start(self._jobs, name, partial(self._prepare, host, name, move))
+        return {}
+
+    def clean(self) -> None:
+        """Start the removal of containers that are not needed, also after a restart."""
+        for name in self._core.prepared.names():
+            if not self._is_needed(name):
+                self._start(self._jobs, name, partial(self._core.prepared.discard, name))
+
+    def _is_needed(self, name: str) -> bool:
+        core, (host, since) = self._core, self._asked.get(name, ('', 0.0))
+        if not host or core.clock.monotonic() - since >= KEPT_S:
+            return False
+        row, answered = core.reconciler.view.rows.get(name), core.routes.answers_of(host).answered
+        return (row is None or row.owner == host) and (answered is None or answered < since)
+
+    def _start(self, jobs: Any, name: str, call: Any) -> None:
+        def run() -> None:
+            try:
+                call()
+            except RingfleetError as exc:
+                # The failover does what is missing, and reports its own errors.
+                self._core.log.info('preparation of %s: %s', name, exc)
+
+        jobs.start('prepare ' + name, run)
+
+    def _prepare(self, host: str, name: str, move: str) -> None:
+        core = self._core
+        # A move that claims the row after this read waits for the lock before it is admitted.
+        with core.prepared.lock:
+            row = core.store.read(WorkloadRow, name) if self._is_needed(name) else None
+            if row is None or row.owner != host or row.move or name in core.prepared.names():
+                return
+            if row.exclusive:
+                core.lease.require()
+            spec = kept(core.store, core.key, name, row.spec_hash)
+            if self._has_images(spec) and move and not row.exclusive and self._can_create(spec):
+                self._create(spec, row, move)
+
+    def _has_images(self, spec: Spec) -> bool:
+        """Whether all images are here under their names. Starts to pull the missing ones."""
+        engine, is_complete = self._core.engine, True
+        for name, image in spec.images.items():
+            ref = images.ref_of(engine, name, image.id, image.layers)
+            is_complete = is_complete and ref == name
+            if not ref and self._core.free_disk() > image.size + self._core.settings.disk_reserve:
+                self._start(self._pulls, name,
+                            partial(images.fetch, engine, '', image.digest, image.layers))
+        return is_complete
+
+    def _can_create(self, spec: Spec) -> bool:
+        core, request = self._core, spec.request
+        if request['data'] or request['volumes'] or any(map(_has_volume, spec.configs)):
+            return False
+        if not set(request['external_networks']) <= set(core.engine.networks()):
+            return False
+        taken = {each.name for one in core.workloads.list() for each in (one, *one.containers)}
+        return (taken.isdisjoint(each['name'] for each in (request, *request['containers']))
+                and not core.workloads.conflicts(request))
+
+    def _create(self, spec: Spec, row: WorkloadRow, move: str) -> None:
+        core, request = self._core, spec.request
+        new = [each['Name'] for each in networks.missing(request, core.engine.networks())]
+        core.prepared.expect(failover_plan(spec, row, None, None, id=move), new)
+        # The move adds the files. Copying some into a container would create its bind mounts.
+        bare = [dict(each, copied='') for each in request['containers']]
+        core.workloads.create(dict(request, files='', containers=bare), move)
+        core.log.info('prepared %s, because %s is quiet', row.name, row.owner)
+
+
+def _has_volume(config: dict[str, Any]) -> bool:
+    """Whether Docker would create a volume together with a container."""
+    mounts = config['HostConfig'].get('Mounts') or ()
+    return bool(config.get('Volumes')) or any(each.get('Type') == 'volume' for each in mounts)

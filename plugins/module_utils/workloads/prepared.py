@@ -1,0 +1,98 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Containers that are created for a failover before it is certain.
+
+They belong to no workload until a move takes them over, so the rest of the watcher does not see
+them. Otherwise it could adopt them, or find that their names are ambiguous.
+"""
+
+from __future__ import annotations
+
+import contextlib
+from typing import Any
+
+from ..engine.interface import Summary
+from ..errors import NoSuchContainer
+from ..files.record import Record, RecordFiles
+from ..model import MovePlan
+from ..names import LABEL_MOVE
+
+
+class PreparedContainers:
+    """Those of one host. Methods raise as the engine and the records do.
+
+    ``lock``: hold it from the decision to create containers until they exist.
+    """
+
+    def __init__(self, engine: Any, records: RecordFiles, lock: Any) -> None:
+        self._engine = engine
+        self._record = Record(records, 'prepared-containers')
+        self.lock = lock
+
+    def names(self) -> list[str]:
+        """The workloads for which there may be containers."""
+        return sorted(self._record.entries())
+
+    def expect(self, plan: MovePlan, networks: list[str]) -> None:
+        """Note the containers of a future move and their new networks, before they are created."""
+        self._record.put(plan.name,
+                         {'move': plan.id, 'version': _version(plan), 'networks': networks})
+
+    def moves(self) -> set[str]:
+        """The values of their label LABEL_MOVE."""
+        return {each['move'] for each in self._record.entries().values()}
+
+    def hand_over(self, plan: MovePlan) -> None:
+        """Leave the containers of a workload to a move. Remove them if they are for another one."""
+        with self.lock:
+            entry = self._record.entries().get(plan.name)
+            if entry and (entry['move'], entry['version']) == (plan.id, _version(plan)):
+                self._record.drop(plan.name)
+        self.discard(plan.name)
+
+    def discard(self, name: str) -> None:
+        """Remove what was prepared for a workload. A container that a person has started stays."""
+        with self.lock:
+            entry = self._record.entries().get(name)
+            if entry is None:
+                return
+            for each in self._engine.matching(LABEL_MOVE, entry['move']):
+                if each.state == 'created':
+                    with contextlib.suppress(NoSuchContainer):
+                        self._engine.remove(each.id)
+            used = {network for each in self._engine.containers() for network in each.networks}
+            for network in sorted(set(entry['networks']) - used):
+                self._engine.remove_network(network)
+            self._record.drop(name)
+
+
+class WithoutPrepared:
+    """Wraps an engine.interface.Engine, and leaves prepared containers out of its listings."""
+
+    def __init__(self, engine: Any, prepared: PreparedContainers) -> None:
+        self._engine = engine
+        self._prepared = prepared
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._engine, name)
+
+    def containers(self) -> list[Summary]:
+        """As Engine.containers."""
+        return self._listed(self._engine.containers)
+
+    def matching(self, key: str, value: str) -> list[Summary]:
+        """As Engine.matching."""
+        return self._listed(self._engine.matching, key, value)
+
+    def _listed(self, ask: Any, *arguments: str) -> list[Summary]:
+        # Containers may be created or discarded while the engine answers.
+        before, found = self._prepared.moves(), ask(*arguments)
+        moves = before | self._prepared.moves()
+        return [each for each in found
+                if each.state != 'created' or each.labels.get(LABEL_MOVE) not in moves]
+
+
+def _version(plan: MovePlan) -> list[str]:
+    # The hash of a specification does not cover its images.
+    return [plan.spec_hash, *sorted(image['id'] for image in plan.images.values())]

@@ -1,0 +1,147 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A failover is prepared while a host is quiet, and a false alarm leaves nothing behind."""
+
+from __future__ import annotations
+
+import pytest
+from simulator.fake_images import image_of
+from simulator.fixtures import project
+from simulator.fixtures.host_down import assert_no_open_moves, die, fleet_of, runs
+
+OTHERS = ("h2", "h3")
+
+
+@pytest.fixture(name="fleet")
+def fleet_fixture():
+    made = fleet_of(3)
+    project.up(made["h1"])
+    for host in OTHERS:
+        for image, _depends_on, _options in project.SHOP.values():
+            made[host].engine.add_image(image_of(image))
+    made.run(15)
+    return made
+
+
+def containers(fleet):
+    return {each.name: (host, each.id, each.state) for host in OTHERS for each in fleet[host].engine.containers()}
+
+
+def prepare(fleet):
+    die(fleet, "h1")
+    fleet.run(3.5)
+    found = containers(fleet)
+    assert {name: state for name, (_host, _id, state) in found.items()} == dict.fromkeys(project.states(fleet["h1"]), "created")
+    return found
+
+
+def belongings(fleet):
+    return [(sorted(each.engine.nets), dict(each.host_files.content), each.engine.containers(), list(each.hook.runs),
+             each.call("move.info")["moves"]) for each in map(fleet.hosts.get, OTHERS)]
+
+
+def test_the_failover_starts_the_containers_that_were_created_during_the_silence(fleet):
+    prepared = prepare(fleet)
+    fleet.run(90)
+    assert containers(fleet) == {name: (host, ident, "running") for name, (host, ident, _state) in prepared.items()}
+    assert f"{project.FOLDER}/compose.yaml" in fleet[fleet.row("shop").owner].host_files.content
+    assert_no_open_moves(fleet)
+
+
+@pytest.mark.parametrize("restarts", [False, True])
+def test_a_false_alarm_leaves_nothing_behind(fleet, restarts):
+    before = belongings(fleet), fleet.row("web"), fleet.row("shop")
+    prepare(fleet)
+    assert [fleet[host].watcher.workloads.list() for host in OTHERS] == [[], []]
+    fleet["h1"].alive = True
+    for host in OTHERS if restarts else ():
+        fleet[host].boot()
+    fleet.run(3)
+    assert (belongings(fleet), fleet.row("web"), fleet.row("shop")) == before
+
+
+def test_a_host_that_freezes_again_at_once_causes_no_more_work_and_still_fails_over(fleet):
+    prepare(fleet)
+    fleet["h1"].alive = True
+    fleet.run(5)
+    die(fleet, "h1")
+    fleet.run(4)
+    assert containers(fleet) == {}
+    fleet.run(15)
+    assert runs(fleet, "web")
+
+
+def test_another_coordinator_replaces_the_prepared_containers(fleet):
+    prepared = prepare(fleet)
+    for host in OTHERS:
+        fleet[host].watcher.early_plans.take("h1", "web")
+    fleet.run(15)
+    assert runs(fleet, "web") and fleet.row("web").instance != prepared["web"][1]
+    assert len(fleet.copies("web")) == 2
+    assert {each["outcome"] for each in fleet["h2"].call("move.info")["moves"]} == {"done"}
+
+
+def test_a_prune_during_the_silence_does_not_stop_the_failover(fleet):
+    for name, (host, ident, _state) in prepare(fleet).items():
+        if name in ("web", "shop-db-1"):
+            fleet[host].engine.remove(ident)
+    fleet.run(60)
+    assert {name: state for name, (_host, _id, state) in containers(fleet).items()} == project.states(fleet["h1"])
+    assert runs(fleet, "web") and fleet.row("shop").owner in OTHERS
+
+
+def test_a_container_that_a_person_has_started_is_not_removed(fleet):
+    host, ident, _state = prepare(fleet)["web"]
+    fleet[host].engine.start(ident)
+    fleet["h1"].alive = True
+    fleet.run(5)
+    assert containers(fleet) == {"web": (host, ident, "running")}
+    assert "not ours: web" in fleet[host].watcher.loop.message
+
+
+def test_a_late_request_does_not_touch_the_copy_of_the_move(fleet):
+    host, ident, _state = prepare(fleet)["web"]
+    fleet.run_until(lambda: fleet.row("web").move)
+    fleet[host].watcher.peer_api.call("failover.prepare", host="h1", moves=[["web", fleet.row("web").move]])
+    fleet.run(90)
+    assert runs(fleet, "web", host) and fleet.row("web").instance == ident
+
+
+def test_the_name_of_another_image_stays_as_it_is(fleet):
+    for host in OTHERS:
+        fleet[host].engine.add_image(image_of("web:2"))
+        fleet[host].engine.tag("web:2", "web:1")
+    die(fleet, "h1")
+    fleet.run(4)
+    assert containers(fleet) == {}
+    assert {fleet[host].engine.image("web:1")["Id"] for host in OTHERS} == {image_of("web:2")["Id"]}
+
+
+def test_an_exclusive_workload_gets_a_lease_but_no_container(fleet):
+    fleet["h1"].engine.run("queue", "web:1", {"ringfleet.managed": "true", "ringfleet.exclusive": "true"})
+    fleet.run(15)
+    die(fleet, "h1")
+    fleet.run(4.5)
+    assert all(fleet[host].watcher.lease.valid() for host in OTHERS)
+    assert "queue" not in containers(fleet)
+
+
+def test_no_volume_is_created(fleet):
+    fleet["h1"].engine.run("cache", "web:1", {"ringfleet.managed": "true", "ringfleet.volumes": "empty"}, Binds=["cache:/cache"])
+    fleet.run(15)
+    die(fleet, "h1")
+    fleet.run(4)
+    assert "web" in containers(fleet) and "cache" not in containers(fleet)
+    fleet.run(15)
+    assert runs(fleet, "cache")
+
+
+def test_the_first_observer_has_a_head_start_and_the_second_steps_in(fleet):
+    first, second = sorted(map(fleet.hosts.get, OTHERS), key=lambda each: not each.watcher.detector.is_first_observer("h1"))
+    first.hangs = True
+    die(fleet, "h1")
+    fleet.run_until(second.watcher.detector.suspects, 10)
+    assert not second.watcher.detector.may_claim(second.watcher.members.of("h1"))
+    fleet.run(2)
+    assert second.watcher.members.of("h1").coordinator == second.name
