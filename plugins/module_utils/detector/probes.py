@@ -6,12 +6,14 @@ from __future__ import annotations
 
 import json
 import socket
-import time
+import struct
 from dataclasses import dataclass, field
 
 TIMEOUT_S = 2.0
 # Weight of the newest probe in the smoothed time, so that about the last six count.
 _NEWEST = 0.3
+# The field tcpi_rtt of struct tcp_info in linux/tcp.h.
+_ROUND_TRIP_US = struct.Struct('=68xI')
 
 
 @dataclass(frozen=True)
@@ -26,10 +28,10 @@ class Probe:
 
 def probe(address, port, timeout_s=TIMEOUT_S):
     """Connect to a guard and read the line that it answers. Returns a Probe, also after an error."""
-    began = time.monotonic()
     try:
         with socket.create_connection((address, port), timeout=timeout_s) as conn:
-            connect_ms = (time.monotonic() - began) * 1000.0
+            # The kernel's figure. A clock would include this thread's wait for the CPU, and a busy host would then choose its targets by chance.
+            connect_ms = _ROUND_TRIP_US.unpack(conn.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, _ROUND_TRIP_US.size))[0] / 1000.0
             text = conn.makefile('r', encoding='utf-8').readline()
         answer = json.loads(text)
         return Probe(connect_ms, str(answer['host']), str(answer['boot_id']), notice=answer.get('notice') or {})

@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 import socket
 import threading
+import time
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.detector.probes import Probe, Routes, probe, smoothed
@@ -139,6 +140,17 @@ def test_a_guard_answers_with_its_host_and_boot_id(guarded):
     found = probe('127.0.0.1', guarded)
     assert (found.host, found.boot_id, found.error) == ('h2', 'boot', '')
     assert found.connect_ms > 0
+
+
+def test_a_route_time_leaves_out_the_wait_for_the_cpu(guarded, monkeypatch):
+    connect, monotonic = socket.create_connection, time.monotonic
+
+    def resume_an_hour_later(*arguments, **options):
+        monkeypatch.setattr(time, 'monotonic', lambda: monotonic() + 3600)
+        return connect(*arguments, **options)
+
+    monkeypatch.setattr(socket, 'create_connection', resume_an_hour_later)
+    assert probe('127.0.0.1', guarded).connect_ms < 3600_000
 
 
 def test_a_guard_answers_without_a_request(guarded):
