@@ -9,7 +9,7 @@ import time
 
 from endure.database import Database
 from integration.fencing import power_fencing, wait_for_copies
-from integration.fleet import Fleet
+from integration.fleet import Fleet, Host
 from lab import databases, hosts as lab_hosts
 
 from bench import fleet
@@ -27,6 +27,10 @@ def run(hosts: list[str]) -> list[str]:
     return [f"s until PostgreSQL answers again: {fenced:.1f} with power fencing, {leased:.1f} without, ratio {fenced / leased:.2f}"]
 
 
+def _has_row(host: Host, database: Database) -> bool:
+    return "1" in host.sh("docker", "exec", database.container, "database", "postgres", "read", check=False).split()
+
+
 def _downtime(lab: Fleet) -> float:
     database, (*others, lost) = Database(lab, "postgres", int(time.time())), lab.hosts
     database.create(lost)
@@ -39,7 +43,7 @@ def _downtime(lab: Fleet) -> float:
                   < time.time() - written - 10, "copies with the row", LIMIT_S)
         began = time.monotonic()
         with lab.without(lost):
-            fleet.until("the row", lambda: any(fleet.running(host.name, database.name) and database.rows(host) for host in others), LIMIT_S)
+            fleet.until("the row", lambda: any(fleet.running(host.name, database.name) and _has_row(host, database) for host in others), LIMIT_S)
             return time.monotonic() - began
     finally:
         lab.each(lambda host: database.compose(host, "down", "-v", check=False))
