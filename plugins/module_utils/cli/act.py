@@ -41,8 +41,8 @@ def drain(client, arguments):
     if arguments.dry_run:
         answer = client.call('drain.plan', hosts=[arguments.host])
         return answer, tables.drain_plan(answer), not answer['without_room'] and not answer['pinned']
-    client.call('drain.start', host=arguments.host, by=person(), partial=arguments.partial)
-    said = set()
+    begun = client.call('drain.start', host=arguments.host, by=person(), partial=arguments.partial)
+    said, names = set(), {*begun['left'], *(each['name'] for each in begun['moved'] + begun['under_way'])}
 
     def say_once(text, key):
         if key not in said:
@@ -50,7 +50,8 @@ def drain(client, arguments):
             arguments.say(text)
 
     def ended(now):
-        text = '%d of %d applications have left %s.' % (now['total'] - len(now['left']), now['total'], now['host'])
+        names.update(now['left'])
+        text = '%d of %d applications have left %s.' % (len(names) - len(now['left']), len(names), now['host'])
         say_once(text, text)
         for each in now['blockers']:
             # Some reasons contain a time that grows.
@@ -58,10 +59,11 @@ def drain(client, arguments):
         return now['ended']
 
     try:
-        answer = client.poll(ended, 'drain.status', timeout_s=_MOVE_S + _MORE_S, every_s=1.0, host=arguments.host)
+        answer = client.poll(ended, 'drain.status', timeout_s=_MOVE_S + _MORE_S, every_s=1.0, host=arguments.host, brief=True)
     except KeyboardInterrupt:
         arguments.say('%s is not empty yet. The drain goes on. To end it: ringfleet resume %s' % (arguments.host, arguments.host))
         raise
+    answer = answer if answer['ended'] else client.call('drain.status', host=arguments.host)
     if not answer['ended']:
         return answer, '%s is not empty yet: %s. The drain goes on. Run the command again to wait for its end.' % (
             answer['host'], ', '.join(answer['left'])), False

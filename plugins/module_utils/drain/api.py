@@ -137,10 +137,12 @@ class DrainApi:
         core.members.refresh()
 
     @query('drain.status')
-    def drain_status(self, host: str):
+    def drain_status(self, host: str, brief: bool = False):
         """The progress of a drain. ``moved``, ``under_way`` and ``left`` are the host's managed workloads, ``blockers`` the reasons why some stay.
 
         A reason that keeps all workloads is listed under the name of the host.
+
+        :param brief: while the drain goes on, leave out ``moved``, ``under_way`` and their part of ``total``. They cost a request for each move.
         """
         core = self._core
         row = next(iter(hosts_of(core, host)))
@@ -148,7 +150,8 @@ class DrainApi:
         rows = {each.name: each for each in core.store.scan(WorkloadRow)}
         left = sorted(each.name for each in rows.values() if each.owner == host)
         gone, under_way = [], []
-        for name, (move, plan) in sorted(self._moves(host, drain.started_at).items()):
+        moves = {} if brief and row.state == LEAVING and now < drain.deadline_at else self._moves(host, drain.started_at)
+        for name, (move, plan) in sorted(moves.items()):
             outcome = state_machine.outcome(plan, rows.get(name), move)
             shown = {'name': name, 'target': plan.target, 'step': move.target_step or move.source_step, 'move': move.id, 'outcome': outcome}
             if outcome in ('open', 'committed'):

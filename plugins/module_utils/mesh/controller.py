@@ -59,6 +59,8 @@ class Mesh:
         self._addresses, self._own = (), frozenset()
         # {port on which a program listens: since when}
         self._programs = {}
+        # The published ports and the networks at the last search for such programs.
+        self._concerned = None
         self._view = None
         self._traffic = {}
         self._applied = None
@@ -81,7 +83,7 @@ class Mesh:
         # The view is a new one whenever workloads or containers have changed.
         if due or now - self._looked >= _IDLE_S and self._core.reconciler.view is not self._view:
             self._view, self._looked = self._core.reconciler.view, now
-            self._find_taken()
+            self._find_taken(due)
         # A workload that was about to stop runs again if the ring went out of reach.
         closed = {name: (each, self._closed(each.row)) for name, each in list(self._reports.items())
                   if (now - self._repeated.get(name, now) >= _REPORT_S if each.stops else each.held)}
@@ -179,7 +181,7 @@ class Mesh:
             with contextlib.suppress(NetworkError):
                 self._apply()
 
-    def _find_taken(self):
+    def _find_taken(self, due):
         settings = self._core.settings
         own = (settings.ssh_port, settings.storage_port, settings.native_port, settings.guard_port, settings.metrics_port)
         managed, containers = {*(application_of(each.name) for each in self._view.managed), *self._core.workloads.replicated}, {}
@@ -194,10 +196,14 @@ class Mesh:
             user = USER % name if name in managed or LABEL_MOVE in each.labels else 'container %s' % each.name
             containers.update((port, user) for port in each.ports if each.state in UP)
         now = self._core.clock.monotonic()
-        listening = self._netfilter.listening()
-        self._own = frozenset(port for port, only_here in listening.items() if only_here)
-        self._addresses = tuple(dict.fromkeys((*self._configured, *self._netfilter.addresses())))
-        self._programs = {port: self._programs.get(port, now) for port in set(listening) - self._own - set(containers)}
+        # This runs three programs. A move changes the view every second, but brings no new port.
+        concerned = {port for row in self._view.rows.values() if row.owner for port in row.ports}, {name for each in listed for name in each.networks}
+        if due or concerned != self._concerned or not concerned[0].isdisjoint(self._programs) or not any(row.move for row in self._view.rows.values()):
+            listening = self._netfilter.listening()
+            self._own = frozenset(port for port, only_here in listening.items() if only_here)
+            self._addresses = tuple(dict.fromkeys((*self._configured, *self._netfilter.addresses())))
+            self._programs = {port: self._programs.get(port, now) for port in set(listening) - self._own - set(containers)}
+            self._concerned = concerned
         # Docker listens on a port some seconds before it lists the container as running. That must not end a route.
         certain = [port for port, since in self._programs.items()
                    if now - since >= _AGAIN_S or not self._applied or port not in _targets(self._applied[0])]
@@ -215,7 +221,8 @@ class Mesh:
         """{published port: (address of its container, port there)} of the running containers of a workload."""
         found, containers = {}, ()
         with contextlib.suppress(NoSuchContainer, EngineUnavailable):
-            containers = self._core.workloads.inspect(ident)
+            # Docker answers no inspection while a container starts. The clients of workloads that are ready would wait for that.
+            containers = [self._core.engine.inspect(each.id) for each in self._core.workloads.find(ident).containers if each.state in UP]
         for each in containers:
             settings = each.get('NetworkSettings') or {}
             address = next((one['IPAddress'] for one in (settings.get('Networks') or {}).values() if one.get('IPAddress')), '')

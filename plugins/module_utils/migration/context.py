@@ -131,7 +131,7 @@ class Watch:
         if self._parts.giving_away.is_docker_dead():
             return Copy(ref, 'running' if self._parts.giving_away.runs(plan) else 'exited', ran=True)
         try:
-            return self._copy(self._parts.workloads.find(ref), plan, False) if ref else Copy()
+            return self._copy(ref, self._parts.workloads.inspect(ref), plan, False) if ref else Copy()
         except NoSuchContainer:
             return Copy()
 
@@ -143,11 +143,10 @@ class Watch:
         for workload in self._parts.workloads.listing.made_by(plan.id):
             if workload.name == plan.name:
                 with suppress(NoSuchContainer):  # Removed just now.
-                    return self._copy(workload, plan, True)
+                    return self._copy(workload.id, workload.inspected(self._parts.engine), plan, True)
         return Copy()
 
-    def _copy(self, workload, plan, new):
-        containers = workload.inspected(self._parts.engine)
+    def _copy(self, ident, containers, plan, new):
         wanted = [each for each in containers if name_of(each) not in plan.idle] or containers
         found = [(each, health_of(each)) for each in wanted]
         ran = [not health.started.startswith('0001-') for _each, health in found]
@@ -158,7 +157,7 @@ class Watch:
             state = 'running' if any(health_of(each).status in UP for each in containers) else 'exited' if any(ran) else 'created'
         checks = [health.check for _each, health in found]
         check = next((each for each in ('unhealthy', 'starting', 'healthy') if each in checks), 'none')
-        return Copy(workload.id, state, check, self._all_healthy(found, plan), any(ran), all(health.status in UP for _each, health in found),
+        return Copy(ident, state, check, self._all_healthy(found, plan), any(ran), all(health.status in UP for _each, health in found),
                     tuple(sorted(each['Id'] for each in containers)), new and len(containers) < len(plan.containers))
 
     def _all_healthy(self, found, plan):

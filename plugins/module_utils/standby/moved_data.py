@@ -50,7 +50,8 @@ class MovedData:
         if own is not None and own.state == LEFT:
             for name in placeholders.known():
                 placeholders.forget(name)
-        if not core.members.registered:
+        has_work = placeholders.known() or core.workloads.data.aside.listed()
+        if not core.members.registered or not has_work:
             return
         moving = {each.name for each in core.store.open_moves(core.host).values()}
         if all_have(core, _SINCE):

@@ -41,9 +41,16 @@ class Listing:
                 return each
         raise NoSuchContainer('There is no workload with the id %s' % ref[:12])
 
+    def inspect(self, ref: str) -> list[dict[str, Any]]:
+        """The engine's inspects of the containers of a workload. Raises as ``find`` does."""
+        if self._projects.get(ref) == '':
+            return [self._engine.inspect(ref)]
+        return list(self.find(ref).inspected(self._engine))
+
     def made_by(self, move: str) -> list[Workload]:
         """The workloads whose containers were all created by the move with this id."""
         made = self._engine.matching(LABEL_MOVE, move)
+        self._projects.update({each.id: each.labels.get(LABEL_PROJECT, '') for each in made})
         # A user may have added other containers to the project.
         project = made[0].labels.get(LABEL_PROJECT) if made else None
         found = self._around('', project) if project else self._grouped(made)

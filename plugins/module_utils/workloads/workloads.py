@@ -13,7 +13,7 @@ import threading
 
 from ..devices.names import in_words
 from ..devices.shared import missing, needed
-from ..engine.create_request import differences, name_of, request_of, shared_with, unsupported_options, with_ids
+from ..engine.create_request import differences, labels_of, name_of, request_of, shared_with, unsupported_options, with_ids
 from ..engine.layer import copied_in, paths_of
 from ..engine.used_images import UsedImages
 from ..errors import EngineError
@@ -83,7 +83,7 @@ class Workloads:
 
     def inspect(self, ref):
         """The engine's inspects of the containers of a workload."""
-        return self.find(ref).inspected(self._engine)
+        return self.listing.inspect(ref)
 
     def uncopied_files(self, workload, containers):
         """Paths of changed files in the writable layers that a move does not copy. If there are more than 100, the last entry counts the others.
@@ -163,7 +163,7 @@ class Workloads:
 
     def _copied_in(self, inspected):
         """An archive of the files that Compose copied into a container, or ''. A failover needs them."""
-        paths = copied_in(inspected, self._engine.changes(inspected['Id']))
+        paths = copied_in(inspected, self._engine.changes(inspected['Id'])) if LABEL_PROJECT in labels_of(inspected) else ()
         return base64.b64encode(self._engine.read_files(inspected['Id'], paths)).decode('ascii') if paths else ''
 
     def files_changed_since(self, paths, at_ns):
