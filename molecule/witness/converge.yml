@@ -18,6 +18,16 @@
       delay: 2
       when: inventory_hostname == groups.ringfleet[0]
 
+- name: Undo what Docker has set on the future witness
+  hosts: ringfleet[0]
+  gather_facts: false
+  tasks:
+    - name: Turn IP forwarding off unless the host is a witness already
+      ansible.builtin.shell: >-
+        grep -q '"docker_url": ""' /etc/ringfleet/watcher.json || sysctl net.ipv4.ip_forward=0
+      register: forwarding
+      changed_when: forwarding.stdout != ''
+
 - name: Make the first host a witness
   ansible.builtin.import_playbook: ringfleet.core.join
   vars:

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import socket
 import subprocess
 
 import pytest
@@ -44,6 +45,19 @@ def test_an_application_has_moved_to_the_other_host(members: dict[str, Host]) ->
     assert running(members) == {"witness-1": [second], "witness-2": [first]}
     status = members[first]
     wait_for("a good status", lambda: "All is well" in status.run("ringfleet status").stdout, 180)
+
+
+def test_the_witness_forwards_published_ports(members: dict[str, Host]) -> None:
+    witness = members[min(members)]
+    assert witness.file("/proc/sys/net/ipv4/ip_forward").content_string.strip() == "1"
+    address = json.loads(witness.file("/etc/ringfleet/watcher.json").content_string)["address"]
+
+    def answers() -> bool:
+        with socket.socket() as conn:
+            conn.settimeout(2)
+            return conn.connect_ex((address, 8061)) == 0
+
+    wait_for("the port of witness-1 at the address of the witness", answers, 60)
 
 
 @pytest.mark.parametrize("number", [0, 1, 2], ids=["witness", "first", "second"])
