@@ -67,7 +67,7 @@ def _simulated(scenario, verbose, run):
         problem = str(exc)
     except Exception as exc:  # pylint: disable=broad-except
         # A bug of the product or of the simulator fails the seed, too.
-        problem = '%s: %s (%s)' % (type(exc).__name__, exc, traceback.extract_tb(exc.__traceback__)[-1])
+        problem = '%s: %s (%s)' % (type(exc).__name__, exc, ''.join(map(str, traceback.extract_tb(exc.__traceback__, limit=-1))))
     if problem:
         fleet.trace('--', problem)
     seconds = fleet.time.now - begun
