@@ -4,6 +4,7 @@
 """The guard of a simulated host: the real decisions (guard/fence.py) on virtual time and on containers of the fake engine."""
 from __future__ import annotations
 
+from ansible_collections.ringfleet.core.plugins.module_utils.guard.contact import Callers, ContactFence
 from ansible_collections.ringfleet.core.plugins.module_utils.guard.fence import KILL, Fence
 from ansible_collections.ringfleet.core.plugins.module_utils.guard.orders import Receipt
 
@@ -71,7 +72,23 @@ class FakeGuard:
 
     def boot(self):
         """Start the guard without memory; it reads its orders again."""
-        self._fence = Fence(self._host.boot_id, FakeProcesses(self._host.engine))
+        boot_id = self._host.boot_id
+        self._fence = ContactFence(boot_id, Fence(boot_id, FakeProcesses(self._host.engine)), self, self.files.receipt())
+        self._callers, self._answers = Callers(), {}
+
+    def answer(self, caller):
+        """The fields of a Probe that the guard sends to a host."""
+        return {'notice': self.files.notice(), 'silent': self._callers.note(caller.address if caller else '', self._host.clock.boottime())}
+
+    def ask(self, address, now):
+        """Like guard.contact.Dialer."""
+        if not self._host.probe(address, 0).error:
+            self._answers[address] = now
+
+    def answers(self, _now):
+        """Like guard.contact.Dialer."""
+        found, self._answers = self._answers, {}
+        return found
 
     def step(self):
         """Run one round."""

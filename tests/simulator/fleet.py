@@ -236,7 +236,7 @@ class Fleet:
         """Like detector.probes.probe. The guard of a host answers while the host is alive, even if its watcher is down."""
         for host in self.hosts.values():
             if host.address == address and host.alive and not host.alone and not (asker and asker.alone):
-                return Probe(host.route_ms, host.name, 'boot', notice=host.guard.files.notice())
+                return Probe(host.route_ms, host.name, 'boot', **host.guard.answer(asker))
         return Probe(error='no answer')
 
     def __getitem__(self, name):

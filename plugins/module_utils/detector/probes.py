@@ -24,6 +24,8 @@ class Probe:
     boot_id: str = ''
     error: str = ''
     notice: dict = field(default_factory=dict)
+    # {address: seconds since it last connected to that guard}
+    silent: dict = field(default_factory=dict)
 
 
 def probe(address, port, timeout_s=TIMEOUT_S):
@@ -34,7 +36,8 @@ def probe(address, port, timeout_s=TIMEOUT_S):
             connect_ms = _ROUND_TRIP_US.unpack(conn.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, _ROUND_TRIP_US.size))[0] / 1000.0
             text = conn.makefile('r', encoding='utf-8').readline()
         answer = json.loads(text)
-        return Probe(connect_ms, str(answer['host']), str(answer['boot_id']), notice=answer.get('notice') or {})
+        silent = {caller: float(seconds) for caller, seconds in dict(answer['silent']).items()} if 'silent' in answer else {}
+        return Probe(connect_ms, str(answer['host']), str(answer['boot_id']), notice=answer.get('notice') or {}, silent=silent)
     except (OSError, ValueError, KeyError, TypeError) as exc:
         return Probe(error='%s: %s' % (type(exc).__name__, exc))
 

@@ -6,8 +6,8 @@
 ``python -m ringfleet.guard.main --address A --port P --host NAME [--orders FILE --receipt FILE]``
 
 It answers who this host is. The kernel of a frozen host still accepts connections, so only an answer proves that the host works. Each connection gets
-one line of JSON (``host``, ``boot_id``, and the watcher's ``notice``) and is closed. The guard reads nothing from the network, so it takes no command
-from there. Other hosts also measure their route time to this host by this connection.
+one line of JSON (``host``, ``boot_id``, the watcher's ``notice``, and ``silent`` from contact.py) and is closed. The guard parses nothing from the network,
+so it takes no command from there. Other hosts also measure their route time to this host by this connection.
 
 It stops exclusive containers when the lease of their host was not renewed. The watcher writes the orders into a file (orders.py), and fence.py decides.
 """
@@ -22,6 +22,7 @@ import sys
 import threading
 import time
 
+from .contact import Callers, ContactFence, Dialer
 from .fence import Fence
 from .orders import Post
 from .processes import Processes
@@ -37,22 +38,22 @@ def boot_id():
         return stream.read().strip()
 
 
-def answer(host, boot, notice):
+def answer(host, boot, notice, silent):
     """The line that each connection gets."""
-    return (json.dumps({'host': host, 'boot_id': boot, 'notice': notice}) + '\n').encode('utf-8')
+    return (json.dumps({'host': host, 'boot_id': boot, 'notice': notice, 'silent': silent}) + '\n').encode('utf-8')
 
 
 def serve(listener, line, stop):
-    """Send ``line()`` to one peer after the other until ``stop()``. No peer can take longer than a second."""
+    """Send ``line(its socket address)`` to one peer after the other until ``stop()``. No peer can take longer than a second."""
     while not stop():
         try:
-            peer, _address = listener.accept()
+            peer, address = listener.accept()
         except socket.timeout:
             continue
         with peer:
             peer.settimeout(_SEND_S)
             try:
-                peer.sendall(line())
+                peer.sendall(line(address))
             except OSError:
                 # The peer closed the connection early.
                 continue
@@ -123,13 +124,18 @@ def main(argv=None):
     signal.signal(signal.SIGTERM, lambda _signal, _frame: stopped.append(True))
     boot = boot_id()
     post = Post(arguments.orders, arguments.receipt)
-    task = FenceTask(post, Fence(boot, Processes()))
+    task = FenceTask(post, ContactFence(boot, Fence(boot, Processes()), Dialer(arguments.address, arguments.port), post.receipt()))
+    callers = Callers()
+
+    def line(peer):
+        return answer(arguments.host, boot, post.notice(), callers.note(peer[0], time.clock_gettime(time.CLOCK_BOOTTIME)))
+
     with socket.create_server((arguments.address, arguments.port), backlog=_BACKLOG) as listener:
         listener.settimeout(0.5)
 
         def answering():
             try:
-                serve(listener, lambda: answer(arguments.host, boot, post.notice()), lambda: bool(stopped))
+                serve(listener, line, lambda: bool(stopped))
             finally:
                 # If answering fails, end the whole process, so that systemd restarts it.
                 stopped.append(True)

@@ -17,22 +17,32 @@ NEVER = 0.0
 
 
 @dataclass(frozen=True)
+class ContactTerms:
+    """After ``until``, containers run only for ``contact_s`` after each contact with a majority (contact.py). ``peers``: addresses of the other members."""
+    until: float
+    contact_s: float
+    peers: tuple
+
+
+@dataclass(frozen=True)
 class Orders:
     """``deadlines``: {container id: second from which on it must not run}. Each change has a higher ``sequence``."""
     boot_id: str = ''
     sequence: int = 0
     deadlines: dict = field(default_factory=dict)
+    contact: ContactTerms | None = None
 
 
 @dataclass(frozen=True)
 class Receipt:
     """``sequence``: of the orders that the guard follows. ``down``: ids of containers that must not run and have no processes.
-    ``fenced``: {id: second at which the guard last sent a signal to the container}.
+    ``fenced``: {id: second at which the guard last sent a signal to the container}. ``contact_until``: the deadline of contact.py, for the next guard.
     """
     boot_id: str = ''
     sequence: int = 0
     down: tuple = ()
     fenced: dict = field(default_factory=dict)
+    contact_until: float = 0.0
 
 
 class Post:
@@ -53,7 +63,7 @@ class Post:
     def orders(self):
         """The Orders, None if there are none. :raises ValueError: the file is damaged."""
         return _read(self._orders_path, lambda data: Orders(
-            str(data['boot_id']), int(data['sequence']), {str(ident): float(at) for ident, at in data['deadlines'].items()}))
+            str(data['boot_id']), int(data['sequence']), {str(ident): float(at) for ident, at in data['deadlines'].items()}, _terms(data.get('contact'))))
 
     def changed(self):
         """A value that differs after each write of the orders. Cheaper than reading them."""
@@ -82,9 +92,13 @@ class Post:
         """The Receipt, an empty one if it is missing or damaged."""
         try:
             return _read(self._receipt_path, lambda data: Receipt(
-                str(data['boot_id']), int(data['sequence']), tuple(data['down']), dict(data['fenced']))) or Receipt()
+                str(data['boot_id']), int(data['sequence']), tuple(data['down']), dict(data['fenced']), float(data.get('contact_until', 0.0)))) or Receipt()
         except (OSError, ValueError):
             return Receipt()
+
+
+def _terms(data):
+    return ContactTerms(float(data['until']), float(data['contact_s']), tuple(map(str, data['peers']))) if data else None
 
 
 def _write(path, data):

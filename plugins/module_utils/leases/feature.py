@@ -4,7 +4,9 @@
 """Registers leases and fencing, which keep exclusive workloads from running twice."""
 from __future__ import annotations
 
+from ..cluster.host_states import LEFT
 from ..detector.loss_vote import too_few
+from ..guard.orders import ContactTerms
 from ..observability.prometheus import Gauge
 from .controller import LeaseController
 from .expiry_watch import ExpiryWatch
@@ -12,6 +14,7 @@ from .failsafe import Failsafe
 from .fencing import Fencing
 from .giving_away import GivingAway
 from .lease import Lease
+from .lease_rules import short_terms
 from .own_stops import OwnStops
 from .start_alone import StartAlone
 from .start_gate import StartGate
@@ -27,7 +30,13 @@ def install(core):
     def few():
         return too_few(core.members.hosts()) if core.members.hosts() else None
 
-    core.lease = Lease(core.store, core.clock, core.settings, fencing, few, core.look_again, core.log)
+    def contact_terms(start):
+        if not core.fence:
+            return None
+        contact_s, renewal_s = short_terms(core.settings)
+        return ContactTerms(start + renewal_s, contact_s, tuple(row.address for row in core.members.hosts() if row.host != core.host and row.state != LEFT))
+
+    core.lease = Lease(core.store, core.clock, core.settings, fencing, few, core.look_again, core.log, contact_terms)
     core.lease_watch = ExpiryWatch(core)
     core.start_gate = StartGate(core.host, core.store, core.workloads, core.lease, fencing, OwnStops(core.records, core.log), core.log)
     core.leases = LeaseController(core, fencing, core.pool('exclusive', 8))

@@ -35,6 +35,7 @@ class Fencing:
         self._blocked = {}
         self._row_written = set()
         self._deadline = NEVER
+        self._contact = None
         self._sequence = 0
         self._unacknowledged_since = None
         self._expired_at = clock.monotonic()
@@ -56,6 +57,7 @@ class Fencing:
         self._sequence = orders.sequence
         if orders.boot_id != self._boot_id:
             return
+        self._contact = orders.contact
         for ident, at in orders.deadlines.items():
             (self._armed if at > NEVER else self._blocked)[ident] = orders.sequence
             self._deadline = max(self._deadline, at)
@@ -63,7 +65,7 @@ class Fencing:
     def _give(self):
         deadlines = dict({ident: self._deadline for ident in self._armed}, **{ident: NEVER for ident in self._blocked})
         try:
-            self._post.give(Orders(self._boot_id, self._sequence + 1, deadlines))
+            self._post.give(Orders(self._boot_id, self._sequence + 1, deadlines, self._contact))
         except OSError as exc:
             raise EngineError("The guard's orders cannot be written: %s" % exc, _LOOK) from exc
         self._sequence += 1
@@ -92,6 +94,22 @@ class Fencing:
             except EngineError:
                 self._deadline = before
                 raise
+
+    def require_contact(self, terms):
+        """Give the guard new guard.orders.ContactTerms, or None. :raises EngineError: they cannot be written."""
+        with self._lock:
+            before, self._contact = self._contact, terms
+            try:
+                if terms != before:
+                    self._give()
+            except EngineError:
+                self._contact = before
+                raise
+
+    def depends_on_contact(self):
+        """Whether the last renewal is so old that the ContactTerms may have ended the lease."""
+        terms = self._contact
+        return terms is not None and self._clock.boottime() >= terms.until
 
     def resend(self):
         """Write the current orders again. :raises EngineError: they cannot be written."""
@@ -129,8 +147,8 @@ class Fencing:
     def disarm(self):
         """Remove the deadlines, because there is no lease."""
         with self._lock:
-            if self._armed:
-                self._armed = {}
+            if self._armed or self._contact:
+                self._armed, self._contact = {}, None
                 self._give()
 
     def any_armed(self):

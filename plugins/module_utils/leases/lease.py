@@ -33,9 +33,11 @@ class Lease:
     :param settings: Settings. :param fencing: leases.fencing.Fencing.
     :param too_few: () to why this fleet has too few hosts for leases, '' if it has enough, None while that is unknown.
     :param look_again: () starts another pass of the reconciler.
+    :param contact_terms: from the begin of a renewal to its guard.orders.ContactTerms, or to None on a host without a fence agent.
     """
 
-    def __init__(self, store, clock, settings, fencing, too_few, look_again, log):
+    def __init__(self, store, clock, settings, fencing, too_few, look_again, log, contact_terms=lambda start: None):
+        self._contact_terms = contact_terms
         self._store = store
         self._clock = clock
         self._settings = settings
@@ -91,7 +93,7 @@ class Lease:
 
     def valid(self):
         """Whether this host has the lease and its fence deadline is still to come."""
-        return self._held and self._clock.boottime() < self._deadline
+        return self._held and self._clock.boottime() < self._deadline and not self._fencing.depends_on_contact()
 
     def blocking_reason(self):
         """Why no exclusive workload can start on this host now, or ''."""
@@ -141,13 +143,6 @@ class Lease:
         """Move the fence deadline: all other members promised at ``start`` (CLOCK_BOOTTIME) or later not to take over the containers."""
         if self._held:
             self._move_deadline(lease_rules.fence_at(start, self._settings.lease_ttl_s))
-
-    def cut_short(self):
-        """Move the fence deadline to now. The next renewal moves it as usual."""
-        with self._lock:
-            deadline = min(self._deadline, self._clock.boottime())
-            self._fencing.extend(deadline)
-            self._deadline = deadline
 
     def _move_deadline(self, deadline):
         with self._lock:
@@ -217,11 +212,12 @@ class Lease:
             self._hold(made, start)
             return
 
-    def _hold(self, made, start):
-        """The renewal that began at ``start`` was applied as the row ``made``."""
+    def _hold(self, made, start, written_at=None):
+        """The renewal that began at ``start`` was applied as the row ``made``. ``written_at``: the begin of its write, if that was later."""
         deadline = lease_rules.fence_at(start, made.lease_ttl_s)
         self._row, self._guard_outdated = made, True
         # Raises if the guard cannot be given the new deadline. Then the old one stays valid, also for this host.
+        self._fencing.require_contact(self._contact_terms(written_at or start))
         self._move_deadline(deadline)
         self._guard_outdated = False
         self._renewed_at, self._held = start, True
@@ -230,6 +226,7 @@ class Lease:
         self._held = False
         try:
             self._row = self._store.swap(row, lease_rules.given_up(row))
+            self._fencing.require_contact(None)
             self._log.info('gave up the lease: %s', reason)
         except Conflict:
             self._read()
@@ -242,6 +239,9 @@ class Lease:
         self._due = self._clock.monotonic() + _SOON_S
         if not self._fencing.prepare(self._exclusive, lease_rules.fence_at(self._acquiring_since, self._settings.lease_ttl_s)):
             return
+        if not self._outcome_unknown:
+            # The write may be applied without an answer. A second try must not move the deadline of the first.
+            self._fencing.require_contact(self._contact_terms(start))
         try:
             made = self._store.swap(row, lease_rules.renewed(row, self._settings.lease_ttl_s))
         except (Conflict, OutcomeUnknown) as exc:
@@ -254,7 +254,7 @@ class Lease:
                 self._fencing.disarm()
             raise
         self._outcome_unknown = False
-        self._hold(made, self._acquiring_since)
+        self._hold(made, self._acquiring_since, start)
         self._acquiring_since = None
         self._due = self._clock.monotonic() + self._settings.lease_renew_s
         self._look_again()

@@ -39,6 +39,11 @@ def fence_at(start, ttl_s):
     return start + ttl_s * FENCE_SHARE
 
 
+def short_terms(settings):
+    """For a host with a fence agent: (seconds that its exclusive workloads may run after a contact with a majority, seconds after a renewal)."""
+    return settings.suspect_after_s + 1.0, settings.lease_renew_s + 2.0
+
+
 def renewed(row, ttl_s):
     """The HostRow with one more renewal. The first lease, and a new one after it expired, are written in the same way."""
     return replace(row, renewals=row.renewals + 1, lease_ttl_s=ttl_s, lease_expired=False)

@@ -9,6 +9,7 @@ after a playbook with --limit, and could then switch off the wrong machine.
 
 from __future__ import annotations
 
+import math
 from base64 import b64decode, b64encode
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -18,6 +19,7 @@ from typing import Any, NamedTuple
 from ..cluster.host_states import MEMBERS
 from ..errors import FenceError, RingfleetError
 from ..from_dict import FromDict
+from ..leases.lease_rules import short_terms
 from ..lib.notes import Notes
 from ..store.encryption import seal, spec_hash, unseal
 from ..store.host_values import HostValues
@@ -30,10 +32,13 @@ _TEST_S, _RETRY_S = 300.0, 30.0
 
 @dataclass(frozen=True)
 class SealedAgent(FromDict):
-    """The variable ringfleet_fence of a host. ``number``: its hash. ``text``: in base64."""
+    """The variable ringfleet_fence of a host. ``number``: its hash. ``text``: in base64.
+    ``contact_s``, ``renewal_s``: its lease_rules.short_terms, because settings may differ."""
 
     number: int = 0
     text: str = ''
+    contact_s: float = math.inf
+    renewal_s: float = math.inf
 
 
 class _Test(NamedTuple):
@@ -47,7 +52,9 @@ class Agents:
 
     def __init__(self, core: Any) -> None:
         self._core = core
-        self.number = int(spec_hash(core.key, core.fence)[:12], 16) if core.fence else 0
+        self._terms = short_terms(core.settings)
+        content = {'agent': core.fence, 'terms': self._terms}
+        self.number = int(spec_hash(core.key, content)[:12], 16) if core.fence else 0
         self._is_published = not self.number
         self._values = HostValues(core.store, _KEY, SealedAgent, lambda: [
             row.host for row in core.members.hosts() if row.host != core.host], self._number_of)
@@ -59,7 +66,8 @@ class Agents:
         core = self._core
         if not self._is_published:
             text = seal(core.key, _KEY % core.host, str(self.number), core.fence)
-            self._values.write(core.host, SealedAgent(self.number, b64encode(text).decode()))
+            self._values.write(
+                core.host, SealedAgent(self.number, b64encode(text).decode(), *self._terms))
             self._is_published = True
         for host, sealed in self._values.all().items():
             last, row = self._tests.get(host, _Test()), core.members.of(host)
@@ -78,10 +86,14 @@ class Agents:
 
     def of(self, host: str) -> Agent:
         """The agent of a host. :raises FenceError: it has none. Also raises as the store does."""
-        sealed = self._values.all().get(host)
+        return self._opened(host, self.published(host))
+
+    def published(self, host: str) -> SealedAgent:
+        """The same, still encrypted."""
+        sealed: SealedAgent | None = self._values.all().get(host)
         if sealed is None or sealed.number != self._number_of(host):
             raise FenceError('%s has no fence agent' % host)
-        return self._opened(host, sealed)
+        return sealed
 
     def results(self) -> Iterator[tuple[str, str]]:
         """(host, why the last test of its agent has failed or '')."""

@@ -3,9 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Switches off a host that is down, so that its exclusive workloads need not wait for its lease.
 
-    marked down -> entry in the ledger -> off -> status -> probe -> lease expired -> on
+    marked down -> entry in the ledger -> off -> status -> silence -> lease expired -> on
 
-The coordinator of the host takes these steps. If one fails, the lease runs out as usual.
+The coordinator of the host takes these steps. It repeats a step that the ring did not answer. If
+another one fails, it reports that, and the lease runs out as usual.
 """
 
 from __future__ import annotations
@@ -20,6 +21,7 @@ from typing import Any
 
 from ..cluster.host_states import DOWN, LEFT
 from ..cluster.standby_copies import copies_of
+from ..detector import liveness
 from ..errors import FenceError, StoreError
 from ..leases.lease_rules import has_lease
 from ..migration.planner import need_of
@@ -28,11 +30,13 @@ from ..scheduler.evacuate import Leaver, pinned
 from ..scheduler.rehearse import Rehearsal
 from ..store.values import change_value, value_at, value_in
 from .agents import Agents
-from .isolation import STOPPED_S
 from .ledger import KEY, Ledger
+from .silence import Silence
 
-_BUSY_S, _IDLE_S = 0.1, 1.0
+_BUSY_S, _RETRY_S, _IDLE_S = 0.1, 0.5, 1.0
 _AGAIN_S = 15.0
+# How long an attempt waits for the ring and the guards. By then the lease has almost run out.
+_PATIENCE_S = 20.0
 # A command without a clear answer may take effect for so long. Switch the host on until then.
 _LATE_S = 120.0
 # After this time, somebody may be repairing the machine.
@@ -42,14 +46,20 @@ _GIVE_UP_S = 600.0
 @dataclass
 class _Attempt:
     """``sent``: since when a command may be under way. ``row``: the HostRow before the host was
-    switched off, until its lease is dealt with. ``is_certain``: no command is under way. Times are
-    monotonic seconds."""
+    switched off, until its lease is dealt with. ``is_certain``: no command is under way.
+    ``is_sent``: the agent may have been called. Times are monotonic seconds."""
 
     began: float
     sent: float
     row: HostRow | None = None
     is_certain: bool = False
+    is_sent: bool = True
     due: float = 0.0
+
+
+def _is_same(current: HostRow, row: HostRow) -> bool:
+    # After a write without an answer, the store changes only the nonce.
+    return replace(current, nonce=row.nonce) == row
 
 
 class PowerFencing:
@@ -61,6 +71,9 @@ class PowerFencing:
         self._jobs = core.pool('power fencing', 4)
         self._attempts: dict[str, _Attempt] = {}
         self._has_resumed = False
+        self._silence = Silence(core, agents)
+        # Hosts that fell silent during a pause or their maintenance, probably on purpose.
+        self._spared: set[str] = set()
         # {host: when to consider it again}
         self._due: dict[str, float] = {}
         # {host that is down: when to check whether a failed coordinator has left it off}
@@ -89,14 +102,31 @@ class PowerFencing:
         for row in core.members.hosts():
             if row.state != DOWN:
                 self._failures.pop(row.host, None)
+            if row.host != core.host and self._agents.has(row.host):
+                # Without the ring, hosts must still be switched on.
+                with contextlib.suppress(StoreError):
+                    self._watch(row)
             attempt = self._attempts.get(row.host)
             if now >= attempt.due if attempt else self._is_due(row, now):
                 self._jobs.start('fence ' + row.host, partial(self._step, row.host))
-            is_mine = (row.state, row.coordinator) == (DOWN, core.host)
+            is_mine = (row.state, row.coordinator) == (DOWN, core.host) and (
+                row.host not in self._spared)
             may_be_off = is_mine and len(down) > 1 and self._agents.has(row.host)
             if may_be_off and now >= self._rescue_due.get(row.host, 0.0):
                 self._rescue_due[row.host] = now + _AGAIN_S
                 self._jobs.start('rescue ' + row.host, partial(self._rescue, row.host, down))
+
+    def _watch(self, row: HostRow) -> None:
+        core, judged = self._core, self._core.detector.judgement(row)
+        self._silence.watch(row)
+        if judged.alive:
+            self._spared.discard(row.host)
+        elif row.host not in self._spared and row.state != DOWN:
+            # The known pause may be outdated, but it saves a read in the usual case.
+            is_paused = judged.status == liveness.DOWN and core.config.known_pause.reason and (
+                core.config.pause().reason)
+            if is_paused or judged.status == liveness.IN_MAINTENANCE:
+                self._spared.add(row.host)
 
     def _rescue(self, host: str, down: Container[str]) -> None:
         """Switch a host on for a coordinator that has failed after switching it off.
@@ -123,49 +153,101 @@ class PowerFencing:
 
     def _is_candidate(self, row: HostRow) -> bool:
         core = self._core
-        if (row.state, row.coordinator) != (DOWN, core.host) or row.lease_expired:
+        is_mine = (row.state, row.coordinator) == (DOWN, core.host)
+        if not is_mine or row.lease_expired or row.host in self._spared:
             return False
         return has_lease(row) and self._agents.works(row.host) and not (
             core.detector.detector_suspended() or core.detector.judgement(row).alive)
 
     def _step(self, host: str) -> None:
-        attempt = self._attempts.get(host)
         # Other tasks report that the ring is out of reach. The next run tries again.
         with contextlib.suppress(StoreError):
-            if attempt is None:
-                self._begin(host)
-            elif self._core.clock.monotonic() >= attempt.due:
+            attempt = self._attempts.get(host) or self._begin(host)
+            if attempt is None or self._core.clock.monotonic() < attempt.due:
+                return
+            if attempt.row is None:
                 self._finish(host, attempt)
+                return
+            try:
+                (self._end_lease if attempt.is_sent else self._switch_off)(attempt.row, attempt)
+            except StoreError:
+                attempt.due = self._core.clock.monotonic() + _RETRY_S
+            except FenceError as exc:
+                attempt.row = None
+                self._fail(host, 'keeps its lease until that runs out', exc)
 
-    def _begin(self, host: str) -> None:
+    def _begin(self, host: str) -> _Attempt | None:
+        """Open the entry in the ledger. Returns None if the host stays on."""
         core = self._core
         row, began = core.store.read(HostRow, host), core.clock.monotonic()
+        self._silence.note(row)
         before = core.store.read(FleetRow, KEY)
-        after = value_in(before, Ledger).opened(host, row.generation, core.host, {
-            each.host for each in core.members.hosts() if each.state != LEFT})
-        if after is None or core.failover.not_armed_reason() or not self._would_help(host):
+        members = {each.host: each for each in core.members.hosts() if each.state != LEFT}
+        ledger = value_in(before, Ledger).pruned(members, {
+            name for name, each in members.items()
+            if core.detector.judgement(each).not_reporting}, core.clock.wall())
+        # Once for each failure, so that a broken cable causes no boot loop.
+        is_wanted = ledger.generations.get(host) != row.generation and (
+            not core.failover.not_armed_reason() and self._would_help(host))
+        reason = ledger.blocking_reason(host, core.host)
+        if is_wanted and reason:
+            self._fail(host, 'is not switched off', FenceError(reason))
+        if reason or not is_wanted:
             self._due[host] = began + _AGAIN_S
-            return
+            return None
+        self._failures.pop(host, None)
         # Before the write: if its answer is lost, the entry must be closed all the same.
-        attempt = self._attempts[host] = _Attempt(began, began, is_certain=True)
-        after = replace(after, began_at={**after.began_at, host: core.clock.wall()})
+        attempt = self._attempts[host] = _Attempt(began, began, row, is_certain=True, is_sent=False)
+        after = ledger.opened(host, row.generation, core.host, core.clock.wall())
         core.store.swap(before, FleetRow(KEY, json.dumps(after.to_dict())))
+        return attempt
+
+    def _switch_off(self, row: HostRow, attempt: _Attempt) -> None:
+        core, host = self._core, row.host
+        before = core.store.read(FleetRow, KEY)
+        if value_in(before, Ledger).open.get(host) != core.host:
+            # Begin again. This write keeps the one without an answer from being applied later.
+            core.store.swap(before, before or FleetRow(KEY))
+            del self._attempts[host]
+            return
+        agent = self._agents.of(host)
+        # The host may have returned while this one waited for the ring, or was frozen.
+        if not _is_same(core.store.read(HostRow, host), row):
+            attempt.row = None
+            return
+        if core.clock.monotonic() - attempt.began >= _PATIENCE_S:
+            raise FenceError('its failure could not be confirmed in time')
+        if not self._is_candidate(row):
+            # A timeout of the ring suspends the failure detector for some seconds.
+            attempt.due = core.clock.monotonic() + _RETRY_S
+            return
+        core.log.warning('switching %s off with %s', host, agent.name)
+        attempt.is_sent, attempt.is_certain = True, False
         try:
-            agent = self._agents.of(host)
-            # The host may have returned while this one waited for the ring, or was frozen.
-            if core.store.read(HostRow, host) != row or not self._is_candidate(row):
-                return
-            core.log.warning('switching %s off with %s', host, agent.name)
-            attempt.is_certain = False
             agent.switch_off()
-            if core.routes.ask(row).boot_id == row.boot_id:
-                raise FenceError('%s reports that it is off, but it answers' % agent.name,
-                                 'The agent may control another machine.')
-            attempt.due, attempt.is_certain, attempt.row = began + STOPPED_S, True, row
-            core.hurry('power fencing')
-        except FenceError as exc:
+        finally:
             attempt.began = attempt.sent = core.clock.monotonic()
-            self._fail(host, 'was not switched off, so its lease has to run out', exc)
+        attempt.is_certain = True
+        core.hurry('power fencing')
+
+    def _end_lease(self, row: HostRow, attempt: _Attempt) -> None:
+        core = self._core
+        # The ring may need that host for its quorum, so it must not stay off.
+        if core.clock.monotonic() - attempt.sent >= _PATIENCE_S:
+            if core.routes.ask(row).boot_id == row.boot_id:
+                raise FenceError('its agent reports that it is off, but it answers',
+                                 'The agent may control another machine.')
+            raise FenceError('the ring or a majority of the guards did not confirm its silence')
+        if not self._silence.has_stopped(row):
+            return
+        current = core.store.read(HostRow, row.host)
+        if _is_same(current, row):
+            # A write that timed out looks like a conflict, so the next step checks the result.
+            core.lease_watch.mark_expired(current, 'it was switched off by %s' % core.host)
+        else:
+            core.members.refresh()
+            attempt.row = None
+        core.hurry('failover', 'power fencing')
 
     def _would_help(self, host: str) -> bool:
         """Whether an exclusive workload of a host can start elsewhere. A power cut only harms
@@ -183,17 +265,11 @@ class PowerFencing:
         return any(each.target for each in departures)
 
     def _finish(self, host: str, attempt: _Attempt) -> None:
-        """End the lease of a host that is off, and switch the host on."""
-        core, row = self._core, attempt.row
-        attempt.row = None
-        if row is not None:
-            # The ring may need that host for its quorum, so go on without an answer.
-            with contextlib.suppress(StoreError):
-                core.lease_watch.mark_expired(row, 'it was switched off by %s' % core.host)
-                core.hurry('failover')
+        """Switch a host on, and close its entry."""
+        core = self._core
         age_s = core.clock.monotonic() - attempt.began
         attempt.due = core.clock.monotonic() + _AGAIN_S
-        if age_s < _GIVE_UP_S and core.members.of(host).state != LEFT:
+        if attempt.is_sent and age_s < _GIVE_UP_S and core.members.of(host).state != LEFT:
             try:
                 self._agents.of(host).switch_on()
             except FenceError as exc:

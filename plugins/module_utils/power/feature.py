@@ -10,7 +10,6 @@ from typing import Any
 from ..observability.prometheus import Gauge
 from .agents import Agents
 from .controller import PowerFencing
-from .isolation import Isolation
 
 _AGENTS_S = 5.0
 
@@ -21,8 +20,6 @@ def install(core: Any) -> None:
     fencing = PowerFencing(core, agents)
     core.loop.every(_AGENTS_S, 'fence agents', core.members.only(agents.run))
     core.loop.every(fencing.period_s, 'power fencing', core.members.only(fencing.run))
-    if core.fence:
-        core.loop.apart('isolation', Isolation(core).run)
     core.own_problems.watch(fencing.problems)
     core.own_problems.watch(lambda: [
         'cannot switch %s off, so check its ringfleet_fence: %s' % each

@@ -15,6 +15,8 @@ from dataclasses import dataclass, field, replace
 from ..from_dict import FromDict
 
 KEY = 'power fencing'
+# Longer than it takes to send a command, to wait for the agent, and for a late effect.
+_ABANDONED_S = 300.0
 
 
 @dataclass(frozen=True)
@@ -27,16 +29,21 @@ class Ledger(FromDict):
     generations: dict[str, int] = field(default_factory=dict)
     began_at: dict[str, int] = field(default_factory=dict)
 
-    def opened(self, host: str, generation: int, by: str, members: Container[str]) -> Ledger | None:
-        """The ledger in which ``by`` may switch a host off, or None if it may not.
+    def blocking_reason(self, host: str, by: str) -> str:
+        """Why ``by`` may not switch a host off, or ''."""
+        return next(('%s may still be switching %s off' % (self.open[each], each)
+                     for each in (host, by) if each in self.open), '')
 
-        A host is switched off once for each failure, so that a broken cable causes no boot loop.
-        """
-        still = {each: other for each, other in self.open.items() if other in members}
-        if host in still or by in still or self.generations.get(host) == generation:
-            return None
-        return replace(self, open={**still, host: by},
-                       generations={**self.generations, host: generation})
+    def opened(self, host: str, generation: int, by: str, now: int) -> Ledger:
+        """The ledger in which ``by`` may switch a host off."""
+        return Ledger({**self.open, host: by}, {**self.generations, host: generation},
+                      {**self.began_at, host: now})
+
+    def pruned(self, members: Container[str], silent: Container[str], now: int) -> Ledger:
+        """The ledger without the entries that their hosts will not close."""
+        return replace(self, open={
+            host: by for host, by in self.open.items()
+            if by in members and (by not in silent or self.age_s(host, now) < _ABANDONED_S)})
 
     def age_s(self, host: str, now: int) -> float:
         """Seconds from the last attempt on a host until the wall-clock millisecond ``now``."""

@@ -5,7 +5,11 @@
 
 from __future__ import annotations
 
+from itertools import product
+
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import OutcomeUnknown, StoreUnavailable
+from ansible_collections.ringfleet.core.plugins.module_utils.power.controller import PowerFencing
 from simulator.fake_power import FAILS, IGNORES, LIES, PASSWORD, PowerSwitch
 from simulator.fixtures import standby
 from simulator.fixtures.exclusive import CheckedFleet, cut_off, power_off, power_on, reconnect
@@ -156,3 +160,64 @@ def test_a_coordinator_that_returns_much_later_does_not_switch_it_on():
     power_on(coordinator)
     fleet.run(40)
     assert switch.switched == []
+
+
+@pytest.mark.parametrize("applied", [False, True])
+@pytest.mark.parametrize(("method", "number"), [*product(("swap", "_cas"), (1, 2)), *product(("read",), (1, 6, 7, 8, 9))])
+def test_one_timeout_of_the_ring_cancels_nothing(monkeypatch, method, number, applied):
+    step, calls = PowerFencing._step, []
+
+    def step_with_timeout(self, host):
+        store = fleet[self._core.host].store
+        real = getattr(store, method)
+
+        def call(*args):
+            calls.append(args)
+            result = real(*args) if applied or len(calls) != number else None
+            if len(calls) == number:
+                raise (OutcomeUnknown if method == "_cas" else StoreUnavailable)("The ring did not answer")
+            return result
+
+        with monkeypatch.context() as patch:
+            patch.setattr(store, method, call)
+            step(self, host)
+
+    monkeypatch.setattr(PowerFencing, "_step", step_with_timeout)
+    fleet, switch = with_switch(CheckedFleet())
+    isolate(fleet)
+    fleet.run_until(lambda: fleet.running() in (["h2"], ["h3"]), 15)
+    assert commands(switch) == [("off", "h1"), ("on", "h1")] and len(calls) >= number
+
+
+@pytest.mark.parametrize("seconds", [10, 60])
+def test_a_host_that_was_shut_down_during_a_pause_stays_off(seconds):
+    fleet, switch = with_switch(paused(), power_on)
+    power_off(fleet["h1"])
+    fleet.run(seconds)
+    fleet["h2"].call("fleet.pause", reason="")
+    fleet.run(45)
+    assert switch.switched == [] and fleet.running() in (["h2"], ["h3"])
+
+
+def test_a_host_that_overstays_its_maintenance_stays_off():
+    fleet, switch = with_switch(CheckedFleet(), power_on)
+    fleet["h1"].call("maintenance.start", for_s=15)
+    fleet.run(1)
+    power_off(fleet["h1"])
+    fleet.run(60)
+    assert switch.switched == []
+
+
+@pytest.mark.parametrize("seconds", [40, 300])
+def test_the_entry_of_a_dead_coordinator_is_reported_and_expires(seconds):
+    fleet, switch, coordinator = off_and_its_coordinator_too()
+    power_on(fleet["h1"])
+    fleet["h1"].alone, fleet["h1"].gossips = False, True
+    fleet.run(seconds)
+    assert fleet.settled("h1")
+    switch.switched.clear()
+    isolate(fleet)
+    fleet.run(15)
+    texts = str([host.watcher.own_problems.texts() for host in fleet.hosts.values()])
+    is_reported = f"{coordinator.name} may still be switching h1 off" in texts
+    assert (is_reported, ("off", "h1") in commands(switch)) == (seconds == 40, seconds == 300)

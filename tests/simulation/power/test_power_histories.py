@@ -6,8 +6,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.leases.lease import Lease
-from ansible_collections.ringfleet.core.plugins.module_utils.power import controller
+from ansible_collections.ringfleet.core.plugins.module_utils.leases.fencing import Fencing
+from ansible_collections.ringfleet.core.plugins.module_utils.power import silence
 from ansible_collections.ringfleet.core.plugins.module_utils.power.agent import Agent
 from ansible_collections.ringfleet.core.plugins.module_utils.power.ledger import Ledger
 from simulator.seeded.run import simulate
@@ -23,11 +23,18 @@ def test_the_rules_hold():
 
 @pytest.mark.extended
 @pytest.mark.parametrize(("damage", "text"), [
-    ((Lease, "cut_short", lambda self: None), "as expired while"),
-    ((controller, "STOPPED_S", 0.0), "as expired while"),
-    ((Ledger, "opened", lambda self, host, generation, by, members: Ledger({**self.open, host: by})), "switch each other off"),
+    ((Fencing, "require_contact", lambda self, terms: None), "as expired while"),
+    ((silence.Silence, "has_stopped", lambda self, row: True), "as expired while"),
+    ((Ledger, "blocking_reason", lambda self, host, by: ""), "switch each other off"),
     ((Agent, "switch_on", lambda self: None), "is off"),
 ], ids=["trust in the agent", "no time for the guard", "no ledger", "left off"])
 def test_broken_code_is_found(monkeypatch, damage, text):
     monkeypatch.setattr(*damage)
     assert any(text in each for each in problems(range(1, 80)))
+
+
+def test_an_exception_without_a_traceback_is_reported(monkeypatch):
+    with monkeypatch.context() as patch:
+        patch.setattr("sys.tracebacklimit", 0, raising=False)
+        patch.setattr("simulator.seeded.power_history.PowerHistory.run", lambda self: {}["h9"])
+        assert "KeyError: 'h9'" in next(problems([1]))

@@ -98,7 +98,7 @@ class SeededHost(SimulatedHost):
         chance = self.fleet.chance
         return replace(
             super().outside(replace(settings, data_grace_s=GRACE_S)), engine=HostEngine(self), transfer=HostTransfer(self),
-            pool=lambda name, size: HostJobs(self, size), engine_events=HostEvents(self), probe=self._probe, post=HostGuardFiles(self), log=Log(self),
+            pool=lambda name, size: HostJobs(self, size), engine_events=HostEvents(self), post=HostGuardFiles(self), log=Log(self),
             lock=lambda: VirtualLock(self.fleet.tasks), new_id=lambda clock: '%012x-%012x' % (clock.wall(), chance.getrandbits(48)))
 
     def wake(self):
@@ -195,12 +195,12 @@ class SeededHost(SimulatedHost):
             freeze()
             self.sleep(0.0)
 
-    def _probe(self, address, _port):
+    def probe(self, address, port):
         fleet = self.fleet
         there = fleet.by_address[address]
         self.sleep(self.slow * 0.001)
         if there.alive and not there.frozen and fleet.links.both(PROBE, self.name, there.name):
-            return Probe(0.5 * self.slow, there.name, there.boot_id, notice=there.guard.files.notice())
+            return Probe(0.5 * self.slow, there.name, there.boot_id, **there.guard.answer(self))
         self.sleep(TIMEOUT_S)
         return Probe(error='no answer')
 

@@ -65,7 +65,7 @@ def test_the_guard_answers_with_the_notice_reports_to_systemd_and_ends_on_sigter
     post.give(Orders(guard.boot_id(), 7, {}))
     post.publish({'turn': 3})
     assert service.run(ask) == 0
-    assert (answers, post.receipt().sequence) == ([{'host': 'h1', 'boot_id': guard.boot_id(), 'notice': {'turn': 3}}], 7)
+    assert (answers, post.receipt().sequence) == ([{'host': 'h1', 'boot_id': guard.boot_id(), 'notice': {'turn': 3}, 'silent': {}}], 7)
     assert [systemd.recv(64), systemd.recv(64)] == [b'READY=1', b'WATCHDOG=1']
 
 
@@ -94,7 +94,7 @@ def test_a_peer_that_is_gone_or_does_not_read_keeps_no_other_peer_waiting(monkey
     closed.close()
     peers, lines = [gone, slow, good], iter([b'first\n', b'x' * (16 << 20), b'third\n'])
     with deaf, reader:
-        guard.serve(SimpleNamespace(accept=lambda: (peers.pop(0), None)), lambda: next(lines), lambda: not peers)
+        guard.serve(SimpleNamespace(accept=lambda: (peers.pop(0), None)), lambda _peer: next(lines), lambda: not peers)
         assert reader.recv(64) == b'third\n'
 
 

@@ -178,13 +178,6 @@ def test_promises_only_move_the_deadline_of_a_held_lease_forward(host):
     assert (host.deadlines, host.lease.fence_in_s()) == ({'db': now + 25}, 25)
 
 
-def test_a_lease_that_is_cut_short_is_invalid_until_the_next_renewal(leased):
-    leased.lease.cut_short()
-    assert (leased.lease.valid(), leased.deadlines) == (False, {'db': leased.clock.boottime()})
-    leased.run(2)
-    assert leased.lease.valid()
-
-
 @pytest.mark.parametrize(('is_armed', 'renewals'), [(True, 2), (False, 1)])
 def test_a_host_that_cannot_give_orders_lets_its_lease_run_out_and_asks_for_no_promises(leased, is_armed, renewals):
     if not is_armed:
