@@ -10,7 +10,7 @@ from typing import Any
 from simulator.fake_power import ACTS_LATE, BEHAVIOURS, LIES, WORKS, PowerSwitch
 from simulator.invariants.final_state import unsettled
 from simulator.invariants.safety import Violation
-from simulator.seeded.ring import CHANNELS
+from simulator.seeded.ring import CHANNELS, DATA, GOSSIP
 from simulator.seeded.scenario import KINDS, Container, Event, Scenario
 
 ROUNDS, SETTLE_S = 3, 300
@@ -55,15 +55,25 @@ class PowerHistory:
         host = switch.switched[-1][0] if switch.switched and chance.random() < 0.6 else chance.choice(sorted(fleet.hosts))
         minority = {host, *chance.sample(sorted(fleet.hosts), len(fleet.hosts) // 2 - 1)}
         links = [(channel, one, other) for channel in CHANNELS for one in fleet.hosts for other in fleet.hosts if (one in minority) != (other in minority)]
-        # Nothing protects a frozen host whose agent lies (docs/power-fencing.md).
-        what, value = chance.choice([("cut", links)] * 3 + [("loss", "old")] + [("freeze host", None)] * (switch.behaviour != LIES))
+        what, value = chance.choice([("cut", links)] * 4 + [("loss", "old"), ("freeze host", None)])
         event = Event(0, what, host, seconds=chance.uniform(3, 20), value=value)
+        if what == "cut" and chance.random() < 0.5:
+            self._stagger(links)
+        if chance.random() < 0.2:
+            self._faults.do(Event(0, "freeze watcher", host, seconds=event.seconds))
         self._faults.do(event)
-        if switch.behaviour != LIES and chance.random() < 0.3:
+        if chance.random() < 0.3:
             self._faults.do(Event(0, "crash", chance.choice(sorted(fleet.hosts)), seconds=2, value=chance.randint(1, 40)))
         self._pass(int(event.seconds) + 1)
         self._faults.heal()
         self._pass(chance.randint(10, 25))
+
+    def _stagger(self, links: list[tuple[str, str, str]]) -> None:
+        """Cut some of the links early: first those of the ring, or those of one host after the other."""
+        chance = self._fleet.chance
+        for names in chance.sample([{DATA, GOSSIP}, *({host} for host in self._fleet.hosts)], 3):
+            self._faults.do(Event(0, "cut", "", seconds=60, value=[link for link in links if names & set(link)]))
+            self._pass(chance.randint(0, 4))
 
     def _pass(self, seconds: int) -> None:
         for _second in range(seconds):
