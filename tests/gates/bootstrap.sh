@@ -36,7 +36,7 @@ find_python() {
 }
 
 missing=""
-for pair in git:git rsync:rsync debootstrap:debootstrap ssh-keygen:openssh-client java:openjdk-17-jdk-headless mvn:maven \
+for pair in git:git rsync:rsync mmdebstrap:mmdebstrap ssh-keygen:openssh-client java:openjdk-17-jdk-headless mvn:maven \
     chromium-headless-shell:chromium-headless-shell mkfs.xfs:xfsprogs fence_dummy:fence-agents \
     nft:nftables conntrack:conntrack wg:wireguard-tools wireguard-go:wireguard-go; do
     command -v "${pair%%:*}" > /dev/null || missing="$missing ${pair#*:}"

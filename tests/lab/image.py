@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Builds the base image of the hosts: Debian with Docker and the requirements from the README.
 
-It is based on `debian:12` from a registry, or on debootstrap if no registry answers. Docker and .cache/lab cache it by the hash of its recipe."""
+It is based on `debian:12` from a registry, or on mmdebstrap if no registry answers. Docker and .cache/lab cache it by the hash of its recipe."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ import shutil
 import subprocess
 
 from .engine import ensure as ensure_engine, install
-from .shell import CACHE, LAB_CACHE, digest, lock, run, say, succeeds
+from .shell import LAB_CACHE, digest, lock, run, say, succeeds
 
 FILES = pathlib.Path(__file__).parent / "files"
 SUITE, NEWER_SUITE = "bookworm", "trixie"
@@ -95,15 +95,14 @@ def _pull(version: str) -> bool:
 
 def debootstrap(suite: str, names: tuple[str, ...], rootfs: pathlib.Path, *unwanted: str) -> None:
     """Build a root file system with these packages, and store it as a tar file without the paths ``unwanted``."""
-    if not shutil.which("debootstrap"):
-        install("debootstrap")
-    say(f"debootstrap {suite} with {len(names)} packages (about a minute)")
-    debs = CACHE / f"debs-{suite}"
-    debs.mkdir(parents=True, exist_ok=True)
+    if not shutil.which("mmdebstrap"):
+        install("mmdebstrap")
+    say(f"mmdebstrap {suite} with {len(names)} packages (about a minute)")
     tree = rootfs.with_suffix("")
     LAB_CACHE.mkdir(parents=True, exist_ok=True)
     shutil.rmtree(tree, ignore_errors=True)
-    run("debootstrap", "--variant=minbase", f"--cache-dir={debs}", f"--include={','.join(names)}", suite, str(tree))
+    # It mounts /dev and /sys into the tree. In a namespace of its own, no mount outlives an interruption.
+    run("unshare", "--mount", "mmdebstrap", "--mode=root", "--variant=minbase", "--dpkgopt=force-unsafe-io", f"--include={','.join(names)}", suite, str(tree))
     partial = rootfs.with_suffix(".partial")
     run("tar", "-C", str(tree), "--exclude=./var/cache/apt/archives/*.deb", "--exclude=./var/lib/apt/lists/*",
         *(f"--exclude=./{path}" for path in unwanted), "-cf", str(partial), ".")
