@@ -115,7 +115,7 @@ def _tell() -> None:
     written, began = rows(second), time.monotonic()
     say(f"Cut the power of {second}:")
     print(f"$ docker kill {second}", flush=True)
-    run("docker", "kill", second)
+    hosts.kill(second)
     witness = next(name for name in names if name != second)
     _watch(witness, began)
     print(f"The database runs on {runs_on()} with the last copy of its data, and has written row {rows(runs_on())}. "

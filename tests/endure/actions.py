@@ -6,13 +6,11 @@
 from __future__ import annotations
 
 import random
-import subprocess
 import time
 from collections.abc import Callable
-from pathlib import Path
 
 from integration.fleet import Fleet, Host, sh
-from lab import databases
+from lab import databases, hosts
 
 from endure.database import BOUND, OPTIONS, Database, Lost
 
@@ -91,7 +89,7 @@ def cut_power(fleet: Fleet, found: list[Database], chance: random.Random) -> str
     for each in there:
         fleet.until(lambda each=each: _copied_at(fleet, each), f"a copy of {each.name}", 300)
     copied = {each.name: _copied_at(fleet, each) for each in there}
-    _kill(fleet, host)
+    hosts.kill(host.name)
     others = [each for each in fleet.hosts if each is not host]
     missing = {}
     try:
@@ -105,19 +103,6 @@ def cut_power(fleet: Fleet, found: list[Database], chance: random.Random) -> str
         if missing[each.name]:
             _find(fleet, host, each, missing[each.name])
     return f"cut the power of {host.name}: " + ", ".join(f"{name} lacks {len(rows)} rows, which {host.name} has" for name, rows in missing.items())
-
-
-def _kill(fleet: Fleet, host: Host) -> None:
-    ident = sh("docker", "inspect", "-f", "{{.Id}}", host.name).strip()
-
-    def ended() -> bool:
-        # With the first version of control groups, a database that is paused for a copy would survive.
-        for state in Path("/sys/fs/cgroup/freezer/docker", ident).glob("**/freezer.state"):
-            state.write_text("THAWED", encoding="ascii")
-        return sh("docker", "inspect", "-f", "{{.State.Running}}", ident).strip() == "false"
-
-    with subprocess.Popen(["docker", "kill", ident], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL):
-        fleet.until(ended, f"the end of {host.name}")
 
 
 def delete_volumes(fleet: Fleet, found: list[Database], chance: random.Random) -> str:

@@ -14,7 +14,7 @@ from contextlib import closing, contextmanager
 
 import docker
 import requests
-from lab import inventory, preloaded
+from lab import hosts as lab_hosts, inventory, preloaded
 
 from integration.relay import Relay
 
@@ -199,7 +199,7 @@ class Fleet:
     @contextmanager
     def without(self, lost):
         """Cut the power of a Host. At the end, start it and wait until it is back."""
-        sh('docker', 'kill', lost.name)
+        lab_hosts.kill(lost.name)
         try:
             yield
         finally:

@@ -8,7 +8,9 @@ All names start with rflab-; down() removes everything with such a name, includi
 from __future__ import annotations
 
 import concurrent.futures
+import contextlib
 import os
+import pathlib
 import re
 import subprocess
 import zlib
@@ -89,10 +91,24 @@ def _up(count: int, web_on: str) -> list[str]:
     return [name(number) for number in numbers]
 
 
+def kill(*hosts: str) -> None:
+    """Cut the power of those hosts that run."""
+    idents = run("docker", "inspect", "-f", "{{if .State.Running}}{{.Id}}{{end}}", *hosts).split()
+    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+        killing = pool.submit(lambda: idents and run("docker", "kill", *idents))
+        while concurrent.futures.wait([killing], 1).not_done:
+            # With cgroup v1, a paused container does not die before it is thawed, and neither does its host.
+            with contextlib.suppress(OSError):
+                for state in (each for ident in idents for each in pathlib.Path("/sys/fs/cgroup/freezer/docker", ident).glob("**/freezer.state")):
+                    state.write_text("THAWED", encoding="ascii")
+        killing.result()
+
+
 def down() -> None:
     """Remove all hosts with their volumes, and the network."""
     hosts = existing() + [POWER_SWITCH] * succeeds("docker", "container", "inspect", POWER_SWITCH)
     if hosts:
+        kill(*hosts)
         run("docker", "rm", "-f", "-v", *hosts)
     if succeeds("docker", "network", "inspect", NETWORK):
         run("docker", "network", "rm", NETWORK)
