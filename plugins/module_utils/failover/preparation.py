@@ -23,6 +23,7 @@ from ..workloads import networks
 PREPARE = 'failover.prepare'
 # Containers that no move has taken over are removed after this time at the latest.
 KEPT_S = 60.0
+_LATE_S = 180.0
 
 
 class Preparation:
@@ -32,9 +33,11 @@ class Preparation:
         self._core = core
         self._jobs = core.pool('preparation', 2)
         # A slow registry must not delay the creation or the removal of containers.
-        self._pulls = core.pool('early pulls', 2)
+        self._pulls = core.pool('early pulls', 1)
         # {workload: (its host, when its preparation was requested)}
         self._asked = Notes()
+        # {workload: until when Docker may carry out a creation that has got no answer}
+        self._late_until = dict.fromkeys(core.prepared.names(), core.clock.monotonic() + _LATE_S)
 
     @method(PREPARE)
     def prepare(self, host: str, moves: list) -> dict[str, Any]:  # type: ignore[type-arg]
@@ -48,7 +51,13 @@ class Preparation:
         """Start the removal of containers that are not needed, also after a restart."""
         for name in self._core.prepared.names():
             if not self._is_needed(name):
-                self._start(self._jobs, name, partial(self._core.prepared.discard, name))
+                self._start(self._jobs, name, partial(self._discard, name))
+
+    def _discard(self, name: str) -> None:
+        core = self._core
+        core.prepared.discard(name, core.clock.monotonic() >= self._late_until.get(name, 0.0))
+        if name not in core.prepared.names():
+            core.look_again()
 
     def _is_needed(self, name: str) -> bool:
         core, (host, since) = self._core, self._asked.get(name, ('', 0.0))
@@ -70,32 +79,39 @@ class Preparation:
     def _prepare(self, host: str, name: str, move: str) -> None:
         core = self._core
         # A move that claims the row after this read waits for the lock before it is admitted.
-        with core.prepared.lock:
+        with core.prepared.lock(name):
             row = core.store.read(WorkloadRow, name) if self._is_needed(name) else None
             if row is None or row.owner != host or row.move or name in core.prepared.names():
                 return
             if row.exclusive:
                 core.lease.require()
             spec = kept(core.store, core.key, name, row.spec_hash)
-            if self._has_images(spec) and move and not row.exclusive and self._can_create(spec):
+            if self._has_images(name, spec) and move and self._can_create(spec, row):
                 self._create(spec, row, move)
 
-    def _has_images(self, spec: Spec) -> bool:
+    def _has_images(self, workload: str, spec: Spec) -> bool:
         """Whether all images are here under their names. Starts to pull the missing ones."""
         engine, is_complete = self._core.engine, True
         for name, image in spec.images.items():
             ref = images.ref_of(engine, name, image.id, image.layers)
             is_complete = is_complete and ref == name
-            if not ref and self._core.free_disk() > image.size + self._core.settings.disk_reserve:
-                self._start(self._pulls, name,
-                            partial(images.fetch, engine, '', image.digest, image.layers))
+            if not ref and self._core.settings.prefetch_s:
+                self._start(self._pulls, name, partial(self._pull, workload, image))
         return is_complete
 
-    def _can_create(self, spec: Spec) -> bool:
+    def _pull(self, workload: str, image: images.ImageIdentity) -> None:
+        core = self._core
+        # The admission of the move asks for the size of the image once more.
+        has_room = core.free_disk() >= 2 * image.size + core.settings.disk_reserve
+        if has_room and self._is_needed(workload):
+            images.fetch(core.engine, '', image.digest, image.layers)
+
+    def _can_create(self, spec: Spec, row: WorkloadRow) -> bool:
         core, request = self._core, spec.request
         if request['data'] or request['volumes'] or any(map(_has_volume, spec.configs)):
             return False
-        if not set(request['external_networks']) <= set(core.engine.networks()):
+        lasting = set(core.engine.networks()) - core.prepared.networks()
+        if row.exclusive or not lasting.issuperset(request['external_networks']):
             return False
         taken = {each.name for one in core.workloads.list() for each in (one, *one.containers)}
         return (taken.isdisjoint(each['name'] for each in (request, *request['containers']))
@@ -107,7 +123,9 @@ class Preparation:
         core.prepared.expect(failover_plan(spec, row, None, None, id=move), new)
         # The move adds the files. Copying some into a container would create its bind mounts.
         bare = [dict(each, copied='') for each in request['containers']]
+        self._late_until[row.name] = core.clock.monotonic() + _LATE_S
         core.workloads.create(dict(request, files='', containers=bare), move)
+        del self._late_until[row.name]
         core.log.info('prepared %s, because %s is quiet', row.name, row.owner)
 
 

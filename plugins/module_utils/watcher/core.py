@@ -90,7 +90,7 @@ class Core:
 
     def __init__(self, outside, wake):
         self.settings, self.host = outside.settings, outside.settings.host
-        self.prepared = PreparedContainers(outside.engine, outside.host_files, outside.lock())
+        self.prepared = PreparedContainers(outside.engine, outside.host_files, outside.lock)
         self.key, self.clock, self.engine, self.cgroups = outside.key, outside.clock, WithoutPrepared(outside.engine, self.prepared), outside.cgroups
         self.transfer, self.pool, self.engine_events, self.me = outside.transfer, outside.pool, outside.engine_events, outside.me
         self.free_disk, self.probe, self.post, self.log, self.lock = outside.free_disk, outside.probe, outside.post, outside.log, outside.lock

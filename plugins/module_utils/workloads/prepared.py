@@ -10,25 +10,31 @@ them. Otherwise it could adopt them, or find that their names are ambiguous.
 from __future__ import annotations
 
 import contextlib
+from collections.abc import Callable
 from typing import Any
 
 from ..engine.interface import Summary
 from ..errors import NoSuchContainer
 from ..files.record import Record, RecordFiles
 from ..model import MovePlan
-from ..names import LABEL_MOVE
+from ..names import LABEL_MOVE, has_leftover_name, leftover_name
 
 
 class PreparedContainers:
     """Those of one host. Methods raise as the engine and the records do.
 
-    ``lock``: hold it from the decision to create containers until they exist.
+    :param new_lock: returns a new lock.
     """
 
-    def __init__(self, engine: Any, records: RecordFiles, lock: Any) -> None:
+    def __init__(self, engine: Any, records: RecordFiles, new_lock: Callable[[], Any]) -> None:
         self._engine = engine
         self._record = Record(records, 'prepared-containers')
-        self.lock = lock
+        self._new_lock = new_lock
+        self._locks: dict[str, Any] = {}
+
+    def lock(self, name: str) -> Any:
+        """To be held from the decision to create the containers of a workload until they exist."""
+        return self._locks.setdefault(name, self._new_lock())
 
     def names(self) -> list[str]:
         """The workloads for which there may be containers."""
@@ -43,28 +49,41 @@ class PreparedContainers:
         """The values of their label LABEL_MOVE."""
         return {each['move'] for each in self._record.entries().values()}
 
+    def networks(self) -> set[str]:
+        """The networks that a false alarm would remove."""
+        return {name for each in self._record.entries().values() for name in each['networks']}
+
     def hand_over(self, plan: MovePlan) -> None:
         """Leave the containers of a workload to a move. Remove them if they are for another one."""
-        with self.lock:
+        with self.lock(plan.name):
             entry = self._record.entries().get(plan.name)
             if entry and (entry['move'], entry['version']) == (plan.id, _version(plan)):
                 self._record.drop(plan.name)
         self.discard(plan.name)
 
-    def discard(self, name: str) -> None:
-        """Remove what was prepared for a workload. A container that a person has started stays."""
-        with self.lock:
+    def discard(self, name: str, is_final: bool = True) -> None:
+        """Remove what was prepared for a workload. Containers that a person has started become a
+        leftover copy, which the garbage collector stops.
+
+        :param is_final: false while Docker may still carry out a creation.
+        """
+        with self.lock(name):
             entry = self._record.entries().get(name)
             if entry is None:
                 return
-            for each in self._engine.matching(LABEL_MOVE, entry['move']):
-                if each.state == 'created':
-                    with contextlib.suppress(NoSuchContainer):
+            found = self._engine.matching(LABEL_MOVE, entry['move'])
+            started = min((each.id for each in found if each.state != 'created'), default='')
+            for each in found:
+                with contextlib.suppress(NoSuchContainer):
+                    if each.state == 'created':
                         self._engine.remove(each.id)
+                    elif not has_leftover_name(each.name, started):
+                        self._engine.rename(each.id, leftover_name(each.name, started))
             used = {network for each in self._engine.containers() for network in each.networks}
             for network in sorted(set(entry['networks']) - used):
                 self._engine.remove_network(network)
-            self._record.drop(name)
+            if is_final or started:
+                self._record.drop(name)
 
 
 class WithoutPrepared:
@@ -89,8 +108,7 @@ class WithoutPrepared:
         # Containers may be created or discarded while the engine answers.
         before, found = self._prepared.moves(), ask(*arguments)
         moves = before | self._prepared.moves()
-        return [each for each in found
-                if each.state != 'created' or each.labels.get(LABEL_MOVE) not in moves]
+        return [each for each in found if each.labels.get(LABEL_MOVE) not in moves]
 
 
 def _version(plan: MovePlan) -> list[str]:

@@ -5,7 +5,10 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineUnavailable
 from simulator.fake_images import image_of
 from simulator.fixtures import project
 from simulator.fixtures.host_down import assert_no_open_moves, die, fleet_of, runs
@@ -91,13 +94,46 @@ def test_a_prune_during_the_silence_does_not_stop_the_failover(fleet):
     assert runs(fleet, "web") and fleet.row("shop").owner in OTHERS
 
 
-def test_a_container_that_a_person_has_started_is_not_removed(fleet):
+def test_a_container_that_a_person_has_started_is_stopped_and_kept(fleet):
     host, ident, _state = prepare(fleet)["web"]
     fleet[host].engine.start(ident)
     fleet["h1"].alive = True
     fleet.run(5)
-    assert containers(fleet) == {"web": (host, ident, "running")}
-    assert "not ours: web" in fleet[host].watcher.loop.message
+    assert containers(fleet) == {f"web.leftover-{ident[:12]}": (host, ident, "exited")}
+    assert runs(fleet, "web", "h1")
+
+
+def test_a_container_that_docker_creates_after_a_time_out_is_removed(fleet, monkeypatch):
+    late = []
+
+    def time_out(create, *arguments):
+        late.append(partial(create, *arguments))
+        raise EngineUnavailable("timed out")
+
+    for host in map(fleet.hosts.get, OTHERS):
+        monkeypatch.setattr(host.engine, "create", partial(time_out, host.engine.create))
+    die(fleet, "h1")
+    fleet.run(3.5)
+    fleet["h1"].alive = True
+    fleet.run(20)
+    next(each for each in late if each.args[0]["name"] == "web")()
+    fleet.run(3)
+    assert containers(fleet) == {}
+
+
+@pytest.mark.parametrize(("prefetch_s", "disk", "pulls"), [(3600, 10 << 30, True), (0, 10 << 30, False), (3600, 1, False)])
+def test_a_missing_image_is_pulled_if_images_may_be_copied_ahead(fleet, monkeypatch, prefetch_s, disk, pulls):
+    pulled, target = [], fleet["h2"]
+    fleet["h1"].engine.add_image(dict(image_of("blog:1"), RepoDigests=["blog@sha256:1"]))
+    fleet["h1"].engine.run("blog", "blog:1", {"ringfleet.managed": "true"})
+    target.settings, target.disk = {"prefetch_s": prefetch_s}, disk
+    target.boot()
+    fleet.run(15)
+    monkeypatch.setattr(target.engine, "pull", pulled.append)
+    die(fleet, "h1")
+    fleet.run(1)
+    target.watcher.peer_api.call("failover.prepare", host="h1", moves=[["blog", "move"]])
+    assert pulled == ["blog@sha256:1"] * pulls
 
 
 def test_a_late_request_does_not_touch_the_copy_of_the_move(fleet):
