@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Measures what ringfleet costs on a quiet host, and its watcher with 30 managed containers. Aims: 3 % of a core and 600 MB in all."""
+"""Measures what ringfleet costs on a quiet host, and its watcher with 30 managed containers. Aims: 2 % of a core and 380 MB in all."""
 
 from __future__ import annotations
 
@@ -26,4 +26,4 @@ def run(hosts: list[str]) -> list[str]:
     rows = {**quiet, "a quiet host in all": total, f"watcher, {COUNT} containers": busy[SERVICES[1]]}
     return [f"{'':<28}{'memory':>10}{'peak':>10}{'core':>9}",
             *(f"{name:<28}{seen['rss']:>7.1f} MB{seen['peak']:>7.1f} MB{seen['share']:>8.2%}" for name, seen in rows.items()),
-            "aims: 600 MB and 3 % of a core for a quiet host"]
+            "aims: 380 MB and 2 % of a core for a quiet host"]

@@ -18,7 +18,7 @@ from .connection import DaemonInfo, check_not_stopped, connect
 from .containerd import Containerd, disk_of
 from .create_request import HARMLESS_WARNINGS, with_endpoints
 from .interface import LIFE, STATE, Engine, Event, summary_of, without_helpers
-from .layer import ns_of, own_changes, timed_on_disk
+from .layer import folder_of, ns_of, own_changes, timed_on_disk
 from .pauses import Pauses
 from .tar_files import dated, joined
 
@@ -32,7 +32,7 @@ except ImportError:  # pragma: no cover - the watcher's environment always has i
 _TIMEOUT_S = 60
 # For calls that block the watcher's loop. Must be shorter than systemd's watchdog timeout, or a hanging engine gets the watcher killed.
 _LOOP_TIMEOUT_S = 15
-# Number of changed files whose modification time is read. Each costs one request.
+# Number of changed files whose modification time is read. Each may cost a request.
 _TIMED_FILES = 50
 _DIRECTORY = 1 << 31
 # The processes of the container wait meanwhile.
@@ -135,24 +135,26 @@ class DockerEngine(Engine):
 
     def changes(self, ref):
         with _translated():
-            inspected = self._client.inspect_container(ref)
+            inspected = self.inspect(ref)
             found = own_changes(self._client.diff(ref) or [], inspected)
-            timed = [self._timed(inspected['Id'], each) for each in found[:_TIMED_FILES]]
+            timed = [self._timed(inspected, each) for each in found[:_TIMED_FILES]]
         return [each for each in timed if each is not None] + found[_TIMED_FILES:]
 
-    def _timed(self, ident, change):
+    def _timed(self, inspected, change):
         """The change with the modification time of its file, or None for a directory."""
         if change.kind == 'deleted':
             return change
+        if folder_of(inspected):
+            return timed_on_disk(inspected, change)
         # HEAD, since the SDK's get_archive also opens the file's content, and the container stays locked until that is read.
-        client = self._client
+        client, ident = self._client, inspected['Id']
         answer = client.head('%s/v%s/containers/%s/archive' % (client.base_url, client.api_version, ident), params={'path': change.path},
                              timeout=_LOOP_TIMEOUT_S)
         if answer.status_code == 404:
             # Removed since the diff.
             return change
         if not answer.ok:
-            return timed_on_disk(self.inspect(ident), change)
+            return timed_on_disk(inspected, change)
         stat = json.loads(base64.b64decode(answer.headers['X-Docker-Container-Path-Stat']))
         return None if stat['mode'] & _DIRECTORY else replace(change, modified_ns=ns_of(stat['mtime']))
 

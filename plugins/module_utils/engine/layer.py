@@ -50,6 +50,12 @@ def own_changes(diff, inspected):
     return sorted(found, key=lambda each: (not each.path.startswith(_SECRETS), _ORDER.index(each.kind), each.path))
 
 
+def folder_of(inspected):
+    """The folder of this host with the writable layer of a container, or ''."""
+    layer = ((inspected.get('GraphDriver') or {}).get('Data') or {}).get('UpperDir', '')
+    return layer if os.path.isdir(layer) else ''
+
+
 def timed_on_disk(inspected, change):
     """The Change with the modification time that its file has in the writable layer, or None for a directory.
 
@@ -57,8 +63,8 @@ def timed_on_disk(inspected, change):
 
     :raises EngineError: the layer is not a folder of this host.
     """
-    layer = ((inspected.get('GraphDriver') or {}).get('Data') or {}).get('UpperDir', '')
-    if not os.path.isdir(layer):
+    layer = folder_of(inspected)
+    if not layer:
         raise EngineError('Docker refuses "docker cp" for container %s' % inspected['Name'].lstrip('/'), 'Upgrade Docker.')
     try:
         found = os.lstat(layer + change.path)

@@ -155,7 +155,7 @@ class Workloads:
         """The creation requests of inspected containers, in the order of their start."""
         names = {each['Id']: each['Name'] for each in self._engine.networks().values()}
         names.update((each['Id'], name_of(each)) for each in containers)
-        return [request_of(each, self.used_images.known(each), names) for level in start_order.levels(containers) for each in level]
+        return [request_of(each, self.used_images.remembered(each), names) for level in start_order.levels(containers) for each in level]
 
     def images(self, containers):
         """{name: ImageIdentity} of the images of inspected containers. Raises as UsedImages.identities does."""
