@@ -114,8 +114,8 @@ class Preparation:
         if row.exclusive or not lasting.issuperset(request['external_networks']):
             return False
         taken = {each.name for one in core.workloads.list() for each in (one, *one.containers)}
-        return (taken.isdisjoint(each['name'] for each in (request, *request['containers']))
-                and not core.workloads.conflicts(request))
+        names = {each['name'] for each in (request, *request['containers'])}
+        return taken.isdisjoint(names) and not core.workloads.conflicts(request)
 
     def _create(self, spec: Spec, row: WorkloadRow, move: str) -> None:
         core, request = self._core, spec.request

@@ -10,6 +10,7 @@ from __future__ import annotations
 import threading
 from dataclasses import dataclass
 
+from ..failover.prepared_containers import PreparedContainers, WithoutPrepared
 from ..hints.exchange import Hints
 from ..hints.store import HintingStore
 from ..lib.ids import new_id
@@ -20,7 +21,6 @@ from ..observability.prometheus import Metrics
 from ..rpc.registry import Registry
 from ..store.instrumented import InstrumentedStore
 from ..version import VERSION
-from ..workloads.prepared import PreparedContainers, WithoutPrepared
 from ..workloads.workloads import Workloads
 from .loop import Loop
 
@@ -82,6 +82,7 @@ class Core:
     | tunnel | tunnel/ | lets applications see the addresses of clients that asked another host |
     | scheduler, decisions, migrations | migration/ | target hosts, recorded decisions, open moves |
     | images, standby, replicas, failover, pending, drain, balance, compose | the folder of that name | |
+    | early_plans, prepared | failover/ | plans and containers for the failover of a quiet host |
     | fence_agents | power/ | the programs that switch hosts off |
     | page, logs | status/ | the page about the whole fleet, and the logs of its workloads |
 

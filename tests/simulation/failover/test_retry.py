@@ -8,6 +8,7 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import StoreUnavailable
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.request import MoveRequest, send
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.request import next_id
+from ansible_collections.ringfleet.core.plugins.module_utils.rpc.peers import is_move
 from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore
 from simulator.fake_images import image_of
 from simulator.fixtures.exclusive import adopted, power_off, power_on
@@ -88,7 +89,7 @@ def test_an_exclusive_container_that_fails_after_the_commit_goes_to_another_host
     fleet.run(20 + offset_s)
     power_off(fleet['h1'])
     fleet.run_until(lambda: fleet.settled('h3'), 200)
-    assert len(fleet.tables.moves) <= 3
+    assert sum(map(is_move, fleet.tables.moves)) <= 3
 
 
 @pytest.fixture
@@ -157,8 +158,8 @@ def test_a_request_that_was_never_indexed_delays_no_failover(fleet):
     for host in fleet.hosts.values():
         host.engine.refuses_start.add('web')
     die(fleet, 'h1')
-    fleet.run_until(lambda: fleet.tables.moves and not fleet.row('web').move)
-    (first,) = fleet.tables.moves
+    fleet.run_until(lambda: any(map(is_move, fleet.tables.moves)) and not fleet.row('web').move)
+    (first,) = filter(is_move, fleet.tables.moves)
     fleet.run_until(lambda: fleet.tables.moves[first].source_step == 'aborted')
     # As if the answer of a write had been lost, and the write was applied after the end of the move.
     client = MemoryStore(fleet.tables)

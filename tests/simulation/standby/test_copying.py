@@ -122,6 +122,8 @@ def test_a_backup_that_fails_in_the_middle_of_a_copy_keeps_the_last_complete_one
     fleet.run(30)
     fleet['h3'].engine.refuses_start.add('db')
     power_off(fleet['h1'])
+    # A coordinator that has just booted waits up to ten minutes for the lost host.
+    fleet.run(300)
     owner = fail_over(fleet)
     assert (owner.name, read(owner), owner.host_files.content[log]) == ('h2', 'row 2', 'row 2')
 

@@ -47,5 +47,6 @@ def create_copy(parts: Any, arriving: ArrivingData, plan: MovePlan, row: Workloa
     local.record_places(plan.name, instance, data_in(request), workloads.inspect(instance), lineage)
     # From here on, the recorded places show a disk that is mounted.
     arriving.folders.check(plan.id)
-    local.ancestry.record(plan.name, lineage or instance, seals_of(parts, plan) if has_history else ())
+    seals = seals_of(parts, plan) if has_history else ()
+    local.ancestry.record(plan.name, lineage or instance, seals)
     return instance

@@ -13,6 +13,7 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.config import ClusterConfig
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_copies import StandbyCopies, StandbyCopy, change_copies
 from ansible_collections.ringfleet.core.plugins.module_utils.failover.controller import FailoverController
+from ansible_collections.ringfleet.core.plugins.module_utils.failover.early_plans import EarlyPlans
 from ansible_collections.ringfleet.core.plugins.module_utils.failover.pending import PendingWorkloads
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.planner import RECEIVE
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.request import move_request
@@ -61,7 +62,7 @@ class Core:
         self.hurried, self.jobs, self.decided, self.sent, self.told = [], [], [], [], []
         self.members = SimpleNamespace(hosts=lambda: self.store.scan(HostRow), refresh=lambda: self.store.scan(HostRow), maintenance_left_s=lambda _row: 0)
         self.detector = SimpleNamespace(losses=lambda: self.losses, judgement=self._judgement, suspects=lambda: self.suspects, backups=dict,
-                                        silent_s=lambda _host: 0.0)
+                                        silent_s=lambda _host: 0.0, may_claim=lambda _row: True)
         self.heartbeats = SimpleNamespace(heartbeat_of=lambda host: SimpleNamespace(version=self.versions.get(host, '9.0.0')))
         self.scheduler = SimpleNamespace(weights=Weights, moving=lambda *_args: 'moving', views=self._views, reports=lambda _host: self.reports)
         self.refusals = SimpleNamespace(all=lambda: SimpleNamespace(against=lambda _name, _backups: dict(self.refused)))
@@ -73,7 +74,7 @@ class Core:
         self.lease_watch = SimpleNamespace(runs_out_s=lambda _row: 25.0)
         for name in ('h1', 'h2', 'h3', 'h4'):
             self.store.change(HostRow, name, state='normal')
-        self.pending, self.failover = PendingWorkloads(self), FailoverController(self)
+        self.pending, self.failover, self.early_plans = PendingWorkloads(self), FailoverController(self), EarlyPlans(self)
 
     def _judgement(self, row):
         silent, since_s = self.silent.get(row.host, ((), None))

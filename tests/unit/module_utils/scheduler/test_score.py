@@ -129,7 +129,7 @@ def guarded():
     stop = threading.Event()
     with socket.create_server(('127.0.0.1', 0)) as listener:
         listener.settimeout(0.05)
-        thread = threading.Thread(target=guard.serve, args=(listener, lambda: guard.answer('h2', 'boot', {'turn': 7}), stop.is_set))
+        thread = threading.Thread(target=guard.serve, args=(listener, lambda _peer: guard.answer('h2', 'boot', {'turn': 7}, {}), stop.is_set))
         thread.start()
         yield listener.getsockname()[1]
         stop.set()
@@ -155,7 +155,7 @@ def test_a_route_time_leaves_out_the_wait_for_the_cpu(guarded, monkeypatch):
 
 def test_a_guard_answers_without_a_request(guarded):
     with socket.create_connection(('127.0.0.1', guarded)) as conn:
-        assert json.loads(conn.makefile().readline()) == {'host': 'h2', 'boot_id': 'boot', 'notice': {'turn': 7}}
+        assert json.loads(conn.makefile().readline()) == {'host': 'h2', 'boot_id': 'boot', 'notice': {'turn': 7}, 'silent': {}}
     assert probe('127.0.0.1', guarded).host == 'h2'
 
 
