@@ -67,7 +67,6 @@ def test_a_workload_that_cannot_be_inspected_is_reported(fleet, monkeypatch):
 
     with monkeypatch.context() as patch:
         patch.setattr(fleet['h1'].engine, 'changes', too_slow)
-        fleet['h1'].engine.add_image(image_of('web:1'))
         fleet['h1'].engine.run('web', 'web:1', {**MANAGED, 'com.docker.compose.project': 'web'})
         fleet.run(70)
         assert 'workload web cannot be inspected' in str(fleet['h2'].call('fleet.status'))
