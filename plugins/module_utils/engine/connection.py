@@ -9,8 +9,10 @@ import os
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import Any
+from urllib.parse import quote, urlencode
 
-from ..errors import EngineUnavailable
+from ..errors import EngineError, EngineUnavailable, NoSuchContainer
+from . import reader
 
 try:
     import docker
@@ -65,6 +67,26 @@ def connect(url: str, timeout_s: float | None) -> Any:
     # Otherwise each request looks for a password in ~/.netrc.
     client.trust_env = False
     return client
+
+
+def query(client: Any, path: str, missing: type[EngineError] = NoSuchContainer,
+          **parameters: str) -> Any:
+    """The answer to a GET request. Raises as reader.get or the SDK does.
+
+    On a Unix socket this bypasses the SDK, which needs several times the CPU time.
+    """
+    if '//' in path:
+        # Docker would redirect a request with an empty name to the list of all objects.
+        raise missing('Docker has no %s' % path)
+    path = '/v%s%s?%s' % (client.api_version, quote(path, '/:'), urlencode(parameters))
+    socket_path = getattr(client.get_adapter(client.base_url), 'socket_path', '')
+    if socket_path:
+        return reader.get(socket_path, path, missing, client.timeout)
+    answer = client.get(client.base_url + path, timeout=client.timeout)
+    if not answer.ok:
+        kind = docker.errors.NotFound if answer.status_code == 404 else docker.errors.APIError
+        raise kind(answer.reason, answer, answer.text.strip())
+    return answer.json()
 
 
 class DaemonInfo:

@@ -14,12 +14,13 @@ from ..devices.shared import present
 from ..errors import EngineError, EngineUnavailable, NoSuchContainer, NoSuchImage, NoSuchNetwork, NoSuchVolume
 from ..lib.shared_call import SharedCall
 from ..names import LABEL_HELPER, LABEL_MOVE
-from .connection import DaemonInfo, check_not_stopped, connect
+from .connection import DaemonInfo, check_not_stopped, connect, query
 from .containerd import Containerd, disk_of
 from .create_request import HARMLESS_WARNINGS, with_endpoints
 from .interface import LIFE, STATE, Engine, Event, summary_of, without_helpers
 from .layer import folder_of, ns_of, own_changes, timed_on_disk
 from .pauses import Pauses
+from .reader import REMEDY
 from .tar_files import dated, joined
 
 try:
@@ -38,7 +39,6 @@ _DIRECTORY = 1 << 31
 # The processes of the container wait meanwhile.
 _UNPAUSE_S = 5
 _CHUNK = 1 << 21
-_REMEDY = 'Run "systemctl status docker" and "journalctl -u docker" to find the cause.'
 
 
 @contextlib.contextmanager
@@ -51,7 +51,7 @@ def _translated(missing=NoSuchContainer):
     except docker.errors.APIError as exc:
         raise EngineError('Docker refused: %s' % (exc.explanation or exc)) from exc
     except (docker.errors.DockerException, requests.exceptions.RequestException, OSError) as exc:
-        raise EngineUnavailable('The Docker engine cannot be reached: %s' % exc, _REMEDY) from exc
+        raise EngineUnavailable('The Docker engine cannot be reached: %s' % exc, REMEDY) from exc
 
 
 def log_of(raw):
@@ -112,7 +112,7 @@ class DockerEngine(Engine):
 
     def _list(self, **filters):
         with _translated():
-            found = self._loop_client.containers(all=True, filters=filters)
+            found = query(self._loop_client, '/containers/json', all='1', filters=json.dumps({key: [each] for key, each in filters.items()}))
         return [summary_of(each) for each in found]
 
     def inspect(self, ref):
@@ -121,7 +121,7 @@ class DockerEngine(Engine):
             # Docker may not answer before the container continues.
             return paused
         with _translated():
-            found = self._loop_client.inspect_container(ref)
+            found = query(self._loop_client, '/containers/%s/json' % ref.lstrip('/'))
             if not found.get('LogPath') and found['HostConfig'].get('LogConfig', {}).get('Type') == 'json-file':
                 # Docker tells the path only after the first start.
                 found['LogPath'] = '%s/containers/%s/%s-json.log' % (self._daemon.read()[1]['DockerRootDir'], found['Id'], found['Id'])
@@ -154,7 +154,7 @@ class DockerEngine(Engine):
             # Removed since the diff.
             return change
         if not answer.ok:
-            return timed_on_disk(inspected, change)
+            raise EngineError('Docker refuses "docker cp" for container %s' % inspected['Name'].lstrip('/'), 'Upgrade Docker.')
         stat = json.loads(base64.b64decode(answer.headers['X-Docker-Container-Path-Stat']))
         return None if stat['mode'] & _DIRECTORY else replace(change, modified_ns=ns_of(stat['mtime']))
 
@@ -238,7 +238,7 @@ class DockerEngine(Engine):
 
     def networks(self):
         with _translated():
-            return {each['Name']: each for each in self._loop_client.networks()}
+            return {each['Name']: each for each in query(self._loop_client, '/networks')}
 
     def create_network(self, request):
         with _translated(NoSuchNetwork):
@@ -267,7 +267,7 @@ class DockerEngine(Engine):
 
     def image(self, ref):
         with _translated(NoSuchImage):
-            return self._containerd.without_local_digests(self._loop_client.inspect_image(ref))
+            return self._containerd.without_local_digests(query(self._loop_client, '/images/%s/json' % ref, NoSuchImage))
 
     def pull(self, reference):
         repository, _at, digest = reference.partition('@')

@@ -11,7 +11,6 @@ import stat
 from dataclasses import replace
 from datetime import datetime
 
-from ..errors import EngineError
 from ..names import LABEL_PROJECT
 from .create_request import labels_of
 from .interface import Change
@@ -60,14 +59,10 @@ def timed_on_disk(inspected, change):
     """The Change with the modification time that its file has in the writable layer, or None for a directory.
 
     Some versions of Docker refuse "docker cp" for every container that mounts /var/run/docker.sock (moby/moby#52653).
-
-    :raises EngineError: the layer is not a folder of this host.
+    The layer must be a folder of this host.
     """
-    layer = folder_of(inspected)
-    if not layer:
-        raise EngineError('Docker refuses "docker cp" for container %s' % inspected['Name'].lstrip('/'), 'Upgrade Docker.')
     try:
-        found = os.lstat(layer + change.path)
+        found = os.lstat(folder_of(inspected) + change.path)
     except (FileNotFoundError, NotADirectoryError):
         # Removed since the diff.
         return change

@@ -4,6 +4,7 @@
 """Reads from the Docker engine with the standard library alone, on hosts where nothing of ringfleet is installed."""
 from __future__ import annotations
 
+import contextlib
 import http.client
 import json
 import socket
@@ -15,19 +16,39 @@ from .containerd import Containerd
 from .interface import summary_of
 
 _TIMEOUT_S = 60
+REMEDY = 'Run "systemctl status docker" and "journalctl -u docker" to find the cause.'
 
 
 class _Connection(http.client.HTTPConnection):
     """A connection to a Unix socket."""
 
-    def __init__(self, path):
-        super().__init__('localhost', timeout=_TIMEOUT_S)
+    def __init__(self, path, timeout_s):
+        super().__init__('localhost', timeout=timeout_s)
         self._path = path
 
     def connect(self):
         self.sock = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM)
         self.sock.settimeout(self.timeout)
         self.sock.connect(self._path)
+
+
+def get(socket_path, path, missing, timeout_s=_TIMEOUT_S):
+    """The engine's answer to a GET request. :param missing: the error for the status 404. :raises EngineError, EngineUnavailable: other failures."""
+    connection = _Connection(socket_path, timeout_s)
+    try:
+        connection.request('GET', path)
+        answer = connection.getresponse()
+        text = answer.read().decode('utf-8', 'replace')
+        if answer.status == 200:
+            return json.loads(text)
+    except (OSError, ValueError, http.client.HTTPException) as exc:
+        raise EngineUnavailable('The Docker engine cannot be reached at %s: %s' % (socket_path, exc), REMEDY) from exc
+    finally:
+        connection.close()
+    # A proxy in front of the engine answers with plain text.
+    with contextlib.suppress(ValueError, LookupError, TypeError):
+        text = json.loads(text)['message']
+    raise missing(text.strip()) if answer.status == 404 else EngineError('Docker refused: %s' % text.strip())
 
 
 class EngineReader:
@@ -41,18 +62,7 @@ class EngineReader:
         self._containerd = Containerd()
 
     def _get(self, path, missing=NoSuchContainer):
-        connection = _Connection(self._path)
-        try:
-            connection.request('GET', path)
-            answer = connection.getresponse()
-            text = answer.read().decode('utf-8')
-        except (OSError, http.client.HTTPException) as exc:
-            raise EngineUnavailable('The Docker engine cannot be reached at %s: %s' % (self._path, exc), 'Run "systemctl status docker".') from exc
-        finally:
-            connection.close()
-        if answer.status != 200:
-            raise (missing if answer.status == 404 else EngineError)('Docker refused: %s' % text.strip())
-        return json.loads(text)
+        return get(self._path, path, missing)
 
     def containers(self):
         """Summaries of all containers, running or not."""
