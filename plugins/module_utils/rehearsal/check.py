@@ -4,7 +4,6 @@
 """Finds out why this host could not start a workload whose host has failed. Changes nothing."""
 from __future__ import annotations
 
-from dataclasses import replace
 from typing import Any
 
 from ..cluster.spec_store import kept
@@ -13,8 +12,7 @@ from ..errors import EngineUnavailable, RingfleetError, StoreError
 from ..migration.admission import Reservations, leftover_copies, reasons_against
 from ..migration.request import failover_plan
 from ..workloads.data import bound_to_host
-from ..workloads.workloads import Workloads
-from .remembering import RememberingEngine
+from .remembering import remembering
 
 
 class Specs:
@@ -45,11 +43,9 @@ class Check:
     """
 
     def __init__(self, core: Any, specs: Specs) -> None:
-        engine = RememberingEngine(core.engine)
         self._specs = specs
         self._copies: dict[str, StandbyCopies] | None = None
-        self._parts = replace(core.move_context, engine=engine, workloads=Workloads(
-            engine, core.records, None, core.clock, core.host))
+        self._parts = remembering(core)
         self._reservations = Reservations(self._parts)
 
     def reasons(self, row: Any, has_copy: bool) -> list[str] | None:

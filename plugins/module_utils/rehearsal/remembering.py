@@ -5,9 +5,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 from typing import Any
 
 from ..errors import EngineError
+from ..workloads.workloads import Workloads
 
 _QUESTIONS = frozenset(('about', 'containers', 'image', 'inspect', 'matching', 'networks',
                         'volume'))
@@ -39,3 +41,10 @@ class RememberingEngine:
         if error is not None:
             raise error
         return answer
+
+
+def remembering(core: Any) -> Any:
+    """The migration.context.Context of a watcher.core.Core, with a new RememberingEngine."""
+    engine = RememberingEngine(core.engine)
+    return replace(core.move_context, engine=engine,
+                   workloads=Workloads(engine, core.records, None, core.clock, core.host))

@@ -207,10 +207,13 @@ class Replicas:
             hosts = self.hosts()
             traffic = {name: progress.traffic(self._as_seen_here(name, found), hosts)
                        for name, found in self.active().items() if found.version}
-            if traffic != core.shared_networks.traffic:
+            before = core.shared_networks.traffic
+            if traffic != before:
                 core.mesh.spread(traffic)
-                core.shared_networks.traffic = traffic
-                core.hurry('shared networks')
+                kept = {name: each for name, each in traffic.items()
+                        if name in before or not _is_scaled_from_one(self.sets.known[name])}
+                core.shared_networks.spread(
+                    traffic, bool(kept != before or hosts.silent or core.migrations.open))
 
     def _as_seen_here(self, name: str, found: ReplicaSet) -> ReplicaSet:
         own, each = found.replicas.get(self._core.host), self._applications.get(name)
@@ -266,3 +269,8 @@ class Replicas:
                         name, found, hosts):
                     yield 'application %s: %s' % (
                         name, progress.describe(name, found, hosts)['message'])
+
+
+def _is_scaled_from_one(found: ReplicaSet) -> bool:
+    """Whether all replicas but a healthy one have yet to start."""
+    return [each.state for each in found.replicas.values() if each.state != PLANNED] == [HEALTHY]

@@ -25,7 +25,7 @@ from .replica_set import ReplicaSet
 _KEY = 'replicas of %s'
 # Announce a write for this long. By then, every host has reread the set anyway.
 _ANNOUNCED_S = 120.0
-# A row that was read within this time is probably still the same.
+# A row that was read or written within this time is probably still the same.
 _RECENT_S = 0.5
 
 
@@ -44,7 +44,7 @@ class Sets:
         self._announce = announce
         self._is_here = is_here
         self._written = Notes()
-        # {application: (when its row was read, the row)}
+        # {application: (when its row was read or written, the row)}
         self._rows = Notes()
         self.known: dict[str, ReplicaSet] = {}
 
@@ -81,7 +81,8 @@ class Sets:
             return None
         after = replace(after, revision=before.revision + 1)
         self._rows.drop(name)
-        self._store.swap(row, FleetRow(_KEY % name, json.dumps(after.to_dict())))
+        row = self._store.swap(row, FleetRow(_KEY % name, json.dumps(after.to_dict())))
+        self._rows.put(name, (self._clock.monotonic(), row))
         self._written.put(name, (after.revision, self._clock.monotonic()))
         self._note(name, after)
         # Until there are replicas, other hosts have nothing to do.

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..cluster.spec_store import Spec, keep, spec_of
+from ..cluster.spec_store import Spec, keep
 from ..engine.create_request import name_of
 from ..engine.labels import is_exclusive
 from ..errors import ScaleRefused
@@ -45,10 +45,7 @@ def store(core: Any, workload: Any, revision: int) -> Spec:
     row = core.reconciler.view.rows.get(workload.name)
     # The last inspection would not show a writable layer that has grown, or a new network.
     containers = workload.inspected(core.engine)
-    reasons = pinned(core.workloads, workload, containers)
-    if reasons:
-        raise ScaleRefused('cannot run on other hosts: %s' % '; '.join(reasons))
-    spec = spec_of(core.workloads, core.key, workload, containers)
+    spec = _spec_of(core, workload, containers)
     check(spec)
     stopped = {name_of(each) for each in containers
                if row and name_of(each) in row.stopped and each['State']['Status'] not in UP}
@@ -59,3 +56,18 @@ def store(core: Any, workload: Any, revision: int) -> Spec:
     keep(core.store, core.key, application_of(workload.name), stored)
     core.workloads.files.share(request)
     return stored
+
+
+def _spec_of(core: Any, workload: Any, containers: list[dict[str, Any]]) -> Spec:
+    """The specification without its digest. Docker's slow answers are awaited together."""
+    spec = Spec({}, '', {})
+
+    def describe() -> None:
+        reasons = pinned(core.workloads, workload, containers)
+        if reasons:
+            raise ScaleRefused('cannot run on other hosts: %s' % '; '.join(reasons))
+        spec.request.update(core.workloads.request(workload, containers))
+
+    core.for_each(lambda call: call(),
+                  [describe, lambda: spec.images.update(core.workloads.images(containers))])
+    return spec

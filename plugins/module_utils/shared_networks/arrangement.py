@@ -97,7 +97,8 @@ class Arrangement:
         before = self._applied.get(key)
         if before != rules:
             # Finding the flows is slow, because the kernel searches those of all namespaces.
-            is_same = before is not None and before.redirects == rules.redirects
+            is_same = before is not None and before.redirects == rules.redirects and (
+                before.serving <= rules.serving)
             # A tunnel may be created again, and then needs its routes.
             has_routes = before is not None and before.ip == rules.ip and not rules.tunnel
             self._apply(key[1], replace(rules, redirects='' if is_same else rules.redirects,

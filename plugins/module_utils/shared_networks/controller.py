@@ -38,6 +38,8 @@ _CLOSED_S = 15.0
 _START_S = 15.0
 # For this time after the start of a replica, helpers that no request needs are left as they are.
 _POSTPONED_S = 3.0
+# New replicas get this time to start, before the helpers learn that their application has replicas.
+_PAUSE_S = 1.0
 # An application that has not failed over after this time waits for its data. Connections then fail.
 _FAILOVER_S = 60.0
 
@@ -61,7 +63,7 @@ class SharedNetworks:
         # {container that is about to stop: until when it takes no new connections}
         self._closed: dict[str, float] = {}
         self._starting: set[str] = set()
-        self._postponed_until = 0.0
+        self._postponed_until = self._paused_until = 0.0
         self._view: Any = None
         self._seen: tuple[Any, ...] = ()
         self._due = 0.0
@@ -88,10 +90,18 @@ class SharedNetworks:
         """Which of its neighbours an application would lose on this host. Arguments as above."""
         return cut_off(application, source, self._core.tunnel.blocked(), self._books.others())
 
+    def spread(self, traffic: Mapping[str, Traffic], is_urgent: bool) -> None:
+        """Set ``traffic``. :param is_urgent: false if it redirects no connection."""
+        self._paused_until = 0.0 if is_urgent else self._core.clock.monotonic() + _PAUSE_S
+        self.traffic = traffic
+        self._core.hurry('shared networks')
+
     def run(self) -> None:
         """Do what has to be done after a change. Raises as the store and the engine do."""
         core, now = self._core, self._core.clock.monotonic()
-        if core.reconciler.last_run_at is None or core.engine_watch.silent_s() or self._starting:
+        if core.reconciler.last_run_at is None or core.engine_watch.silent_s():
+            return
+        if self._starting or now < self._paused_until:
             return
         # The view is a new one whenever workloads or containers have changed.
         view, seen = core.reconciler.view, ([row.address for row in core.members.hosts()], {

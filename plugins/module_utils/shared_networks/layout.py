@@ -69,7 +69,8 @@ class Layout:
         rules = partial(
             way.ambassador, self.fleet_range, patient=endpoint.application in self.moving,
             down=[book.host_number for host, book in self.books.items()
-                  if host in ended and book.host_number >= 0], keeps_open=traffic is not None)
+                  if host in ended and book.host_number >= 0], keeps_open=traffic is not None,
+            serving=frozenset(replicas.values()))
         targets = list(replicas.values()) if traffic else self._owner(wanted)
         # Clients find the replica of this host by themselves.
         others = [address for host, address in replicas.items() if host != self.host]

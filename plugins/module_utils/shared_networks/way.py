@@ -67,7 +67,8 @@ class Rules:
     ``tunnel``: the number of the tunnel that ends in it, 0 for none. ``ip``, ``bridge``, ``nft``:
     input for ``ip -batch``, ``bridge -batch`` and ``nft -f``. Each can be applied again.
     ``redirects``: the rule that flows of datagrams and unanswered connections have to follow, or
-    ''. ``ended``: networks to which they end open connections.
+    ''. ``ended``: networks to which they end open connections. ``serving``: the replicas to which
+    flows may lead. They need not follow as long as none of these is withdrawn.
     """
 
     tunnel: int = 0
@@ -76,6 +77,7 @@ class Rules:
     nft: str = ''
     redirects: str = ''
     ended: tuple[str, ...] = ()
+    serving: frozenset[str] = frozenset()
 
 
 def gateway(fleet_range: IPv4Network, network: str, host: int, others: Iterable[str],
@@ -120,7 +122,8 @@ _END = '''chain end {
 
 
 def ambassador(fleet_range: IPv4Network, targets: Sequence[str], fixed: str, own: str, *,
-               patient: bool, down: Iterable[int] = (), keeps_open: bool = False) -> Rules:
+               patient: bool, down: Iterable[int] = (), keeps_open: bool = False,
+               serving: frozenset[str] = frozenset()) -> Rules:
     """Sends on what comes to an ambassador.
 
     :param targets: addresses that get the connections in turn. Without any, the connections wait.
@@ -129,7 +132,7 @@ def ambassador(fleet_range: IPv4Network, targets: Sequence[str], fixed: str, own
     :param own: the ambassador's address on its network.
     :param patient: whether to drop refusals of the container, so that clients try again.
     :param down: the numbers of the hosts whose open connections end.
-    :param keeps_open: whether those to other former targets go on.
+    :param keeps_open: whether those to other former targets go on. :param serving: see Rules.
     """
     verdict = 'dnat to %s' % in_turn(targets) if targets else HOLD
     ended = tuple('%s/%d' % (fleet_range[each << _BITS], 32 - _BITS) for each in sorted(down))
@@ -142,8 +145,10 @@ def ambassador(fleet_range: IPv4Network, targets: Sequence[str], fixed: str, own
     ip = 'route replace %s dev eth0\n%s\n' % (fleet_range, _NO_FIXED)
     if fixed:
         ip += 'address replace %s/32 dev eth0 label %s\n' % (fixed, _FIXED)
-    rule = 'ip daddr { %s } %s' % (', '.join(filter(None, (own, fixed))), verdict)
-    return Rules(ip=ip, redirects=rule, ended=ended, nft=_NFT % '''%schain send_on {
+    match = 'ip daddr { %s }' % ', '.join(filter(None, (own, fixed)))
+    rule = '%s %s' % (match, verdict)
+    return Rules(ip=ip, redirects=match if serving else rule, ended=ended, serving=serving,
+                 nft=_NFT % '''%schain send_on {
     type nat hook prerouting priority -100;
     %s;
   }''' % (chains, rule))

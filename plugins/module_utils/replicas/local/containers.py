@@ -20,6 +20,7 @@ from ...migration.admission import Reservations, reasons_against
 from ...migration.request import plan_from
 from ...model import GIVEN_UP, RUNNING, Placement, WorkloadRow
 from ...names import LABEL_MOVE, UP, application_of, replica_name
+from ...rehearsal.remembering import remembering
 from ...workloads import layers
 from ...workloads.file_versions import is_below
 from ...workloads.mounts import mounted_paths
@@ -71,14 +72,13 @@ class Containers:
 
         :param source: another host with a replica, or ''. :raises ScaleRefused: it cannot run here.
         """
-        core, spec, present = self._core, self.spec(version), self.find()
-        own = [present] if present and present.name == self.replica_name else []
+        core, spec, parts = self._core, self.spec(version), remembering(self._core)
+        own = [each for each in parts.workloads.list() if each.name == self.replica_name]
         used = {port for workload in own for each in core.workloads.container_requests(
             core.workloads.inspect(workload.id)) for port in ports_of(each)}
         plan = plan_from(spec, WorkloadRow(self._name), None, id='', source=source,
                          target=core.host, running=True)
         plan = replace(plan, ports=tuple(each for each in plan.ports if each not in used))
-        parts = core.move_context
         reasons = reasons_against(parts, Reservations(parts), plan, spec.request, own)
         if reasons:
             raise ScaleRefused('; '.join(reasons))

@@ -75,8 +75,11 @@ def convert(core: Any, sets: Sets, workload: Any, replica: Replica,
     if not row.spec_hash and name not in core.reconciler.view.pinned:
         # It has just got its name back. Until its specification is stored, it cannot fail over.
         return
-    found = sets.change(name, lambda now: replace(single, revision=now.revision)
-                        if stays_single(now) else now)
+    found = sets.known[name]
+    # The first write of a new set checks whether it is still the same.
+    if stays_single(found) or found.replicas:
+        found = sets.change(name, lambda now: replace(single, revision=now.revision)
+                            if stays_single(now) else now)
     # A lock is released by the present name of the workload.
     if stays_single(found) or lock_of(row, core.clock.wall()) and core.host not in found.replicas:
         return
@@ -87,12 +90,15 @@ def convert(core: Any, sets: Sets, workload: Any, replica: Replica,
                        containers=ids_of(workload))
 
         def deployed(now: ReplicaSet) -> ReplicaSet:
+            if not found.replicas and now != found:
+                return now
             after = rollout.deployed(now, core.host, made, label)
             # This host coordinates a new set, and one write starts the other replicas sooner. They
             # get a later revision, so that they are the first to leave.
             return after if now.replicas else place(replace(after, revision=now.revision + 1), spec)
 
-        sets.change(name, deployed)
+        if sets.change(name, deployed).replicas.get(core.host, Replica()).version != spec.digest:
+            return
     core.workloads.replicated.add(name)
     core.look_again()
 
