@@ -8,9 +8,10 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ansible_collections.ringfleet.core.plugins.module_utils.model import WorkloadRow
+from ansible_collections.ringfleet.core.plugins.module_utils.replicas import versions
 from simulator.fake_images import image_of
 from simulator.fixtures.exclusive import power_off, power_on
-from simulator.fixtures.replicas import fleet_with_replicas, healthy, rows, settle
+from simulator.fixtures.replicas import fleet_with_replicas, healthy, rows, set_of, settle
 
 
 def test_the_last_replica_does_not_return_as_a_duplicate():
@@ -43,3 +44,16 @@ def test_a_replica_gets_its_row_back_if_its_host_returns_just_after_the_release(
     fleet["h1"].store.swap(row, replace(row, owner="", instance=""))
     fleet["h2"].watcher.look_again()
     fleet.run_until(lambda: len(rows(fleet)) == 3, 10)
+
+
+def test_a_scale_that_is_taken_back_during_the_inspection_makes_no_replica(monkeypatch):
+    fleet, store = fleet_with_replicas(label=""), versions.store
+
+    def slowly(*arguments):
+        fleet["h2"].call("replicas.scale", name="shop", replicas="1")
+        return store(*arguments)
+
+    monkeypatch.setattr(versions, "store", slowly)
+    fleet["h1"].call("replicas.scale", name="shop", replicas="3")
+    settle(fleet)
+    assert set_of(fleet).revision == 2 and list(healthy(fleet)) == ["h1"]

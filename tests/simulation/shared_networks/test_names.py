@@ -213,3 +213,14 @@ def test_unused_connections_end_before_a_move_but_never_those_of_the_host(fleet)
     fleet["h1"].watcher.shared_networks.end_unused(["agent", "gone"])
     move(fleet, "wiki", "h2")
     assert fleet["h1"].namespaces.ended == [process]
+
+
+def test_flows_are_redirected_only_when_a_replica_is_withdrawn(fleet):
+    def scale(count):
+        fleet["h2"].call("replicas.scale", name="wiki", replicas=count)
+        fleet.run(30)
+        return rules_of(fleet, "h1", "ringfleet.wiki.proxy")
+
+    run(fleet, "h2", "wiki", labels=MANAGED)
+    fleet.run(10)
+    assert [(len(each.serving), bool(each.redirects)) for each in map(scale, "232")] == [(2, False), (3, False), (2, True)]

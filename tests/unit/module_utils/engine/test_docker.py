@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.docker import DockerEngine
-from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, EngineUnavailable, NoSuchImage
 from simulator.docker_api import DockerApi
 
 NO = {"Name": "no", "MaximumRetryCount": 0}
@@ -104,3 +104,16 @@ def test_the_log_of_a_container_that_never_ran_has_a_path(api: DockerApi) -> Non
     assert (
         DockerEngine(api.url).inspect("web")["LogPath"] == "/srv/docker/containers/abc/abc-json.log"
     )
+
+
+def test_only_the_status_404_means_that_something_is_gone(api: DockerApi) -> None:
+    engine = DockerEngine(api.url)
+    with pytest.raises(NoSuchImage, match="^No such object"):
+        engine.image("registry:5000/web@sha256:abc")
+    api.answers["GET /containers/web/json"] = 500, {"message": "the disk is full"}
+    with pytest.raises(EngineError, match="^Docker refused: the disk is full") as refused:
+        engine.inspect("/web")
+    assert refused.type is EngineError
+    api.path.unlink()
+    with pytest.raises(EngineUnavailable):
+        engine.inspect("web")
