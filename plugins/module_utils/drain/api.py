@@ -30,6 +30,8 @@ from ..cluster.drain_request import Drain
 LONGEST_S = 7 * 86400
 # The id of a move has the clock of the draining host, the start of the drain that of the host that was asked. They may differ by this much.
 _SKEW_MS = 10000
+# While all workloads of a host are moving, a brief status reads only their rows for so long.
+_STATE_S = 5.0
 
 
 class DrainApi:
@@ -41,6 +43,8 @@ class DrainApi:
     def __init__(self, core):
         self._core = core
         self._reader = MoveReader(core.store)
+        # {host: (until when it may be used, HostRow, Drain, reasons of the Blockers)}
+        self._states = {}
 
     @query('drain.plan')
     def drain_plan(self, hosts: list):
@@ -145,9 +149,8 @@ class DrainApi:
         :param brief: while the drain goes on, leave out ``moved``, ``under_way`` and their part of ``total``. They cost a request for each move.
         """
         core = self._core
-        row = next(iter(hosts_of(core, host)))
-        drain, now = core.drains.of(host), core.clock.wall()
-        rows = {each.name: each for each in core.store.scan(WorkloadRow)}
+        row, drain, blockers, rows = self._state_of(host, brief)
+        now = core.clock.wall()
         left = sorted(each.name for each in rows.values() if each.owner == host)
         gone, under_way = [], []
         moves = {} if brief and row.state == LEAVING and now < drain.deadline_at else self._moves(host, drain.started_at)
@@ -160,7 +163,6 @@ class DrainApi:
                 gone.append(shown)
         counted = {each['name'] for each in gone + under_way} | set(left)
         gone.extend({'name': name, 'target': '', 'step': '', 'move': '', 'outcome': 'done'} for name in drain.replicas if name not in counted)
-        blockers = core.drains.blockers(host).reasons if row.state == LEAVING else {}
         named = [{'name': name, 'reason': why, 'remedy': remedy} for name, (why, remedy) in sorted(blockers.items())
                  if name in left or name == host]
         named = (self._silent_watcher(host) if row.state == LEAVING else []) + named
@@ -170,6 +172,21 @@ class DrainApi:
                 'deadline_at': drain.deadline_at, 'deadline_s': max(0, drain.deadline_at - now) // 1000,
                 'total': len(counted.union(drain.replicas)), 'moved': gone, 'under_way': under_way, 'left': left,
                 'blockers': named}
+
+    def _state_of(self, host, brief):
+        """(HostRow, Drain, reasons of the Blockers, {name: WorkloadRow}). The first three are reused only while they cannot end the drain."""
+        core = self._core
+        until, row, drain, blockers = self._states.pop(host, (0.0, None, None, None))
+        known = core.members.of(host)
+        is_recent = core.clock.monotonic() < until and known is not None and known.state == row.state == LEAVING
+        if not (brief and is_recent and core.clock.wall() + 1000 * _STATE_S < drain.deadline_at):
+            until, row, drain = core.clock.monotonic() + _STATE_S, hosts_of(core, host)[0], core.drains.of(host)
+            blockers = core.drains.blockers(host).reasons if row.state == LEAVING else {}
+        rows = core.store.scan(WorkloadRow)
+        moves = [each.move for each in rows if each.owner == host or each.previous == host and each.move]
+        if moves and all(moves):
+            self._states[host] = (until, row, drain, blockers)
+        return row, drain, blockers, {each.name: each for each in rows}
 
     def _silent_watcher(self, host):
         """A list with the blocker of a host whose watcher is silent, or []. That watcher does the draining, and its last blockers may be outdated."""

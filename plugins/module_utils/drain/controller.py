@@ -54,7 +54,7 @@ class DrainController:
         self._failures = Failures(core.clock)
         self._published = None
         self._due = 0.0
-        # Ids of the open moves if all workloads are in them. Until one ends, there is nothing to decide.
+        # Ids of the open moves if all workloads are in them. Until the last one ends, there is nothing to decide.
         self._awaited = None
         self._time = TimeSlice(core.clock)
         # Since when this host is leaving, None while it is not.
@@ -70,7 +70,7 @@ class DrainController:
             self._tried, self._aborted, self._published, self.message = {}, {}, None, ''
             self._failures.clear()
             return
-        if now < self._due and (own.state == DRAINED or self._awaited == core.migrations.open):
+        if now < self._due and (own.state == DRAINED or core.migrations.open and set(core.migrations.open) <= set(self._awaited or ())):
             return
         self._due, self._awaited = now + _CALM_S, None
         self._time.begin()

@@ -63,9 +63,9 @@ class Context:
         with self.pausing:
             pass
 
-    def request_of(self, plan):
+    def request_of(self, plan, is_fresh=False):
         """The creation request of a MovePlan. Raises as cluster.spec_store.kept does."""
-        return opened(self.store.recent_spec(plan), self.key, plan.name, plan.spec_hash).request
+        return opened(self.store.recent_spec(plan, is_fresh), self.key, plan.name, plan.spec_hash).request
 
     def host_row(self, host):
         """The HostRow of another host. :raises EngineError: it is no longer in the fleet."""

@@ -13,7 +13,7 @@ from ..names import LABEL_MOVE, is_replica
 from ..rpc.peers import is_request
 from . import state_machine
 from .copy_data import path_of_data
-from .request import coordinator_of, plan_of
+from .request import coordinator_of, plan_of, readable_plan
 from .source import ITS_TURN, Source
 from .standby_data import note_arrival
 from .target import Target
@@ -32,10 +32,11 @@ class MigrationController:
 
     ``requests``: ids of the other hosts' requests to this host, as of the last poll.
 
-    :param jobs: ``start(key, call)`` runs a call unless one with the same key is still running.
+    :param jobs: ``start(key, call)`` runs a call unless one with the same key is still running. :param hurry: causes a poll at once.
     """
 
-    def __init__(self, parts, jobs, log):
+    def __init__(self, parts, jobs, log, hurry=lambda: None):
+        self._hurry = hurry
         self._parts = parts
         self._jobs = jobs
         self._log = log
@@ -49,6 +50,8 @@ class MigrationController:
         # {id of a move: (when its last job started, its OpenMove then)}
         self._checked = Notes()
         self._turns_ended = 0
+        # {id of a move: the MoveRow of its last pass}
+        self._seen = Notes()
         # (MoveRow, MovePlan) to the next Action for a replica. That feature is installed later.
         self.relocate = lambda move, plan: _NOTHING
 
@@ -61,6 +64,10 @@ class MigrationController:
     def active(self):
         """Ids of the open moves that took a step on this host within the last three minutes."""
         return tuple(ident for ident in self._open if not self.stuck(ident))
+
+    def plans(self):
+        """The MovePlans of the open moves, as far as they are known."""
+        return list(filter(None, map(readable_plan, self._seen.all().values())))
 
     def event(self, event):
         """Take note of an engine's event."""
@@ -103,6 +110,7 @@ class MigrationController:
         self.requests = tuple(each for each in listed if is_request(each))
         self._waiting.retain(self._open)
         self._acted.retain(self._open)
+        self._seen.retain(self._open)
         # The moves that wait for their turn are checked at once when one has ended.
         has_ended = self._source.turns.ended != self._turns_ended
         self._checked.retain(self._open)
@@ -114,12 +122,19 @@ class MigrationController:
             if self._acted.get(ident) is None:
                 self._acted.put(ident, now)
             at, before = self._checked.get(ident, (0.0, None))
-            others_turn = self._waiting.get(ident, _NOTHING).name == state_machine.WAIT_FOR_OTHER
+            seen = self._seen.get(ident)
+            is_behind = seen is not None and listed[ident].is_ahead_of(seen)
+            others_turn = self._waiting.get(ident, _NOTHING).name == state_machine.WAIT_FOR_OTHER and not is_behind
             due = now - at >= (_LONGEST_PAUSE_S if others_turn else min(_PAUSE_S, self.waited_s(ident) / 2))
             due = due or has_ended and self.waiting(ident) == ITS_TURN
-            if (due or listed[ident] != before) and self._jobs.start('move ' + ident, partial(self.advance, ident, listed[ident] != before)):
+            if (due or listed[ident] != before) and self._jobs.start('move ' + ident, partial(self._job, ident, is_behind or listed[ident] != before)):
                 self._checked.put(ident, (now, listed[ident]))
         return self._open
+
+    def _job(self, ident, has_changed):
+        self.advance(ident, has_changed)
+        if self._source.turns.ended != self._turns_ended:
+            self._hurry()
 
     def _start_again(self, ident):
         """The ring is out of reach. Start the workload of a move that has stopped it and cannot go on."""
@@ -132,7 +147,7 @@ class MigrationController:
     def advance(self, ident, has_changed=True):
         """Take the steps of a move that are possible now. Can be repeated after a crash at any point. :param has_changed: by the other host."""
         if has_changed:
-            self._parts.store.forget(ident)
+            self._parts.store.expect_step(ident, state_machine.SAME_ROW)
             # The next step may copy data for an hour, and the old reason would hide its progress.
             self._waiting.drop(ident)
         for _step in range(_STEPS_PER_JOB):
@@ -154,6 +169,7 @@ class MigrationController:
 
     def _one(self, ident):
         move = self._parts.store.recent_move(ident)
+        self._seen.put(ident, move)
         if move is None:
             self._parts.store.unindex_move(self._parts.host, ident)
             return state_machine.Action(state_machine.CLOSE, 'its record has expired')

@@ -171,7 +171,8 @@ class MoveReader:
         before, listed = self._ended, listed or {}
         found = [before.get(ident) or self._open.get((ident, listed.get(ident))) or self._store.move(ident) for ident in sorted(set(idents))]
         found = [move for move in found if move is not None]
-        self._open = {(move.id, listed[move.id]): move for move in found if move.id in listed and listed[move.id].changed_at}
+        self._open = {(move.id, listed[move.id]): move for move in found
+                      if move.id in listed and listed[move.id].changed_at and not listed[move.id].is_ahead_of(move)}
         ended = {move.id: move for move in found if move.source_step in SOURCE_ENDS and move.target_step in TARGET_ENDS}
         # Replaced as a whole, because several queries may run at the same time.
         self._ended = dict(sorted({**before, **ended}.items())[-_REMEMBERED:])

@@ -9,7 +9,6 @@ from dataclasses import replace
 
 from ..cluster.events import MOVED
 from ..cluster.host_states import DOWN
-from ..cluster.spec_store import kept
 from ..engine.images import saved_as
 from ..errors import Conflict, EngineError, EngineUnavailable, FilesError, MoveRefused, NoSuchContainer, NotAdopted, RingfleetError, StoreError
 from ..lib.turns import Turns
@@ -216,8 +215,8 @@ class Source:
             raise
 
     def _request_of(self, plan):
-        # Not Context.request_of: this read fails before the stop if the ring is out of reach.
-        return kept(self._parts.store, self._parts.key, plan.name, plan.spec_hash).request
+        # A fresh read fails before the stop if the ring is out of reach.
+        return self._parts.request_of(plan, is_fresh=True)
 
     def _abort(self, plan, row, move, copy, why):
         # Store the reason before the row changes. In the other order a crash in between would lose it.

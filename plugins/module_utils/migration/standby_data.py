@@ -185,21 +185,16 @@ def is_copied(plan):
     return plan.mode != FAILOVER or bool(plan.lineage)
 
 
-def lineage_of(parts, plan):
-    """Which data a move brings to this host (workloads/tracking/places.py); '' if an older version planned it."""
-    if is_copied(plan):
-        return plan.lineage
-    copy = copies_of(parts.store, plan.name).hosts.get(parts.host)
-    return copy.lineage if copy is not None else ''
+def history_of(parts, plan):
+    """(lineage, seals) of the data that a move brings to this host (workloads/tracking/places.py, old_data/ancestry.py).
 
-
-def seals_of(parts, plan):
-    """From which sealed states the data of a move descends (old_data/ancestry.py). The move itself seals what it copies from a living host."""
+    The lineage is '' if an older version planned the move. The move itself seals what it copies from a living host.
+    """
     if is_copied(plan):
         # Without Docker, the source has not ended by a clean stop.
-        return plan.seals if plan.mode == FAILOVER else (*plan.seals, plan.id)
-    copy = copies_of(parts.store, plan.name).hosts.get(parts.host)
-    return copy.seals if copy is not None else ()
+        return plan.lineage, plan.seals if plan.mode == FAILOVER else (*plan.seals, plan.id)
+    copy = copies_of(parts.store, plan.name).hosts.get(parts.host) if plan.data else None
+    return (copy.lineage, copy.seals) if copy is not None else ('', ())
 
 
 def replaced(store, workloads, name, instance, containers):
@@ -207,6 +202,9 @@ def replaced(store, workloads, name, instance, containers):
 
     :param instance: its id. :param containers: its inspected containers.
     """
+    data = workloads.data
+    if not (data.sort(containers).data or data.places.paths_of(name) or data.restores.found(name)):
+        return ''
     row = store.read(WorkloadRow, name)
     is_moved = row is not None and row.instance == instance and bool(row.moved_for)
     found = workloads.data.settle_places(name, instance, containers, copies_of(store, name).lineage, is_moved)

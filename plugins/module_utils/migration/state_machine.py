@@ -60,6 +60,7 @@ NO_IMAGE = 'the image is not on %s, and no registry has it'
 
 # Steps that the other side does not wait for.
 MINOR = frozenset((PLANNED, COPYING, COPIED, ADMITTED, IMAGE_READY, STARTED))
+SAME_ROW = ((CLAIMED, CREATED), (STOPPED, CREATED))  # Steps of source and target between the claim and the commit.
 SOURCE_ENDS = (CLEANED, ABORTED)
 TARGET_ENDS = (DONE, WITHDRAWN)
 

@@ -248,10 +248,9 @@ class CassandraStore(Store):
         batch = BatchStatement(batch_type=BatchType.UNLOGGED)
         for name, value in columns.items():
             batch.add(self._prepared.put_move[name], (to_cell(value), ident))
-        self._run(batch)
         if to:
-            # Afterwards, because the other host reads the move as soon as it sees this.
-            self._run(self._prepared.mark_move, (changed_at, to, ident))
+            batch.add(self._prepared.mark_move, (changed_at, to, ident))
+        self._run(batch)
 
     def move(self, ident):
         found = self._read_rows(self._prepared.move, (ident,))

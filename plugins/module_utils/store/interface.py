@@ -52,6 +52,10 @@ class OpenMove:
     name: str = ''
     changed_at: int = 0
 
+    def is_ahead_of(self, move):
+        """Whether a MoveRow lacks the step that ``changed_at`` announces, and must be read again."""
+        return self.changed_at not in (0, *move.source_times.values(), *move.target_times.values())
+
 
 def new_nonce():
     """A new unique nonce."""
@@ -233,6 +237,7 @@ class Store(ABC):
         """Write some columns of a MoveRow. Each column has one writer.
 
         :param to: the host in whose list the move gets this ``changed_at``, or ''. Adds the move to that list if it is not there.
+            Until the call has succeeded, readers may see either change without the other: see OpenMove.is_ahead_of.
         """
 
     @abstractmethod

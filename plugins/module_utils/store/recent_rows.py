@@ -4,8 +4,8 @@
 """Lets a move take several steps with the rows that it has just read or written.
 
 Any read may be outdated when a step acts on it, so this adds no new kind of race. Two rules of the
-protocol are kept: a host sees its own writes, and reads the workload after the move. Workloads with
-data or a lease always read both rows again.
+protocol are kept: a host sees its own writes, and reads the workload after each step that may have
+changed it. Workloads with data or a lease always read both rows again.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from typing import Any
 from ..lib.notes import Notes
 from ..model import MovePlan, MoveRow, WorkloadRow
 
-# A step of the other host ends this time at once. It is the delay for changes by third hosts.
+# The longest delay for changes by third hosts.
 _VALID_S = 6.0
 
 
@@ -27,11 +27,13 @@ class _Rows:
     move: MoveRow
     workload: WorkloadRow | None = None
     is_listed: bool = True
+    # Not None if the move must be read again: the argument of ``expect_step``.
+    expected: Container[tuple[str, str]] | None = None
 
 
 class RecentRows:
     """Wraps an interface.Store. One job at a time may work on a move, and must call ``forget``
-    after an error and after a step of the other host."""
+    after an error and ``expect_step`` after a step of the other host."""
 
     def __init__(self, store: Any, clock: Any) -> None:
         self._store = store
@@ -49,10 +51,17 @@ class RecentRows:
         self._rows.retain(idents)
         self._specs.retain(idents)
 
-    def recent_spec(self, plan: MovePlan) -> bytes | None:
+    def expect_step(self, ident: str, same_row: Container[tuple[str, str]]) -> None:
+        """Read a move again. :param same_row: the steps of source and target that follow no change
+        of the workload's row. After all others, that row is read again too."""
+        known = self._rows.get(ident)
+        if known is not None:
+            known.expected = same_row
+
+    def recent_spec(self, plan: MovePlan, is_fresh: bool = False) -> bytes | None:
         """The sealed specification of a move, or None. Its hash fixes its creation request."""
         digest, sealed = self._specs.get(plan.id, ('', None))
-        if digest != plan.spec_hash or sealed is None:
+        if is_fresh or digest != plan.spec_hash or sealed is None:
             sealed = self._store.spec(plan.name, plan.spec_hash)
             self._specs.put(plan.id, (plan.spec_hash, sealed))
         return sealed
@@ -60,16 +69,22 @@ class RecentRows:
     def recent_move(self, ident: str) -> MoveRow | None:
         """The row of a move, or None."""
         now, known = self._clock.monotonic(), self._rows.get(ident)
-        if known is not None and known.workload is not None and now < known.until:
+        is_valid = known is not None and known.workload is not None and now < known.until
+        if is_valid and known.expected is None:
             return known.move
         self.forget(ident)
         move = self._store.move(ident)
-        if move is not None:
-            self._rows.put(ident, _Rows(now + _VALID_S, move))
+        if move is None:
+            return None
+        rows = _Rows(now + _VALID_S, move)
+        if is_valid and move != known.move and (
+                move.source_step, move.target_step) in known.expected:
+            rows = _Rows(known.until, move, known.workload)
+        self._rows.put(ident, rows)
         return move
 
     def recent_workload(self, plan: MovePlan) -> WorkloadRow | None:
-        """The row of the workload in a move, not older than the last result of ``recent_move``."""
+        """The row of the workload in a move. It matches the last result of ``recent_move``."""
         known = self._rows.get(plan.id)
         row = known and known.workload or self._store.read(WorkloadRow, plan.name)
         self.remember(plan, row)
@@ -103,5 +118,6 @@ class RecentRows:
             return self._store.swap(before, after)
         # After a conflict, the row is read again.
         known.workload = None
+        known.until = self._clock.monotonic() + _VALID_S
         known.workload = self._store.swap(before, after)
         return known.workload

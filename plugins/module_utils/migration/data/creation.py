@@ -9,7 +9,7 @@ from typing import Any
 
 from ...model import MovePlan, MoveRow, WorkloadRow
 from ...workloads.data import data_in
-from ..standby_data import is_copied, lineage_of, seals_of
+from ..standby_data import history_of, is_copied
 from ..state_machine import CREATED, committed
 from .arriving import ArrivingData
 from .project_folder import expect_project, replaceable_project
@@ -41,12 +41,9 @@ def create_copy(parts: Any, arriving: ArrivingData, plan: MovePlan, row: Workloa
         return instance
     if plan.data and not is_copied(plan):
         arriving.restore(plan, request, instance)
-    # A failover without data need not ask the ring for standby copies.
-    has_history = bool(plan.data) or is_copied(plan)
-    lineage = lineage_of(parts, plan) if has_history else ''
+    lineage, seals = history_of(parts, plan)
     local.record_places(plan.name, instance, data_in(request), workloads.inspect(instance), lineage)
     # From here on, the recorded places show a disk that is mounted.
     arriving.folders.check(plan.id)
-    seals = seals_of(parts, plan) if has_history else ()
     local.ancestry.record(plan.name, lineage or instance, seals)
     return instance

@@ -174,8 +174,8 @@ def test_a_failover_restores_the_parts_of_a_large_project_folder_that_replace_no
 
 def test_data_from_a_host_without_docker_is_not_sealed_by_its_move(ring, h2):
     plan = ring.run(data=True).ask().replan(seals=('earlier',)).plan
-    assert standby_data.seals_of(h2.parts, plan) == ('earlier', plan.id)
-    assert standby_data.seals_of(h2.parts, replace(plan, mode='failover')) == ('earlier',)
+    assert standby_data.history_of(h2.parts, plan)[1] == ('earlier', plan.id)
+    assert standby_data.history_of(h2.parts, replace(plan, mode='failover'))[1] == ('earlier',)
 
 
 @pytest.mark.parametrize('row, is_right', [({'moved_for': 'asked'}, True), ({}, False), ({'moved_for': 'asked', 'instance': 'other'}, False)])
