@@ -142,6 +142,11 @@ class SharedNetworks:
                 if self._change():
                     self._due = 0.0
 
+    def concerns(self, application: str) -> bool:
+        """Whether an application has containers on shared networks, on any host."""
+        books = (self._books.mine or Book(), *self._books.others().values())
+        return any(each.application == application for book in books for each in book.endpoints)
+
     def announce_owner(self, application: str) -> None:
         """Ask all hosts to read the row of an application that now belongs to this one. Otherwise
         its ambassadors would let the clients wait until the move has ended."""
