@@ -11,6 +11,7 @@ from ..errors import ProtocolError, RingfleetError, StoreError
 from ..lib.notes import Notes
 from ..names import LABEL_MOVE, is_replica
 from ..rpc.peers import is_request
+from ..scheduler.cooldown import DRAIN
 from . import state_machine
 from .copy_data import path_of_data
 from .request import coordinator_of, plan_of, readable_plan
@@ -65,9 +66,10 @@ class MigrationController:
         """Ids of the open moves that took a step on this host within the last three minutes."""
         return tuple(ident for ident in self._open if not self.stuck(ident))
 
-    def plans(self):
-        """The MovePlans of the open moves, as far as they are known."""
-        return list(filter(None, map(readable_plan, self._seen.all().values())))
+    def drains_plainly(self, name):
+        """Whether a drain moves a workload without data or lease from or to this host."""
+        plans = (readable_plan(self._seen.get(ident)) for ident, each in self._listed.items() if each.name == name)
+        return not is_replica(name) and any(plan and plan.trigger == DRAIN and not (plan.data or plan.exclusive) for plan in plans)
 
     def event(self, event):
         """Take note of an engine's event."""

@@ -66,8 +66,8 @@ class Reconciler:
         # () to {workload: problem}, from other parts of this feature.
         self.more_problems = dict
 
-    def event(self, event):
-        """Take note of an engine's event."""
+    def event(self, event, can_wait=False):
+        """Take note of an engine's event. :param can_wait: the caller causes a pass later."""
         name = workload_of(event.name, event.labels)
         # The last pass may have missed the containers already, or have waited for their inspection.
         is_seen = name in self.view.statuses or name in self.view.missing or name in self.view.arriving
@@ -75,14 +75,15 @@ class Reconciler:
         # A workload without a label is known by its name only, and a rename event has the new name: let all of them through.
         if event.action in STATE or not (known or event.action in ('rename', 'prune')):
             return
-        self.dirty = True
+        if not can_wait:
+            self.dirty = True
         if event.action in ('kill', 'stop') and known and not self._gate.stopped(event.id):
             self._pending_removals.halted(event)
         if event.action in ('start', 'destroy'):
             self._gate.forget_stop(event.id)
+        if event.action == 'start':
+            self._pending_removals.started(event)
         if event.action in ('start', 'update', 'rename'):
-            if event.action == 'start':
-                self._pending_removals.started(event)
             self._inspector.forget(event.id)
         elif event.action == 'destroy' and known:
             self._pending_removals.destroyed(event, name)
@@ -97,8 +98,7 @@ class Reconciler:
 
     def run(self):
         """One pass. Raises as store and engine do; the next pass then does the rest."""
-        self.dirty = False
-        began = self._clock.monotonic()
+        self.dirty, began = False, self._clock.monotonic()
         self.time.begin()
         try:
             self._reconcile()

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import math
 from collections import Counter
 from dataclasses import replace
 
@@ -14,6 +15,7 @@ from ..errors import EngineUnavailable, FilesError, StoreError
 from ..model import WorkloadRow
 from ..monitoring.condition import GRACE_S
 from ..monitoring.waiting_starts import WaitingStarts
+from ..names import workload_of
 from ..observability.prometheus import Gauge
 from .adopt_release import AdoptRelease
 from .adoption import Adoption
@@ -34,6 +36,8 @@ _SLOW_PASS_S = 2.0
 _WRITES_S = 2.0
 # Time between two reads of the rows while Docker does not answer.
 _ROWS_S = 5.0
+# In a drain, one pass covers what the moves have changed in this time.
+_DRAIN_S = 4.0
 
 
 def install(core):
@@ -90,6 +94,8 @@ class _Passes:
         self._reread_due = 0.0
         self._slow = False
         self._rows_due = 0.0
+        # When the pass for postponed events is due.
+        self._postponed_until = math.inf
 
     def period_s(self):
         """Seconds until the next pass."""
@@ -103,7 +109,11 @@ class _Passes:
                 # This stop must not count as a user's.
                 core.reconciler.dirty = True
                 continue
-            for each in (core.reconciler, core.leases, core.unhealthy, self._last_run):
+            can_wait = event is not None and self._can_wait(workload_of(event.name, event.labels))
+            if can_wait:
+                self._postponed_until = min(self._postponed_until, now + _DRAIN_S)
+            core.reconciler.stream_broke() if event is None else core.reconciler.event(event, can_wait)
+            for each in (core.leases, core.unhealthy, self._last_run):
                 each.stream_broke() if event is None else each.event(event)
             if event is not None:
                 core.load.event(event)
@@ -114,7 +124,10 @@ class _Passes:
         with contextlib.suppress(FilesError):
             # The task "failed starts" reports this error. It does not run while the ring is out of reach.
             self._last_run.save()
+        if now >= self._postponed_until:
+            core.reconciler.dirty = True
         if (core.reconciler.dirty or core.reconciler.pending() or now >= self._reread_due) and not core.replicas.are_starting():
+            self._postponed_until = math.inf
             try:
                 core.reconciler.run()
                 core.engine_watch.answered()
@@ -135,8 +148,12 @@ class _Passes:
             if now >= self._reread_due:
                 core.config.pause()
             self._reread_due = now + core.settings.reread_s
-        if core.reconciler.settled():
+        if core.reconciler.settled() and self._postponed_until == math.inf:
             core.engine_events.settle()
+
+    def _can_wait(self, name):
+        """Whether nothing waits for a pass after an event of a workload. Its move updates the mesh itself, and causes a pass when it ends."""
+        return self._core.migrations.drains_plainly(name) and not self._core.shared_networks.concerns(name)
 
     def _read_rows(self, now):
         """Without Docker, this host still passes on connections, and its own workloads may have left."""
