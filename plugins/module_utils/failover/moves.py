@@ -72,7 +72,10 @@ class FailoverMoves:
         if entry is None:
             return self._store.move(ident)
         if ident not in self._read or self._read[ident][0] != entry:
-            self._read[ident] = (entry, self._store.move(ident))
+            move = self._store.move(ident)
+            if move is not None and entry.is_ahead_of(move):
+                return move
+            self._read[ident] = (entry, move)
         return self._read[ident][1]
 
     def is_read(self, ident: str, lost: str) -> bool:
