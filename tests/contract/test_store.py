@@ -272,6 +272,14 @@ def test_a_step_of_one_host_shows_in_the_list_of_the_other(store, unique):
     assert store.open_moves(unique) == {'0001-a': OpenMove('', 6)}
 
 
+def test_a_mark_is_ahead_only_of_a_row_without_its_step(store, unique):
+    store.put_move(unique, source_times={'claimed': 4})
+    before = store.move(unique)
+    store.put_move(unique, unique, 5, target_times={'created': 5})
+    listed = store.open_moves(unique)[unique]
+    assert listed.is_ahead_of(before) and not listed.is_ahead_of(store.move(unique))
+
+
 def test_events_are_selected_by_time_and_sorted(store, unique):
     now = int(time.time() * 1000)
     early, late = (ClusterEvent(unique + end, 'moved', 'h1', 'web', 'm', 'd', now + shift)

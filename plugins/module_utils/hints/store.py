@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import Any
 
 from .exchange import Hints
@@ -17,6 +18,8 @@ class HintingStore:
     def __init__(self, store: Any, hints: Hints) -> None:
         self._store = store
         self._hints = hints
+        # Called with the id of each move that this host has removed from its own list.
+        self.unlisted: Callable[[str], None] = lambda _ident: None
 
     def __getattr__(self, name: str) -> Any:
         return getattr(self._store, name)
@@ -34,7 +37,8 @@ class HintingStore:
     def unindex_move(self, host: str, ident: str) -> None:
         """Remove an open move."""
         self._store.unindex_move(host, ident)
-        self._hints.send(host, MOVES)
+        if host == self._hints.host:
+            self.unlisted(ident)
 
     def notify(self, host: str) -> None:
         """Make a host read its own row."""

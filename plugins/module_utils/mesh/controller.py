@@ -170,7 +170,7 @@ class Mesh:
             raise NetworkError('The watcher has just started and does not know the published ports yet', 'It tries again by itself.')
         self._repeated.put(row.name, self._core.clock.monotonic())
         last = self._reports.get(row.name)
-        if last is not None and (last.row, last.stops) == (row, stops):
+        if last is not None and (replace(last.row, nonce=row.nonce), last.stops) == (row, stops):
             return
         # A copy that the move has not stopped keeps its clients, even if this host cannot connect to it.
         starts = row.move_to == self._core.host or last is not None and bool(last.held)

@@ -4,6 +4,7 @@
 """What the source and the target of a move have in common."""
 from __future__ import annotations
 
+import math
 from contextlib import AbstractContextManager, suppress
 from dataclasses import dataclass, replace
 
@@ -145,6 +146,12 @@ class Watch:
                 with suppress(NoSuchContainer):  # Removed just now.
                     return self._copy(workload.id, workload.inspected(self._parts.engine), plan, True)
         return Copy()
+
+    def settles_at(self, copy):
+        """The monotonic second from which a running Copy without health checks counts as healthy. Minus infinity for other copies."""
+        if copy.state != 'running' or copy.health != 'none':
+            return -math.inf
+        return max(self._since.get(each, ('', -math.inf))[1] for each in copy.containers) + self._parts.settings.settle_s
 
     def _copy(self, ident, containers, plan, new):
         wanted = [each for each in containers if name_of(each) not in plan.idle] or containers

@@ -53,6 +53,8 @@ class MigrationController:
         self._turns_ended = 0
         # {id of a move: the MoveRow of its last pass}
         self._seen = Notes()
+        # Ids that this host has removed from its list since it last read the list.
+        self._unlisted = Notes()
         # (MoveRow, MovePlan) to the next Action for a replica. That feature is installed later.
         self.relocate = lambda move, plan: _NOTHING
 
@@ -95,14 +97,20 @@ class MigrationController:
         """Read the list of open moves at the next poll."""
         self._listed_at = -math.inf
 
+    def unlisted(self, ident):
+        """This host has removed a move from its list. That needs no new read."""
+        self._unlisted.put(ident, True)
+        self._hurry()
+
     def poll(self, valid_s=0.0):
         """Find the open moves and start a job for each one that has none. :param valid_s: how old their list may be."""
         try:
             if self._parts.clock.monotonic() - self._listed_at >= valid_s:
                 # Before the read, so that a change during the read causes another one.
                 self._listed_at = self._parts.clock.monotonic()
+                self._unlisted.retain(())
                 self._listed = self._parts.store.open_moves(self._parts.host)
-            listed = self._listed
+            listed = {ident: each for ident, each in self._listed.items() if not self._unlisted.get(ident)}
         except StoreError:
             self.list_changed()
             for ident in self._source.stops.moves:
@@ -113,6 +121,7 @@ class MigrationController:
         self._waiting.retain(self._open)
         self._acted.retain(self._open)
         self._seen.retain(self._open)
+        self._target.settles_at.retain(self._open)
         # The moves that wait for their turn are checked at once when one has ended.
         has_ended = self._source.turns.ended != self._turns_ended
         self._checked.retain(self._open)
@@ -126,12 +135,16 @@ class MigrationController:
             at, before = self._checked.get(ident, (0.0, None))
             seen = self._seen.get(ident)
             is_behind = seen is not None and listed[ident].is_ahead_of(seen)
-            others_turn = self._waiting.get(ident, _NOTHING).name == state_machine.WAIT_FOR_OTHER and not is_behind
-            due = now - at >= (_LONGEST_PAUSE_S if others_turn else min(_PAUSE_S, self.waited_s(ident) / 2))
-            due = due or has_ended and self.waiting(ident) == ITS_TURN
+            due = now - at >= self._pause_s(ident, at, is_behind) or has_ended and self.waiting(ident) == ITS_TURN
             if (due or listed[ident] != before) and self._jobs.start('move ' + ident, partial(self._job, ident, is_behind or listed[ident] != before)):
                 self._checked.put(ident, (now, listed[ident]))
         return self._open
+
+    def _pause_s(self, ident, checked_at, is_behind):
+        if self._waiting.get(ident, _NOTHING).name == state_machine.WAIT_FOR_OTHER and not is_behind:
+            return _LONGEST_PAUSE_S
+        settles_s = self._target.settles_at.get(ident, -math.inf) - checked_at
+        return min(_LONGEST_PAUSE_S, settles_s) if settles_s > 0 else min(_PAUSE_S, self.waited_s(ident) / 2)
 
     def _job(self, ident, has_changed):
         self.advance(ident, has_changed)
@@ -166,7 +179,7 @@ class MigrationController:
                 return
             self._acted.put(ident, self._parts.clock.monotonic())
             self._log.info('move %s: %s%s', ident, action.name, ': ' + action.reason if action.reason else '')
-            if action.name == state_machine.CLOSE:
+            if action.name == state_machine.CLOSE or self._unlisted.get(ident):
                 return
 
     def _one(self, ident):

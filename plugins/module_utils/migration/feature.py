@@ -53,6 +53,7 @@ def install(core):
         core.load.note_work()
 
     core.loop.every(lambda: settings.poll_busy_s if core.migrations.open or core.detector.alerted else _IDLE_S, 'moves', poll)
+    core.store.unlisted = core.migrations.unlisted
     core.hints.on(MOVES, core.migrations.list_changed)
     core.hints.on(MOVES, lambda: core.hurry('moves'))
     core.loop.status(lambda: ['moves open: %s' % ', '.join(core.migrations.open)] if core.migrations.open else [])

@@ -12,6 +12,7 @@ from ..cluster.events import EFFECTIVE
 from ..cluster.host_states import DOWN, MEMBERS, PARTING
 from ..engine import images
 from ..errors import Conflict, EngineError, EngineUnavailable, NoSuchContainer, RingfleetError, StoreError
+from ..lib.notes import Notes
 from ..model import FAILOVER, WorkloadRow, Placement
 from ..scheduler.cooldown import automatic_moves_after
 from ..workloads import layers
@@ -30,7 +31,7 @@ _CLAIMING_S, _CLAIM_S = 2.0, 60.0
 
 
 class Target:
-    """Advances the moves to this host. ``arriving``: their ArrivingData."""
+    """Advances the moves to this host. ``arriving``: their ArrivingData. ``settles_at``: by move, see Watch.settles_at."""
 
     def __init__(self, parts):
         self._parts = parts
@@ -39,6 +40,7 @@ class Target:
         self._reservations = Reservations(parts)
         self._stuck = StuckMoves(parts.clock)
         self.arriving = ArrivingData(parts)
+        self.settles_at = Notes()
         # {id of a move: why its copy could not be started}
         self._refused = {}
         self._act = {
@@ -67,6 +69,7 @@ class Target:
         there = needs_image and not images.missing(self._parts.engine, plan.images)
         action = state_machine.target_action(plan, row, move, copy, there, move.source_step == state_machine.IMAGE_SENT, self._stuck.may_retry(move),
                                              self._stuck.is_hopeless(move, copy), waited_s >= _CLAIM_S)
+        self.settles_at.put(plan.id, self._watch.settles_at(copy))
         act = self._act.get(action.name)
         if act is None:
             return action

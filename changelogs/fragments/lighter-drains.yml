@@ -1,0 +1,3 @@
+---
+minor_changes:
+  - Moves, failovers and drains send fewer requests to the ring and to Docker.

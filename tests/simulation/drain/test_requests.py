@@ -1,0 +1,75 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A drain needs few requests to the ring, and what it leaves out delays nothing else."""
+
+from __future__ import annotations
+
+from collections import Counter
+from dataclasses import replace
+
+import pytest
+from simulator.fixtures.drain import MANAGED, drain, filled, host_row
+from simulator.fixtures.migration import fleet_with
+
+# The failure detector sends these with or without a drain.
+BACKGROUND = ("gossip", "heartbeats", "put_heartbeat")
+
+
+def brief(fleet):
+    return fleet["h2"].call("drain.status", host="h1", brief=True)
+
+
+def test_a_drain_of_nine_services_needs_few_requests(monkeypatch):
+    fleet, calls = filled(), Counter()
+    for name in "defgh":
+        fleet["h1"].engine.run(name, "web:1", MANAGED)
+    fleet.run(120)
+    for host in fleet.hosts.values():
+        monkeypatch.setattr(host.watcher.metrics, "asked_store",
+                            lambda name, *_more: calls.update([name]))
+    drain(fleet)
+    for _second in range(60):
+        if brief(fleet)["ended"]:
+            break
+        fleet.run(1)
+    assert host_row(fleet).state == "drained"
+    assert calls.total() - sum(calls[name] for name in BACKGROUND) <= 560, calls
+
+
+def test_a_brief_status_shows_at_once_that_the_drain_was_undone():
+    fleet = filled()
+    drain(fleet)
+    fleet.run(1)
+    assert not brief(fleet)["ended"]
+    fleet["h2"].call("drain.cancel", host="h1")
+    assert brief(fleet)["ended"]
+
+
+@pytest.mark.parametrize("host", ["h1", "h2"])
+def test_the_reconciler_sees_other_containers_at_once_during_a_drain(host):
+    fleet = filled()
+    fleet.run(120)
+    drain(fleet)
+    fleet.run(1)
+    fleet[host].engine.run("new", "web:1", MANAGED)
+    fleet.run(1.5)
+    assert "new" in [each.name for each in fleet[host].watcher.reconciler.view.managed]
+
+
+def test_a_step_is_found_if_its_mark_was_visible_first(monkeypatch):
+    fleet, late = fleet_with("stop-first", image_on_target=True), ["stopped"]
+    read = fleet["h2"].store.move
+
+    def without_the_step(ident):
+        move = read(ident)
+        if move is None or move.source_step not in late:
+            return move
+        late.clear()
+        return replace(move, source_step="claimed", source_times={})
+
+    monkeypatch.setattr(fleet["h2"].store, "move", without_the_step)
+    fleet["h1"].call("move.ask", name="web", target="h2")
+    fleet.run_until(lambda: not late, 30)
+    fleet.run(1)
+    assert fleet.row("web").owner == "h2"
