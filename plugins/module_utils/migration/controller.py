@@ -136,7 +136,7 @@ class MigrationController:
             seen = self._seen.get(ident)
             is_behind = seen is not None and listed[ident].is_ahead_of(seen)
             due = now - at >= self._pause_s(ident, at, is_behind) or has_ended and self.waiting(ident) == ITS_TURN
-            if (due or listed[ident] != before) and self._jobs.start('move ' + ident, partial(self._job, ident, is_behind or listed[ident] != before)):
+            if (due or listed[ident] != before) and self._jobs.start('move ' + ident, partial(self.advance, ident, is_behind or listed[ident] != before)):
                 self._checked.put(ident, (now, listed[ident]))
         return self._open
 
@@ -145,11 +145,6 @@ class MigrationController:
             return _LONGEST_PAUSE_S
         settles_s = self._target.settles_at.get(ident, -math.inf) - checked_at
         return min(_LONGEST_PAUSE_S, settles_s) if settles_s > 0 else min(_PAUSE_S, self.waited_s(ident) / 2)
-
-    def _job(self, ident, has_changed):
-        self.advance(ident, has_changed)
-        if self._source.turns.ended != self._turns_ended:
-            self._hurry()
 
     def _start_again(self, ident):
         """The ring is out of reach. Start the workload of a move that has stopped it and cannot go on."""
