@@ -127,6 +127,8 @@ def test_a_manual_move_waits_until_the_copy_of_a_failover_has_started(failed_ove
     power_on(fleet[target])
     fleet.run_until(lambda: runs(fleet, 'web', target))
     assert 'is still in move' in fleet.tables.moves['000000000000-first'].source_note
+    # Without a hint, the coordinator reads its open moves once a second.
+    fleet.run(1)
     assert_no_open_moves(fleet)
 
 
