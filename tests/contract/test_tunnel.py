@@ -11,10 +11,11 @@ import os
 import subprocess
 import time
 import typing
+from unittest import mock
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.tunnel.device import Device
-from ansible_collections.ringfleet.core.plugins.module_utils.tunnel.peers import peers
+from ansible_collections.ringfleet.core.plugins.module_utils.tunnel.peers import mac, peers
 from ansible_collections.ringfleet.core.plugins.module_utils.tunnel.ruleset import Plan
 from lab.engine import install_missing
 from lab.namespaces import Network
@@ -102,3 +103,21 @@ def test_routing_rules_come_before_those_of_tailscale_and_are_left_alone_by_netw
         rules = json.loads(subprocess.run(["ip", "-d", "-j", "rule"], capture_output=True, check=True).stdout)
     ours = [each for each in rules if each["table"].isdecimal()]
     assert [(each["priority"] < 5210, each["protocol"]) for each in ours] == [(True, "kernel")] * 2
+
+
+@pytest.mark.parametrize("ends", ["kernel"], indirect=True)
+@pytest.mark.parametrize("damage", [
+    "ip rule delete pref 5200", "ip route flush table all dev ringfleet", "ip link set ringfleet down", "ip neighbour delete 10.0.0.2 dev ringfleet",
+    f"bridge fdb delete {mac('10.0.0.2')} dev ringfleet"])
+def test_the_tunnel_is_compared_again_only_after_a_change(ends: Ends, damage: str) -> None:
+    device = ends.devices["h1"]
+    with mock.patch.object(device, "_connect", wraps=device._connect) as compare:
+        def compares() -> bool:
+            compare.reset_mock()
+            ends.connect("h1", ["h2"])
+            return compare.called
+
+        assert not all(compares() for _turn in range(20))
+        with ends.inside("h1"):
+            subprocess.run(damage.split(), check=True)
+        assert compares()

@@ -12,6 +12,7 @@ from dataclasses import dataclass
 
 from ..networking.commands import Commands
 from ..networking.iproute import Entry, change, listed, set_option, versions
+from .changes import Changes
 from .encryption import Encryption
 from .peers import DEVICE, MASK, Peer, mac, number_of
 from .pings import Pings
@@ -53,6 +54,8 @@ class Device:
         self.ping, self.answered = self._pings.send, self._pings.answered
         self._encryption = encryption or Encryption()
         self.own_key, self.keys = self._encryption.own_key, self._encryption.keys
+        self._changes = Changes()
+        self._connected: Plan | None = None
 
     @staticmethod
     def interfaces() -> list[Interface]:
@@ -86,6 +89,13 @@ class Device:
 
     def connect(self, plan: Plan) -> None:
         """Let the tunnel lead to the hosts in the plan and no others. Changes only what differs."""
+        # Comparing everything runs 16 programs. The kernel reports all changes but those of keys.
+        if self._changes.take() or plan != self._connected or plan.keys != self.keys():
+            self._connected = None
+            self._connect(plan)
+            self._connected = plan
+
+    def _connect(self, plan: Plan) -> None:
         self._encryption.connect(plan.port, plan.keys)
         _create(plan.addresses[0], plan.port, plan.mtu)
         steer(DEVICE)
