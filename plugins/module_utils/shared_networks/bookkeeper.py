@@ -75,6 +75,10 @@ class Bookkeeper:
                         else (each, self._open(host, each)) for host, each in found.items()}
         return {host: book for host, (_sealed, book) in self._opened.items()}
 
+    def known(self) -> list[Book]:
+        """The Books of all hosts, as last read or written."""
+        return [self.mine or Book(), *(book for _sealed, book in self._opened.values())]
+
     def _open(self, host: str, sealed: SealedBook) -> Book:
         if not sealed.text:
             return Book()

@@ -143,9 +143,9 @@ class SharedNetworks:
                     self._due = 0.0
 
     def concerns(self, application: str) -> bool:
-        """Whether an application has containers on shared networks, on any host."""
-        books = (self._books.mine or Book(), *self._books.others().values())
-        return any(each.application == application for book in books for each in book.endpoints)
+        """Whether an application uses shared networks on any host. Reads nothing."""
+        return any(each.application == application
+                   for book in self._books.known() for each in book.endpoints)
 
     def announce_owner(self, application: str) -> None:
         """Ask all hosts to read the row of an application that now belongs to this one. Otherwise

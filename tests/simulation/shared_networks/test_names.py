@@ -9,6 +9,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import ConfigError
 from ansible_collections.ringfleet.core.plugins.module_utils.settings import from_dict
+from ansible_collections.ringfleet.core.plugins.module_utils.store.host_values import HostValues
 from simulator.fixtures.exclusive import power_off
 from simulator.fixtures.shared_networks import MANAGED, answering, fleet_with_proxies, helpers, leads_to, move, network_of, rules_of, run
 
@@ -224,3 +225,12 @@ def test_flows_are_redirected_only_when_a_replica_is_withdrawn(fleet):
     run(fleet, "h2", "wiki", labels=MANAGED)
     fleet.run(10)
     assert [(len(each.serving), bool(each.redirects)) for each in map(scale, "232")] == [(2, False), (3, False), (2, True)]
+
+
+def test_events_of_docker_are_sorted_without_the_ring(fleet, monkeypatch):
+    """An error in between would lose the remaining events, such as a user's stop."""
+    run(fleet, "h2", "wiki", labels=MANAGED)
+    fleet.run(10)
+    networks = fleet["h1"].watcher.shared_networks
+    monkeypatch.setattr(HostValues, "all", lambda _values: pytest.fail("It may read the ring."))
+    assert networks.concerns("wiki") and not networks.concerns("shop")
