@@ -21,6 +21,9 @@ _PROGRAMS = Commands('nftables, iproute2, conntrack and util-linux')
 _REQUEST_S = 1.0
 # The kernel limits the size of a filter.
 _MOST_UNUSED = 500
+# {line of "conntrack -L", with the address that answers: the options that select such flows}
+_REDIRECTED = {r'^udp .* src=(\S+)': ('-p', 'udp'),
+               r' SYN_SENT .* src=(\S+)': ('-p', 'tcp', '--state', 'SYN_SENT')}
 
 
 class Namespaces:
@@ -86,15 +89,26 @@ class Namespaces:
         if rules.nft:
             _run(*_inside(pid, 'nft', '-f', '-'), text=rules.nft)
         if rules.redirects:
-            for flows in (('-p', 'udp'), ('-p', 'tcp', '--state', 'SYN_SENT')):
-                # Reports an error if there are none.
-                _PROGRAMS.execute(*_inside(pid, 'conntrack', '-D', *flows))
+            _redirect(pid, rules.serving)
         if rules.ended:
             _wake_clients(pid, rules.ended)
 
 
 def _unused(pid: int) -> dict[unused.Connection, float]:
     return unused.unused(_PROGRAMS.execute(*_inside(pid, *unused.LIST)).stdout)
+
+
+def _redirect(pid: int, serving: frozenset[str]) -> None:
+    """Forget the flows of datagrams and the unanswered connections that lead to other addresses.
+
+    conntrack first finds a connection and then deletes it. One that is answered in between would
+    hang until its time-out, so the flows to ``serving`` must not be touched.
+    """
+    listed = _PROGRAMS.execute(*_inside(pid, 'conntrack', '-L', '-f', 'ipv4')).stdout
+    for pattern, flows in _REDIRECTED.items():
+        for address in sorted(set(re.findall(pattern, listed, re.MULTILINE)) - serving):
+            # Reports an error if they have ended meanwhile.
+            _PROGRAMS.execute(*_inside(pid, 'conntrack', '-D', *flows, '--reply-src', address))
 
 
 def _wake_clients(pid: int, networks: tuple[str, ...]) -> None:

@@ -67,7 +67,7 @@ class Rules:
     ``tunnel``: the number of the tunnel that ends in it, 0 for none. ``ip``, ``bridge``, ``nft``:
     input for ``ip -batch``, ``bridge -batch`` and ``nft -f``. Each can be applied again.
     ``redirects``: the rule that flows of datagrams and unanswered connections have to follow, or
-    ''. ``ended``: networks to which they end open connections. ``serving``: the replicas to which
+    ''. ``ended``: networks to which they end open connections. ``serving``: the addresses to which
     flows may lead. They need not follow as long as none of these is withdrawn.
     """
 
@@ -132,7 +132,7 @@ def ambassador(fleet_range: IPv4Network, targets: Sequence[str], fixed: str, own
     :param own: the ambassador's address on its network.
     :param patient: whether to drop refusals of the container, so that clients try again.
     :param down: the numbers of the hosts whose open connections end.
-    :param keeps_open: whether those to other former targets go on. :param serving: see Rules.
+    :param keeps_open: whether those to other former targets go on. :param serving: all replicas.
     """
     verdict = 'dnat to %s' % in_turn(targets) if targets else HOLD
     ended = tuple('%s/%d' % (fleet_range[each << _BITS], 32 - _BITS) for each in sorted(down))
@@ -147,8 +147,8 @@ def ambassador(fleet_range: IPv4Network, targets: Sequence[str], fixed: str, own
         ip += 'address replace %s/32 dev eth0 label %s\n' % (fixed, _FIXED)
     match = 'ip daddr { %s }' % ', '.join(filter(None, (own, fixed)))
     rule = '%s %s' % (match, verdict)
-    return Rules(ip=ip, redirects=match if serving else rule, ended=ended, serving=serving,
-                 nft=_NFT % '''%schain send_on {
+    return Rules(ip=ip, redirects=match if serving else rule, ended=ended,
+                 serving=serving.union(targets), nft=_NFT % '''%schain send_on {
     type nat hook prerouting priority -100;
     %s;
   }''' % (chains, rule))

@@ -186,6 +186,22 @@ def test_an_unanswered_connection_follows_the_application(programs, state):
     assert ask(client) == "new"
 
 
+@pytest.mark.parametrize(("target", "serving"), [(OLD, ()), (NEW, (OLD, NEW))])
+def test_new_rules_keep_the_flows_that_still_lead_to_the_application(programs, target, serving):
+    """Their answer may be on its way."""
+    def flows():
+        listed = start("ambassador", "conntrack", "-L", "-o", "id", "--reply-src", OLD).communicate()[0]
+        return sorted(line.split()[-1] for line in listed.splitlines())
+
+    lead_to(programs, OLD)
+    Namespaces().apply(programs[0].pid, receiver([OLD], closed=True), 9045, "127.0.0.1")
+    wait_until_it_connects(connect(programs, AMBASSADOR, "SOCK_STREAM"))
+    assert ask(connect(programs, AMBASSADOR, "SOCK_DGRAM")) == "old"
+    before = flows()
+    lead_to(programs, target, keeps_open=True, serving=frozenset(serving))
+    assert (len(before), flows()) == (2, before)
+
+
 def test_a_new_ambassador_refuses_nobody_before_it_has_its_rules(programs):
     Namespaces().apply(programs[3].pid, receiver(["198.18.4.2"]), 9045, "127.0.0.1")
     client = connect(programs, AMBASSADOR, "SOCK_STREAM")
