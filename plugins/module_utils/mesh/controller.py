@@ -118,6 +118,18 @@ class Mesh:
         """
         self._report(row, False)
 
+    def started(self, name):
+        """A move has started its workload on this host. Let the connections go on that it accepts already, without waiting for the next run."""
+        report = self._reports.get(name)
+        if report is None or report.stops or not report.held:
+            return
+        held = self._closed(report.row)
+        # The next run reports an error.
+        with self._lock, contextlib.suppress(NetworkError):
+            if self._reports.get(name) is report:
+                self._reports[name] = replace(report, held=held)
+                self._apply()
+
     def spread(self, traffic):
         """Use {application with replicas: its networking.traffic.Traffic} from now on."""
         # The next run reports an error.

@@ -171,6 +171,8 @@ class MigrationController:
                 return
             if action.name in state_machine.WAITS:
                 self._waiting.put(ident, action)
+                if self._source.turns.ended != self._turns_ended:
+                    self._hurry()
                 return
             self._acted.put(ident, self._parts.clock.monotonic())
             self._log.info('move %s: %s%s', ident, action.name, ': ' + action.reason if action.reason else '')

@@ -51,7 +51,7 @@ class Source:
         self._copier = DataCopier(parts)
         self.last_copies = LastCopies(parts, self._copier)
         self.stops = UnreportedStops(parts.workloads, parts.records)
-        self.turns = Turns(parts.clock, parts.snapshot.cores)
+        self.turns = Turns(parts.clock, parts.snapshot.cores, parts.host)
         # {id of a move: ((source step, target step), since when)}
         self._progress = {}
         # {id of a move: when the first attempt to restart the old copy failed}

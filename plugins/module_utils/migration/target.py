@@ -202,6 +202,7 @@ class Target:
                 raise EngineError(self._refused[move.id])
             return self._parts.gate.start(plan.name, copy.id, lambda allowed: self._parts.workloads.start_new(copy.id, plan.idle, allowed))
         waits = self._parts.workloads.start_new(copy.id, plan.idle)
+        self._parts.mesh.started(plan.name)
         if not waits and not state_machine.committed(plan, row):
             self._record.step(move, state_machine.STARTED)
         return waits

@@ -73,3 +73,17 @@ def test_a_step_is_found_if_its_mark_was_visible_first(monkeypatch):
     fleet.run_until(lambda: not late, 30)
     fleet.run(1)
     assert fleet.row("web").owner == "h2"
+
+
+def test_the_next_workload_stops_as_soon_as_a_turn_ends(monkeypatch):
+    fleet = filled()
+    source = fleet["h1"]
+    source.settings["poll_busy_s"] = 5.0
+    source.boot()
+    fleet.run(120)
+    turns = source.watcher.migrations._source.turns
+    monkeypatch.setattr(turns, "_most", lambda _place: 1)
+    drain(fleet)
+    fleet.run_until(lambda: turns.ended)
+    fleet.run(2)
+    assert not [each.name for each in source.engine.containers() if each.state == "running" and fleet.row(each.name)]

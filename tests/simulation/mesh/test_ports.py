@@ -149,3 +149,22 @@ def test_a_refused_move_never_lets_clients_wait(fleet):
     fleet.run(20)
     assert 'declined by h2' in fleet.tables.moves[ident].source_note
     assert not any('timeout 30s' in each for each in loaded)
+
+
+@pytest.mark.parametrize('accepts', [True, False])
+def test_connections_go_on_with_the_start_if_the_workload_accepts_them(fleet, accepts):
+    run(fleet, 'h1', 'web')
+    h2, held = fleet['h2'], []
+    mesh, started = h2.watcher.mesh, h2.watcher.mesh.started
+    mesh._endpoints = lambda ident: {'8080/tcp': ('172.17.0.2', 80)} if h2.engine.inspect(ident)['State']['Status'] == 'running' else {}
+    h2.netfilter.accepts = lambda *endpoint: accepts
+
+    def watched(name):
+        held.append('timeout 30s' in h2.netfilter.loaded)
+        started(name)
+        held.append('timeout 30s' in h2.netfilter.loaded)
+
+    mesh.started = watched
+    fleet['h3'].call('move.ask', name='web', target='h2')
+    fleet.run(10)
+    assert held == [True, not accepts]

@@ -35,3 +35,10 @@ def test_each_place_has_its_own_turns():
     turns = Turns(Clock(), {'h1': 2, 'h2': 3}.get)
     assert [turns.take(ident, place) for ident, place in (('a', 'h1'), ('b', 'h1'), ('c', 'h1'), ('c', 'h2'), ('d', 'h2'), ('e', 'h2'), ('f', 'h2'))] == [
         True, True, False, True, True, True, False]
+
+
+def test_the_origin_limits_the_turns_at_all_places_together():
+    turns = Turns(Clock(), {'h1': 3, 'h2': 8, 'h3': 8}.get, 'h1')
+    assert [turns.take(ident, place) for ident, place in zip('abcdea', ('h2', 'h3') * 3)] == [True, True, True, True, False, True]
+    turns.end('a')
+    assert turns.take('e', 'h2')
