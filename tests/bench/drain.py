@@ -5,7 +5,10 @@
 services run elsewhere, and how long the clients of each service wait. The command ends later, because it also checks the services and cleans up.
 
 Both use the same image and stop signal. The clients of ringfleet ask one host, which passes them on. Those of Swarm try all hosts, because the kernel of
-the lab lacks IPVS, which Swarm needs for passing them on. The ring and the watchers also run during Swarm's turns."""
+the lab lacks IPVS, which Swarm needs for passing them on. The ring and the watchers also run during Swarm's turns.
+
+Swarm's clients pass through no encrypted tunnel, so the first comparison is without encryption. The second one has the default, which is expensive
+if the kernel lacks WireGuard."""
 
 from __future__ import annotations
 
@@ -19,7 +22,7 @@ from bench import fleet, swarm
 from bench.clients import Clients
 
 PORTS = list(range(9201, 9210))
-ROUNDS = 3
+ROUNDS = 5
 LIMIT_S = 300
 
 
@@ -37,7 +40,11 @@ class Turn:
 
 
 def run(hosts: list[str]) -> list[str]:
-    """Run three rounds of each."""
+    """Run five rounds of each, without encryption and with it."""
+    return fleet.plain_and_encrypted(lambda: _compare(hosts))
+
+
+def _compare(hosts: list[str]) -> list[str]:
     ours, theirs = [], []
     for number in range(1, ROUNDS + 1):
         ours.append(_ringfleet(hosts, number))

@@ -75,6 +75,15 @@ def join(**variables: Any) -> list[str]:
     return hosts()
 
 
+def plain_and_encrypted(measure: Callable[[], list[str]]) -> list[str]:
+    """The lines of a measurement without encryption in the tunnel, and of another one with it. Encryption stays on."""
+    lines = []
+    for kind, variables in (("plain", {"ringfleet_tunnel_encryption_port": 0}), ("encrypted", {})):
+        join(**variables)
+        lines += [f"{kind:<11}{line}" for line in measure()]
+    return lines
+
+
 def until(what: str, question: Callable[[], Any], seconds: float = 60, every_s: float = 0.3) -> Any:
     """Call *question* until its answer is true and return that answer. Raises BenchError after the deadline."""
     end = time.monotonic() + seconds

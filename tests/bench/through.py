@@ -30,11 +30,7 @@ def run(hosts: list[str]) -> list[str]:
     """Without encryption, and with it. The ratios compare medians of seven rounds."""
     if not shutil.which("wrk"):
         engine.install("wrk")
-    lines = []
-    for kind, variables in (("plain", {"ringfleet_tunnel_encryption_port": 0}), ("encrypted", {})):
-        fleet.join(**variables)
-        lines += [f"{kind:<11}{line}" for line in _compare(hosts)]
-    return lines
+    return fleet.plain_and_encrypted(lambda: _compare(hosts))
 
 
 def _compare(hosts: list[str]) -> list[str]:
