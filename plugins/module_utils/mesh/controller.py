@@ -260,11 +260,19 @@ class Mesh:
         self._applied = None
         self._netfilter.load(ruleset(found, self._addresses, others, core.settings.mesh_sources, self._own))
         self._netfilter.release(found.held)
-        for address in down:
+        # Each search passes all connections of the kernel, and a failover changes the table for each of its workloads.
+        ended = set() if again or before is None else before[1].difference(*(others.get(host, ()) for host in _reached(before[0])))
+        for address in down - ended:
             self._netfilter.end_connections(address)
         for port in sorted(port for port, _to in _targets(found).items() ^ _targets((before or wanted)[0]).items() if port.endswith('/udp')):
             self._netfilter.forget_datagrams(port)
         self._applied = wanted
+
+
+def _reached(found):
+    """The hosts to which Routes pass on new connections."""
+    hosts = {**{port: (host,) for port, host in found.to.items()}, **found.spread}
+    return {host for port in hosts.keys() - found.held for host in hosts[port]}
 
 
 def _targets(found):

@@ -4,6 +4,8 @@
 """Which host has a published port, in the rows and in the rulesets, before, during and after a move. No packets are sent."""
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 from simulator.fake_images import image_of
 from simulator.fixtures.exclusive import power_off
@@ -168,3 +170,20 @@ def test_connections_go_on_with_the_start_if_the_workload_accepts_them(fleet, ac
     fleet['h3'].call('move.ask', name='web', target='h2')
     fleet.run(10)
     assert held == [True, not accepts]
+
+
+@pytest.mark.parametrize(('after_s', 'searches'), [(2, 0), (70, 1)])
+def test_connections_to_a_lost_host_are_searched_again_only_if_new_ones_went_there(after_s, searches):
+    """They wait during the first minute."""
+    fleet, ended = Fleet(), []
+    fleet['h1'].engine.add_image(image_of('web:1'))
+    fleet.run(2)
+    run(fleet, 'h1', 'web')
+    fleet['h2'].netfilter.end_connections = ended.append
+    power_off(fleet['h1'])
+    fleet.run_until(lambda: 'timeout 30s' in fleet['h2'].netfilter.loaded)
+    assert set(ended) == {fleet['h1'].address}
+    fleet.run(after_s)
+    ended.clear()
+    fleet['h2'].watcher.mesh.update(replace(fleet.row('web'), owner='h3'))
+    assert (route(fleet, 'h2'), len(ended)) == ('h3', searches)
