@@ -101,6 +101,9 @@ class SharedNetworks:
         core, now = self._core, self._core.clock.monotonic()
         if core.reconciler.last_run_at is None or core.engine_watch.silent_s():
             return
+        # Until then, the books of the other hosts seem empty, and all helpers would be removed.
+        if not core.members.hosts() or core.heartbeats.heartbeat_of(core.host) is None:
+            return
         if self._starting or now < self._paused_until:
             return
         # The view is a new one whenever workloads or containers have changed.

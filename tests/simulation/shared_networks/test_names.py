@@ -234,3 +234,15 @@ def test_events_of_docker_are_sorted_without_the_ring(fleet, monkeypatch):
     networks = fleet["h1"].watcher.shared_networks
     monkeypatch.setattr(HostValues, "all", lambda _values: pytest.fail("It may read the ring."))
     assert networks.concerns("wiki") and not networks.concerns("shop")
+
+
+def test_a_restarted_watcher_keeps_the_helpers_until_it_has_read_the_heartbeats(fleet, monkeypatch):
+    run(fleet, "h2", "wiki", labels=MANAGED)
+    fleet.run(30)
+    before = [each.id for each in fleet["h1"].engine.helpers()]
+    fleet["h1"].boot()
+    with monkeypatch.context() as patch:
+        patch.setattr(fleet["h1"].watcher.heartbeats, "receive", lambda _hosts: None)
+        fleet.run(4)
+    fleet.run(10)
+    assert before and [each.id for each in fleet["h1"].engine.helpers()] == before
