@@ -10,13 +10,13 @@ from ..cluster.host_states import DOWN, LEFT
 from ..errors import StoreUnavailable
 from ..hints.exchange import HEARTBEAT_S, Peer
 from ..hints.message import HEARTBEATS
-from ..model import Heartbeat
+from ..model import Heartbeat, HostLoad
 from .clock_skew import Reading, Skews, is_off
 from .liveness import OVERRUN_S, Reads, Signs, stalled
 
 
 class Heartbeats:
-    """Exchanges heartbeats with the other hosts through the ring.
+    """Exchanges heartbeats with the other hosts through the ring. ``former``: the last HostLoad of the watcher before this one.
 
     :param store: Store. :param registry: rpc Registry, for the methods ``load.host`` and ``load.reports``.
     :param clock: ``monotonic()`` seconds, ``wall()`` milliseconds.
@@ -36,6 +36,7 @@ class Heartbeats:
         self._observations = observations
         self._started_at = hints.started_at
         self._counter = 0
+        self.former = HostLoad()
         # Names of the reports in the table, None before they were read.
         self._shared = None
         self._signs = {}
@@ -47,6 +48,8 @@ class Heartbeats:
 
     def send(self):
         """Write the heartbeat of this host. Its timestamp never goes back, even if the wall clock does."""
+        if not self._counter:
+            self.former = next((each.load for each in self._store.heartbeats() if each.host == self._host), self.former)
         self._counter += 1
         at = max(self._clock.wall(), getattr(self._heartbeats.get(self._host), 'heartbeat_at', 0))
         heartbeat = Heartbeat(self._host, self._boot_id, self._started_at, self._counter, at, self._version,

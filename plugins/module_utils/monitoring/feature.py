@@ -45,11 +45,19 @@ def install(core):
     core.own_problems.watch(core.engine_watch.problems)
     core.own_problems.watch(lambda: [] if core.engine_watch.silent_s() else core.applications.problems())
     core.metrics.watch(lambda: _gauges(core))
-    core.api.add('load.host', lambda: replace(core.load.host(), problems=core.own_problems.for_heartbeat(), states=states_of(core),
-                                              rehearsed=core.rehearsal.number, shared=core.shared_networks.number, addresses=core.tunnel.addresses,
-                                              tunnel_key=core.tunnel.key, replicas=core.replicas.sets.announced(), fence_agent=core.fence_agents.number,
-                                              refuses_tunnel=core.tunnel.refuses))
+    core.api.add('load.host', lambda: _announced(core))
     core.api.add('load.reports', core.load.reports)
+
+
+def _announced(core):
+    """The HostLoad for heartbeats."""
+    former, tunnel = core.heartbeats.former, core.tunnel
+    # Until a restarted watcher knows a value, it repeats the former one. Otherwise the other hosts would remove their helpers and stop encrypting.
+    addresses, key, refuses = (tunnel.addresses, tunnel.key, tunnel.refuses) if tunnel.is_known else (
+        former.addresses, former.tunnel_key, former.refuses_tunnel)
+    return replace(core.load.host(), problems=core.own_problems.for_heartbeat(), states=states_of(core),
+                   rehearsed=core.rehearsal.number or former.rehearsed, shared=core.shared_networks.number or former.shared,
+                   addresses=addresses, tunnel_key=key, refuses_tunnel=refuses, replicas=core.replicas.sets.announced(), fence_agent=core.fence_agents.number)
 
 
 def states_of(core):

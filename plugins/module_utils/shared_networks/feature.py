@@ -19,17 +19,11 @@ _SINCE = '1.3.0'
 
 def install(core: Any) -> None:
     """Adds ``shared_networks``."""
-    numbers: dict[str, int] = {}
-
     def number_of(host: str) -> int:
         if host == core.host:
             return int(core.shared_networks.number)
         heartbeat = core.heartbeats.heartbeat_of(host)
-        if heartbeat is None:
-            return 0
-        # A watcher that has just started announces 0, although its last book still holds.
-        numbers[host] = int(heartbeat.load.shared) or numbers.get(host, 0)
-        return numbers[host]
+        return int(heartbeat.load.shared) if heartbeat is not None else 0
 
     books = HostValues(core.store, 'containers on shared networks of %s', SealedBook,
                        lambda: [row.host for row in core.members.hosts()], number_of)

@@ -97,6 +97,8 @@ class Tunnel:
         self._filtered: tuple[str, ...] = ()
         # Addresses that connections of this host may have, besides those in its row.
         self.addresses: tuple[str, ...] = ()
+        # Whether ``key``, ``addresses`` and ``refuses`` were determined since the watcher started.
+        self.is_known = not self._port
         # What the kernel has, None if that is unknown.
         self._done: object = None
         self._due = 0.0
@@ -235,6 +237,7 @@ class Tunnel:
         named = [each.replace('+', '*') for each in self._device.filtered()]
         self._filtered = () if any(fnmatch(DEVICE, each) for each in named) else tuple(
             each for each in self._interfaces if any(fnmatch(each, pattern) for pattern in named))
+        self.is_known = True
 
     def _measure(self, outside: int) -> None:
         """Find the size of packets, and the key of this host. :param outside: as Interface.mtu."""

@@ -248,11 +248,15 @@ def test_a_restarted_watcher_keeps_the_helpers_until_it_has_read_the_heartbeats(
     assert before and [each.id for each in fleet["h1"].engine.helpers()] == before
 
 
-def test_the_helpers_stay_while_the_watcher_of_another_host_starts(fleet, monkeypatch):
+@pytest.mark.parametrize("both", [False, True])
+def test_the_helpers_stay_while_the_watcher_of_another_host_starts(fleet, monkeypatch, both):
     run(fleet, "h2", "wiki", labels=MANAGED)
     fleet.run(30)
     before = [each.id for each in fleet["h1"].engine.helpers()]
     fleet["h2"].boot()
     monkeypatch.setattr(fleet["h2"].watcher.shared_networks, "_change", lambda: False)
+    fleet.run(3)
+    if both:
+        fleet["h1"].boot()
     fleet.run(10)
     assert before and [each.id for each in fleet["h1"].engine.helpers()] == before

@@ -124,6 +124,13 @@ def test_keys_stay_while_the_watcher_restarts_without_a_ring(fleet: Fleet) -> No
     assert encrypted(fleet, "h2") == {"h1", "h3"}
 
 
+def test_the_others_keep_encrypting_while_a_watcher_starts_slowly(fleet: Fleet, monkeypatch: pytest.MonkeyPatch) -> None:
+    fleet["h2"].boot()
+    monkeypatch.setattr(fleet["h2"].watcher.tunnel, "_follow", lambda: None)
+    fleet.run(10)
+    assert encrypted(fleet, "h1") == led(fleet, "h1") == {"h2", "h3"}
+
+
 def test_the_tunnel_can_be_switched_off(fleet: Fleet) -> None:
     for host in fleet.hosts.values():
         host.settings["tunnel_port"] = 0
