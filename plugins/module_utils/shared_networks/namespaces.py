@@ -88,35 +88,35 @@ class Namespaces:
             _PROGRAMS.execute(*_inside(pid, 'bridge', '-force', '-batch', '-'), text=rules.bridge)
         if rules.nft:
             _run(*_inside(pid, 'nft', '-f', '-'), text=rules.nft)
-        if rules.redirects:
-            _redirect(pid, rules.serving)
-        if rules.ended:
-            _wake_clients(pid, rules.ended)
+        if rules.redirects or rules.ended:
+            flows = _PROGRAMS.run(*_inside(pid, 'conntrack', '-L', '-f', 'ipv4'))
+            if rules.redirects:
+                _redirect(pid, flows, rules.serving)
+            _wake_clients(pid, flows, rules.ended)
 
 
 def _unused(pid: int) -> dict[unused.Connection, float]:
     return unused.unused(_PROGRAMS.execute(*_inside(pid, *unused.LIST)).stdout)
 
 
-def _redirect(pid: int, serving: frozenset[str]) -> None:
+def _redirect(pid: int, listed: str, serving: frozenset[str]) -> None:
     """Forget the flows of datagrams and the unanswered connections that lead to other addresses.
 
     conntrack first finds a connection and then deletes it. One that is answered in between would
     hang until its time-out, so the flows to ``serving`` must not be touched.
     """
-    listed = _PROGRAMS.execute(*_inside(pid, 'conntrack', '-L', '-f', 'ipv4')).stdout
     for pattern, flows in _REDIRECTED.items():
         for address in sorted(set(re.findall(pattern, listed, re.MULTILINE)) - serving):
             # Reports an error if they have ended meanwhile.
             _PROGRAMS.execute(*_inside(pid, 'conntrack', '-D', *flows, '--reply-src', address))
 
 
-def _wake_clients(pid: int, networks: tuple[str, ...]) -> None:
+def _wake_clients(pid: int, listed: str, networks: tuple[str, ...]) -> None:
     """Without this, a request that a lost host had received would wait for its time-out."""
-    listed = _PROGRAMS.run(*_inside(pid, 'conntrack', '-L', '-f', 'ipv4', '-p', 'tcp'))
     lost = [ip_network(each) for each in networks]
-    lines = [found[0] for found in re.finditer(r'ESTABLISHED .* src=(\S+)', listed)
-             if any(ip_address(found[1]) in each for each in lost)]
+    lines = [found[1]
+             for found in re.finditer(r'(?m)^tcp .* (ESTABLISHED .* src=(\S+))', listed)
+             if any(ip_address(found[2]) in each for each in lost)]
     if lines:
         # It fails if the ambassador has just given up a fixed address. The rules apply anyway.
         _PROGRAMS.execute(*_inside(pid, sys.executable, '-IS', tickle.__file__),
