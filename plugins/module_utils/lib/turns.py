@@ -15,10 +15,10 @@ class Turns:
     """The turns at some places, such as hosts. ``ended``: number of turns that have ended.
 
     :param cores: returns the number of cores of a place, which is how many have their turn there at the same time.
-    :param origin: the place where all the work begins, if any. Its cores limit the turns at all places together.
+    :param origin: the place where all the work begins. Its cores limit the turns at all places together.
     """
 
-    def __init__(self, clock, cores, origin=None):
+    def __init__(self, clock, cores, origin):
         self._clock = clock
         self._cores = cores
         self._origin = origin
@@ -34,7 +34,7 @@ class Turns:
             self._since = {each: turn for each, turn in self._since.items() if now - turn[1] < _LONGEST_S}
             taken = sum(where == place for where, _since in self._since.values())
             # The origin has one turn more, because a part of each turn is spent at the other place.
-            is_busy = self._origin is not None and len(self._since) > self._most(self._origin)
+            is_busy = len(self._since) > self._most(self._origin)
             if ident not in self._since and (is_busy or taken >= self._most(place)):
                 return False
             self._since.setdefault(ident, (place, now))

@@ -200,10 +200,11 @@ class Target:
             if move.id in self._refused:
                 # The start has failed before. Return the workload to the source instead of trying again.
                 raise EngineError(self._refused[move.id])
-            return self._parts.gate.start(plan.name, copy.id, lambda allowed: self._parts.workloads.start_new(copy.id, plan.idle, allowed))
-        waits = self._parts.workloads.start_new(copy.id, plan.idle)
+            waits = self._parts.gate.start(plan.name, copy.id, lambda allowed: self._parts.workloads.start_new(copy.id, plan.idle, allowed))
+        else:
+            waits = self._parts.workloads.start_new(copy.id, plan.idle)
         self._parts.mesh.started(plan.name)
-        if not waits and not state_machine.committed(plan, row):
+        if not waits and not plan.exclusive and not state_machine.committed(plan, row):
             self._record.step(move, state_machine.STARTED)
         return waits
 

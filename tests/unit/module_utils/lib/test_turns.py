@@ -16,7 +16,7 @@ class Clock:
 
 def test_turns_are_taken_by_a_few_at_a_time():
     clock = Clock()
-    turns = Turns(clock, lambda _place: 2.9)
+    turns = Turns(clock, lambda _place: 2.9, 'h0')
     assert [turns.take(ident, 'h1') for ident in ('a', 'b', 'c', 'a')] == [True, True, False, True]
     turns.end('c')
     assert (turns.take('c', 'h1'), turns.ended) == (False, 0)
@@ -27,12 +27,12 @@ def test_turns_are_taken_by_a_few_at_a_time():
 
 
 def test_even_a_small_host_has_two_turns():
-    turns = Turns(Clock(), lambda _place: 0.5)
+    turns = Turns(Clock(), lambda _place: 0.5, 'h0')
     assert [turns.take(ident, 'h1') for ident in ('a', 'b', 'c')] == [True, True, False]
 
 
 def test_each_place_has_its_own_turns():
-    turns = Turns(Clock(), {'h1': 2, 'h2': 3}.get)
+    turns = Turns(Clock(), {'h0': 8, 'h1': 2, 'h2': 3}.get, 'h0')
     assert [turns.take(ident, place) for ident, place in (('a', 'h1'), ('b', 'h1'), ('c', 'h1'), ('c', 'h2'), ('d', 'h2'), ('e', 'h2'), ('f', 'h2'))] == [
         True, True, False, True, True, True, False]
 
