@@ -12,7 +12,7 @@ from ..engine.interface import architecture_of
 from ..errors import NoSuchContainer
 from ..lib.notes import Notes
 from ..model import FAILOVER
-from ..names import LABEL_MOVE, UP, container_of, has_leftover_name
+from ..names import LABEL_MOVE, UP, container_of, has_leftover_name, workload_of
 from ..scheduler.cooldown import ASKED, DOWN
 from ..scheduler.host_view import CALM_BELOW
 from ..scheduler.placement_labels import priority
@@ -44,13 +44,17 @@ class Reservations:
         """Drop the reservation of a move that has ended."""
         self._reserved.pop(ident, None)
 
-    def capacity(self, leftovers, move=''):
-        """This host's Capacity. The names of the Workloads ``leftovers``, and of those that were prepared for the move with this id, count as free."""
+    def capacity(self, leftovers, move='', listed=None):
+        """This host's Capacity. The names of the Workloads ``leftovers``, and of those that were prepared for the move with this id, count as free.
+
+        :param listed: all Workloads of this host, if the caller has just listed them.
+        """
         parts, load = self._parts, self._parts.host_load()
+        listed = parts.workloads.list() if listed is None else listed
         ports = {'0.0.0.0:%s' % port: 'another program' for port in parts.mesh.programs()}
-        staying = [each for each in parts.workloads.list() if each not in leftovers and each.labels.get(LABEL_MOVE) != move]
+        staying = [each for each in listed if each not in leftovers and each.labels.get(LABEL_MOVE) != move]
         reserved = self._all_reserved()
-        for summary in parts.engine.containers():
+        for summary in (each for workload in listed for each in workload.containers):
             # A container that its user removes meanwhile has no ports any more.
             with contextlib.suppress(NoSuchContainer):
                 bound = (parts.engine.inspect(summary.id).get('NetworkSettings') or {}).get('Ports') if summary.state in UP else {}
@@ -110,12 +114,12 @@ def reasons_to_decline(plan, here):
     return tuple(found)
 
 
-def reasons_against(parts, reservations, plan, request, leftovers):
+def reasons_against(parts, reservations, plan, request, leftovers, listed=None):
     """Why this host cannot take a workload now. Rehearsals of failovers ask here too, so it changes nothing.
 
-    :param request: the creation request of the workload. :param leftovers: its leftover copies on this host.
+    :param request: the creation request of the workload. :param leftovers: its leftover copies on this host. :param listed: as for ``capacity``.
     """
-    found = [*reasons_to_decline(plan, reservations.capacity(leftovers, plan.id)), *parts.workloads.conflicts(request),
+    found = [*reasons_to_decline(plan, reservations.capacity(leftovers, plan.id, listed)), *parts.workloads.conflicts(request),
              *parts.shared_networks.conflicts(plan.name, plan.source)]
     # In a failover, the application is down and has nothing to lose.
     found.extend(parts.shared_networks.cut_off(plan.name, plan.source) if plan.mode != FAILOVER else ())
@@ -126,6 +130,17 @@ def reasons_against(parts, reservations, plan, request, leftovers):
         if not image['digest'] and not ref_of(parts.engine, name, image['id'], image['layers']):
             found.append('image %s is not on %s, and no registry has it: load it there' % (name, parts.host))
     return found
+
+
+def has_namesakes(plan, listed):
+    """Whether any of these Workloads has containers of a move's workload that were not prepared for the move."""
+    return any(workload_of(each.name, each.labels) == plan.name and each.labels.get(LABEL_MOVE) != plan.id
+               for workload in listed for each in workload.containers)
+
+
+def is_prepared(plan, listed):
+    """Whether all containers of a move are among these Workloads."""
+    return any(each.labels.get(LABEL_MOVE) == plan.id and len(each.containers) == len(plan.containers) for each in listed)
 
 
 def renamed_leftovers(parts, plan):
@@ -145,7 +160,7 @@ def leftover_copies(parts, name, instance):
 def deployed_copy(parts, plan):
     """The stopped containers here with which a user has deployed the version that a move brings, as a list of at most one Workload."""
     ident = plan.replacement.get('deployed')
-    return [each for each in parts.workloads.list() if ident and each.id == ident and each.state in DOWN_STATES]
+    return [each for each in parts.workloads.list() if each.id == ident and each.state in DOWN_STATES] if ident else []
 
 
 def as_new_version(parts, plan, row):

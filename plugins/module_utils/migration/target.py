@@ -18,7 +18,8 @@ from ..scheduler.cooldown import automatic_moves_after
 from ..workloads import layers
 from ..workloads.data import data_in
 from . import state_machine
-from .admission import Reservations, as_new_version, deployed_copy, leftover_copies, reasons_against, reasons_to_decline, renamed_leftovers
+from .admission import (Reservations, as_new_version, deployed_copy, has_namesakes, is_prepared, leftover_copies, reasons_against, reasons_to_decline,
+                        renamed_leftovers)
 from .context import Recorder, Watch
 from .data.arriving import ArrivingData
 from .data.creation import create_copy
@@ -139,7 +140,9 @@ class Target:
         if waits:
             return waits
         parts.prepared.hand_over(plan)
-        leftovers = leftover_copies(parts, plan.name, row.instance) + deployed_copy(parts, plan)
+        listed = parts.workloads.list()
+        is_clear = not plan.replacement and not has_namesakes(plan, listed)  # Then nothing is removed, and one listing is enough.
+        leftovers = [] if is_clear else leftover_copies(parts, plan.name, row.instance) + deployed_copy(parts, plan)
         state = next((each.state for each in parts.hosts() if each.host == parts.host), '')
         if state in PARTING:
             # The source chose this host before it knew that this host is leaving.
@@ -160,8 +163,9 @@ class Target:
                 parts.workloads.remove(leftovers.pop().id)
             # Its data has not moved away. A placeholder would keep the user from another try.
             parts.workloads.data.aside.mark_replaced(plan.replacement.get('deployed'))
-        parts.workloads.data.placeholders.remove_unstarted(plan.name)
-        reasons = reasons_against(parts, self._reservations, plan, request, leftovers) or other_source(parts, plan, request)
+        if not is_clear:
+            parts.workloads.data.placeholders.remove_unstarted(plan.name)
+        reasons = reasons_against(parts, self._reservations, plan, request, leftovers, listed if is_clear else None) or other_source(parts, plan, request)
         if reasons:
             self._record.step(move, state_machine.DECLINED, '; '.join(reasons))
             return ''
@@ -170,7 +174,7 @@ class Target:
             parts.workloads.rename_leftover(each.id)
         self._reservations.reserve(plan)
         parts.store.put_placement(Placement(parts.host, plan.name, '', plan.epoch + 1))
-        if images.missing(parts.engine, plan.images):
+        if not is_prepared(plan, listed) and images.missing(parts.engine, plan.images):
             self._record.step(move, state_machine.ADMITTED)
         else:
             self._record.step(move, state_machine.IMAGE_READY, after=(state_machine.ADMITTED,))

@@ -295,7 +295,7 @@ class Workloads:
 
     def set_restart(self, ref, policies):
         """Set Docker's restart policies. :param policies: {container: policy}; the others stay as they are."""
-        for each in self.find(ref).containers:
+        for each in self.find(ref).containers if policies else ():
             if each.name in policies:
                 self._engine.set_restart(each.id, policies[each.name])
 

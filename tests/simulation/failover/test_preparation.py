@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from functools import partial
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineUnavailable
@@ -181,3 +182,22 @@ def test_the_first_observer_has_a_head_start_and_the_second_steps_in(fleet):
     assert not second.watcher.detector.may_claim(second.watcher.members.of("h1"))
     fleet.run(2)
     assert second.watcher.members.of("h1").coordinator == second.name
+
+
+def test_the_admission_of_prepared_containers_lists_the_containers_once(fleet, monkeypatch):
+    """With containerd's image store, each of these questions takes up to 0.1 s."""
+    target, counts = fleet[prepare(fleet)["web"][0]], {}
+    actions, listings, images = target.watcher.migrations._target._act, Mock(wraps=target.engine.containers), Mock(wraps=target.engine.image)
+    admit = actions["admit"]
+
+    def counted(plan, *more):
+        before = listings.call_count, images.call_count
+        waits = admit(plan, *more)
+        counts[plan.name] = listings.call_count - before[0], images.call_count - before[1]
+        return waits
+
+    monkeypatch.setattr(target.engine, "containers", listings)
+    monkeypatch.setattr(target.engine, "image", images)
+    actions["admit"] = counted
+    fleet.run(10)
+    assert runs(fleet, "web") and counts["web"] == (1, 1)
