@@ -65,8 +65,8 @@ class Mesh:
         self._traffic = {}
         self._applied = None
         self._due = self._looked = 0.0
-        # Hosts that are down, when this set last changed, and those of them whose workloads may start elsewhere now.
-        self._down, self._down_at, self._lost = frozenset(), 0.0, frozenset()
+        # Hosts that are down, and when this set last changed.
+        self._down, self._down_at = frozenset(), 0.0
         self._configured = (core.me.address, *core.me.more_addresses, *([core.settings.virtual_ip] if core.settings.virtual_ip else []))
 
     def run(self):
@@ -76,7 +76,7 @@ class Mesh:
             # The table of the watcher before this one is better than one without workloads or without the addresses of their hosts.
             return _BUSY_S
         now = self._core.clock.monotonic()
-        self._follow_failover(now)
+        self._follow_failover()
         due = now >= self._due
         if due:
             self._netfilter.accept_forwarded(self._core.settings.tunnel_range)
@@ -98,13 +98,17 @@ class Mesh:
             self._due = now + _AGAIN_S
         return _BUSY_S if self._reports else _IDLE_S
 
-    def _follow_failover(self, now):
-        """Read the workloads' rows often while hosts that are down have some, because others start them now. Their connections wait."""
-        down = frozenset(each.host for each in self._core.members.hosts() if each.state == DOWN)
+    def _lost(self, hosts):
+        """Names of those HostRows whose workloads may start elsewhere now. Their connections wait."""
+        down, now = frozenset(each.host for each in hosts if each.state == DOWN), self._core.clock.monotonic()
         if down != self._down:
-            self._down, self._down_at = down, now
-        self._lost = down if now - self._down_at < _FAILOVER_S else frozenset()
-        if any(row.owner in self._lost for row in self._core.reconciler.view.rows.values() if row.ports):
+            self._down_at, self._down = now, down
+        return down if now - self._down_at < _FAILOVER_S else frozenset()
+
+    def _follow_failover(self):
+        """Read the workloads' rows often while hosts that are down have some, because others start them now."""
+        lost = self._lost(self._core.members.hosts())
+        if any(row.owner in lost for row in self._core.reconciler.view.rows.values() if row.ports):
             self._core.reconciler.dirty = True
 
     def hold(self, row):
@@ -189,6 +193,10 @@ class Mesh:
         held = row.ports if stops else self._closed(row, starts)
         with self._lock:
             self._reports[row.name] = _Report(row, stops, held)
+            known = self._view.rows.get(row.name)
+            if last is None and known is not None and known.owner == row.owner != self._core.host and known.ports == row.ports:
+                # No route changes. A failover must not wait for the changes that the loss of its host causes.
+                return
             # The move goes on without it, and the next run reports the error.
             with contextlib.suppress(NetworkError):
                 self._apply()
@@ -250,7 +258,7 @@ class Mesh:
         rows = {**self._view.rows, **{name: each.row for name, each in self._reports.items()}}
         published = [row for row in rows.values() if row.ports] if core.settings.mesh_sources else []
         others = {each.host: (each.address, *each.more_addresses) for each in hosts if each.host != core.host}
-        found = routes(published, core.host, self._taken, {port for each in self._reports.values() for port in each.held}, self._lost, self._traffic)
+        found = routes(published, core.host, self._taken, {port for each in self._reports.values() for port in each.held}, self._lost(hosts), self._traffic)
         down = {address for each in hosts if each.state == DOWN for address in others.get(each.host, ())}
         before, wanted = self._applied, (found, down, others, self._addresses, self._own)
         if wanted == before and not again:

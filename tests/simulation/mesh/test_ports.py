@@ -187,3 +187,17 @@ def test_connections_to_a_lost_host_are_searched_again_only_if_new_ones_went_the
     ended.clear()
     fleet['h2'].watcher.mesh.update(replace(fleet.row('web'), owner='h3'))
     assert (route(fleet, 'h2'), len(ended)) == ('h3', searches)
+
+
+def test_a_failover_does_not_wait_for_the_routes_and_its_first_change_holds_the_other_ports():
+    fleet = Fleet()
+    fleet['h1'].engine.add_image(image_of('web:1'))
+    fleet.run(2)
+    run(fleet, 'h1', 'web')
+    h2, row = fleet['h2'], fleet.row('web')
+    hosts = [replace(each, state='down') if each.host == 'h1' else each for each in h2.watcher.members.hosts()]
+    h2.watcher.members.hosts, h2.netfilter.loaded = lambda: hosts, ''
+    h2.watcher.mesh.update(replace(row, move='m', move_to='h2'))
+    assert not h2.netfilter.loaded
+    h2.watcher.mesh.update(replace(row, name='wiki', owner='h3', ports=('81/tcp',)))
+    assert 'timeout 30s' in h2.netfilter.loaded
