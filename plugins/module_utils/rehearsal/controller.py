@@ -62,13 +62,17 @@ class Rehearsal:
         view, now = core.reconciler.view, core.clock.monotonic()
         if core.reconciler.last_run_at is None or core.engine_watch.silent_s():
             return
+        if core.replicas.are_starting():
+            return
         if self._backups is None or now - self._backups[0] >= _CHANGED_S:
             self._backups = now, core.detector.backups()
         backups, copies = self._backups[1], self._copies()
         single = [row for row in view.rows.values() if not is_replica(row.name)]
         rows = {row.name: row for row in self._rows(single, backups, copies)}
         age_s = _ALL_S if self._all_at is None else now - self._all_at
-        is_complete = age_s >= (_ALL_S if view is self._view else _CHANGED_S)
+        # Moves change the view every second, and need Docker more urgently.
+        can_wait = view is self._view or core.migrations.active
+        is_complete = age_s >= (_ALL_S if can_wait else _CHANGED_S)
         # During a move, its own copy would seem to be in the way.
         due = [row for row in rows.values()
                if not row.move and (is_complete or self._is_due(row))]

@@ -37,7 +37,7 @@ _BUSY_S, _IDLE_S, _CALM_S = 0.2, 1.0, 5.0
 # Most problems of a set end by themselves within this time.
 _GRACE_S = 15.0
 # New replicas get this time for their start, before rows follow their containers.
-_START_S = 2.5
+_START_S = 4.0
 
 
 @dataclass
@@ -74,14 +74,23 @@ class Replicas:
         return _BUSY_S if self._core.clock.monotonic() < self._busy_until else _IDLE_S
 
     def are_starting(self) -> bool:
-        """Whether the reconciler should wait, so that one pass covers all events of new replicas.
+        """Whether reconciler and rehearsal should wait, so that one pass covers new replicas.
 
-        It never waits during a move or a failure, after an event of another workload, or for more
+        They never wait during a move or a failure, after an event of another workload, or for more
         than half of the time.
         """
         core = self._core
         return core.clock.monotonic() < self._starting_until and not (
             core.migrations.open or self.hosts().silent)
+
+    def note_plans(self) -> None:
+        """Begin the time of ``are_starting`` if a known set has planned replicas."""
+        now = self._core.clock.monotonic()
+        if self._core.reconciler.last_run_at is None or now - self._planned_at < 2 * _START_S:
+            return
+        if any(one.state == PLANNED for found in self.sets.known.values()
+               for one in found.replicas.values()):
+            self._planned_at, self._starting_until = now, now + _START_S
 
     def event(self, event: Any) -> None:
         """Note an event of the engine."""
@@ -117,6 +126,7 @@ class Replicas:
         """Start the jobs that are due. Asks neither the ring nor Docker itself."""
         core, now = self._core, self._core.clock.monotonic()
         revisions = self._revisions()
+        self.note_plans()
         self._applications = {name: self._applications.get(name) or _Application(
             Agent(core, self.sets, name, self._preparations, self._route,
                   partial(self._wake, name)),
@@ -128,9 +138,6 @@ class Replicas:
                 self._readers.start('read ' + name, partial(self._try, each, self._read, name))
             if found is None or core.reconciler.last_run_at is None:
                 continue
-            if now - self._planned_at >= 2 * _START_S and any(
-                    one.state == PLANNED for one in found.replicas.values()):
-                self._planned_at, self._starting_until = now, now + _START_S
             if not progress.needs_person(name, found, hosts) and not found.refused:
                 each.well_at = now
             if now >= each.due or each.seen != (found.revision, hosts, self._view):

@@ -20,7 +20,7 @@ from ..lib.notes import Notes
 from ..model import FleetRow
 from ..store.retry import tried
 from ..store.values import value_in
-from .replica_set import ReplicaSet
+from .replica_set import HEALTHY, PLANNED, STARTING, ReplicaSet
 
 _KEY = 'replicas of %s'
 # Announce a write for this long. By then, every host has reread the set anyway.
@@ -86,7 +86,8 @@ class Sets:
         self._written.put(name, (after.revision, self._clock.monotonic()))
         self._note(name, after)
         # Until there are replicas, other hosts have nothing to do.
-        if before.replicas or after.replicas or not self._is_here(name):
+        concerns_others = before.replicas or after.replicas or not self._is_here(name)
+        if concerns_others and not _can_wait(before, after):
             self._announce()
         return after
 
@@ -101,3 +102,12 @@ class Sets:
             if name not in self.known or self.known[name].revision < found.revision:
                 self.known = {**self.known, name: found}
         return found
+
+
+def _can_wait(before: ReplicaSet, after: ReplicaSet) -> bool:
+    """Whether the next regular heartbeat is early enough for a change: new replicas have started,
+    but get no connections yet. An announcement makes every host read the ring twice."""
+    started = {host: each for host, each in after.replicas.items() if each.state == STARTING
+               if host in before.replicas and before.replicas[host].state == PLANNED}
+    return any(each.state == HEALTHY for each in after.replicas.values()) and after == replace(
+        before, revision=after.revision, replicas={**before.replicas, **started})

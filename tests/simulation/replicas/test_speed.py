@@ -50,3 +50,21 @@ def test_a_preparation_that_ends_during_a_pass_starts_the_next_one(
     fleet["h1"].call("replicas.scale", name="shop", replicas="3")
     fleet.run_until(lambda: ended)
     assert "replicas" in core.loop._hurried or boxes(fleet["h2"])
+
+
+def test_the_start_of_a_further_replica_is_not_announced_but_its_health_is() -> None:
+    fleet, announced = fleet_with_replicas(label=""), []
+    sets = fleet["h2"].watcher.replicas.sets
+    sets._announce = lambda: announced.append(sets.known["shop"].replicas["h2"].state)
+    fleet["h1"].call("replicas.scale", name="shop", replicas="3")
+    fleet.run(30)
+    assert announced == ["healthy"]
+
+
+def test_the_first_replica_gets_its_row_after_the_others_have_started() -> None:
+    fleet = fleet_with_replicas(label="")
+    for host in fleet.hosts.values():
+        host.engine.add_image(image_of("web:1"))
+    fleet["h1"].call("replicas.scale", name="shop", replicas="3")
+    fleet.run_until(lambda: not fleet.row("shop").owner, 10)
+    assert "planned" not in [each.state for each in set_of(fleet).replicas.values()]

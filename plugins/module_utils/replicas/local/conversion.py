@@ -99,6 +99,7 @@ def convert(core: Any, sets: Sets, workload: Any, replica: Replica,
 
         if sets.change(name, deployed).replicas.get(core.host, Replica()).version != spec.digest:
             return
+    core.replicas.note_plans()
     core.workloads.replicated.add(name)
     core.look_again()
 
