@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Compares ringfleet and Docker Swarm: scales nginx to three replicas, then updates them. Clients connect through Traefik.
 
-Times are measured from the command until every host has a healthy container of the wanted version."""
+Times are measured from the command until every host has a healthy container of the wanted version. Both systems begin on the same host, because
+the hosts of the lab have different versions of Docker. Swarm's network is not encrypted, so ringfleet is measured without encryption and with it."""
 
 from __future__ import annotations
 
@@ -18,7 +19,7 @@ from lab import hosts as lab_hosts, proxies
 from bench import fleet, proxy, swarm
 from bench.clients import Clients
 
-ROUNDS, CLIENTS = 5, 4
+SCALINGS, UPDATES, CLIENTS = 9, 3, 4
 # Both systems clean up after the last round.
 REST_S = 5
 # The ring of a new lab still interprets its Java code, unlike one in use. So many locks from each host make it compile that.
@@ -29,14 +30,20 @@ FIGURES = [f"{event}: {what}" for event in ("scale", "update") for what in ("sec
 
 
 def run(hosts: list[str]) -> list[str]:
-    """Medians of five rounds."""
+    """Medians of nine scalings and three updates."""
+    return fleet.plain_and_encrypted(lambda: _compare(hosts))
+
+
+def _compare(hosts: list[str]) -> list[str]:
     image = proxies.ensure("nginx")
     lab_hosts.load(hosts[0], proxies.ensure("traefik"))
     for host in hosts:
         lab_hosts.load(host, image)
         fleet.on(host, "sh", "-c", f"docker network inspect {proxy.NETWORK} || docker network create {proxy.NETWORK}")
     ours, theirs = _ringfleet(hosts, image), _swarm(hosts, image)
-    return [swarm.compared(what, [each[at] for each in ours], [each[at] for each in theirs]) for at, what in enumerate(FIGURES)]
+    for name, figures in (("ringfleet", ours), ("Swarm", theirs)):
+        print(f"  {name} scales in {' '.join(f'{each:.2f}' for each in figures[0])} s, with {sum(figures[1]):.0f} failed requests in all", flush=True)
+    return list(map(swarm.compared, FIGURES, ours, theirs))
 
 
 def _measure(hosts: list[str], version: int, command: Callable[[int], object], argument: int) -> list[float]:
@@ -51,13 +58,15 @@ def _measure(hosts: list[str], version: int, command: Callable[[int], object], a
 
 
 def _rounds(hosts: list[str], scale: Callable[[int], object], update: Callable[[int], object]) -> list[list[float]]:
-    found = []
-    for version in range(ROUNDS):
+    """The values of each of the FIGURES."""
+    scaled = []
+    for _round in range(SCALINGS):
         scale(1)
         fleet.until("one replica", lambda: sum(len(Host(host).engine("containers", filters={"label": "bench.version"})) for host in hosts) == 1)
         sleep(REST_S)
-        found.append(_measure(hosts, version, scale, 3) + _measure(hosts, version + 1, update, version + 1))
-    return found
+        scaled.append(_measure(hosts, 0, scale, 3))
+    updated = [_measure(hosts, version, update, version) for version in range(1, UPDATES + 1)]
+    return [list(values) for rounds in (scaled, updated) for values in zip(*rounds)]
 
 
 def _warm_up(host: Host) -> None:
@@ -93,10 +102,13 @@ def _swarm(hosts: list[str], image: str) -> list[list[float]]:
     def service(*words: str) -> None:
         fleet.on(hosts[1], "docker", "service", *words)
 
-    with swarm.formed(hosts):
-        fleet.on(hosts[0], "docker", "network", "create", "--driver", "overlay", "--attachable", swarm.NAME)
-        service("create", "--detach", "--no-resolve-image", "--name", NAME, "--network", swarm.NAME, "--replicas-max-per-node", "1", "--health-cmd", CHECK,
-                "--health-interval", "1s", "--container-label", "bench.version=0", *(f"--label={each}" for each in proxy.labels(PORT)), image)
-        with proxy.traefik(hosts, "swarm", swarm.NAME, [PORT]):
-            return _rounds(hosts, lambda count: service("scale", f"{NAME}={count}"),
-                           lambda version: service("update", "--no-resolve-image", "--container-label-add", f"bench.version={version}", NAME))
+    name = f"{swarm.NAME}-1"
+
+    def create(manager: str, _number: int, port: int) -> None:
+        fleet.on(manager, "docker", "network", "create", "--driver", "overlay", "--attachable", swarm.NAME)
+        service("create", "--detach", "--no-resolve-image", "--name", name, "--network", swarm.NAME, "--replicas-max-per-node", "1", "--health-cmd", CHECK,
+                "--health-interval", "1s", "--container-label", "bench.version=0", *(f"--label={each}" for each in proxy.labels(port)), image)
+
+    with swarm.crowded(hosts, hosts[1], [PORT], create), proxy.traefik(hosts, "swarm", swarm.NAME, [PORT]):
+        return _rounds(hosts, lambda count: service("scale", f"{name}={count}"),
+                       lambda version: service("update", "--no-resolve-image", "--container-label-add", f"bench.version={version}", name))
