@@ -55,8 +55,9 @@ class Mesh:
         self._reports, self._repeated = {}, Notes()
         # {port in use on this host: its user, such as "workload shop"}
         self._taken = {}
+        self._configured = (core.me.address, *core.me.more_addresses, *([core.settings.virtual_ip] if core.settings.virtual_ip else []))
         # Addresses of this host, and ports of programs that listen only at its loopback addresses.
-        self._addresses, self._own = (), frozenset()
+        self._addresses, self._own = self._configured, frozenset()
         # {port on which a program listens: since when}
         self._programs = {}
         # The published ports and the networks at the last search for such programs.
@@ -67,13 +68,12 @@ class Mesh:
         self._due = self._looked = 0.0
         # Hosts that are down, and when this set last changed.
         self._down, self._down_at = frozenset(), 0.0
-        self._configured = (core.me.address, *core.me.more_addresses, *([core.settings.virtual_ip] if core.settings.virtual_ip else []))
 
     def run(self):
         """Write the table if it has to change, and every 20 seconds. Returns the seconds until the next run."""
         reconciler = self._core.reconciler
-        if reconciler.last_run_at is None and not reconciler.view.rows or not self._core.members.hosts():
-            # The table of the watcher before this one is better than one without workloads or without the addresses of their hosts.
+        if reconciler.last_run_at is None and not reconciler.view.rows or not self._core.members.hosts() or not self._core.replicas.are_routed():
+            # The table of the watcher before this one is better than one without workloads, their replicas or the addresses of their hosts.
             return _BUSY_S
         now = self._core.clock.monotonic()
         self._follow_failover()
@@ -82,8 +82,12 @@ class Mesh:
             self._netfilter.accept_forwarded(self._core.settings.tunnel_range)
         # The view is a new one whenever workloads or containers have changed.
         if due or now - self._looked >= _IDLE_S and self._core.reconciler.view is not self._view:
-            self._view, self._looked = self._core.reconciler.view, now
-            self._find_taken(due)
+            view, self._looked = self._core.reconciler.view, now
+            try:
+                self._find_taken(view, due)
+            finally:
+                # Not earlier: other threads would write a table without the addresses of this host, or with a port that a program uses.
+                self._view = view
         # A workload that was about to stop runs again if the ring went out of reach.
         closed = {name: (each, self._closed(each.row)) for name, each in list(self._reports.items())
                   if (now - self._repeated.get(name, now) >= _REPORT_S if each.stops else each.held)}
@@ -201,10 +205,10 @@ class Mesh:
             with contextlib.suppress(NetworkError):
                 self._apply()
 
-    def _find_taken(self, due):
+    def _find_taken(self, view, due):
         settings = self._core.settings
         own = (settings.ssh_port, settings.storage_port, settings.native_port, settings.guard_port, settings.metrics_port)
-        managed, containers = {*(application_of(each.name) for each in self._view.managed), *self._core.workloads.replicated}, {}
+        managed, containers = {*(application_of(each.name) for each in view.managed), *self._core.workloads.replicated}, {}
         try:
             listed = self._core.engine.containers()
         except EngineUnavailable:
@@ -217,8 +221,8 @@ class Mesh:
             containers.update((port, user) for port in each.ports if each.state in UP)
         now = self._core.clock.monotonic()
         # This runs three programs. A move changes the view every second, but brings no new port.
-        concerned = {port for row in self._view.rows.values() if row.owner for port in row.ports}, {name for each in listed for name in each.networks}
-        if due or concerned != self._concerned or not concerned[0].isdisjoint(self._programs) or not any(row.move for row in self._view.rows.values()):
+        concerned = {port for row in view.rows.values() if row.owner for port in row.ports}, {name for each in listed for name in each.networks}
+        if due or concerned != self._concerned or not concerned[0].isdisjoint(self._programs) or not any(row.move for row in view.rows.values()):
             listening = self._netfilter.listening()
             self._own = frozenset(port for port, only_here in listening.items() if only_here)
             self._addresses = tuple(dict.fromkeys((*self._configured, *self._netfilter.addresses())))

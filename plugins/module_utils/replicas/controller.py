@@ -38,6 +38,8 @@ _BUSY_S, _IDLE_S, _CALM_S = 0.2, 1.0, 5.0
 _GRACE_S = 15.0
 # New replicas get this time for their start, before rows follow their containers.
 _START_S = 4.0
+# A set that cannot be read keeps a new watcher from routing other applications for this long.
+_FIRST_READ_S = 20.0
 
 
 @dataclass
@@ -68,6 +70,20 @@ class Replicas:
         self._in_view: set[str] = set()
         self._busy_until = 0.0
         self._planned_at = self._starting_until = -math.inf
+        # The applications whose sets ``_route`` has used, and until when ``are_routed`` waits.
+        self._routed: frozenset[str] = frozenset()
+        self._awaited_until = math.inf
+
+    def are_routed(self) -> bool:
+        """Whether a new watcher may replace the routes of the former one. Without the sets, they
+        would lead to one replica, healthy or not. Ask only after the workloads' rows were read."""
+        now = self._core.clock.monotonic()
+        self._awaited_until = min(self._awaited_until, now + _FIRST_READ_S)
+        if now < self._awaited_until and self._routed.issuperset(
+                application_of(name) for name, row in self._core.reconciler.view.rows.items()
+                if is_replica(name) and row.owner):
+            self._awaited_until = -math.inf
+        return bool(now >= self._awaited_until)
 
     def period_s(self) -> float:
         """Seconds until the next run."""
@@ -211,7 +227,7 @@ class Replicas:
         """Let ports and names lead to the replicas that serve now."""
         core = self._core
         with self._routing:
-            hosts = self.hosts()
+            hosts, known = self.hosts(), frozenset(self.sets.known)
             traffic = {name: progress.traffic(self._as_seen_here(name, found), hosts)
                        for name, found in self.active().items() if found.version}
             before = core.shared_networks.traffic
@@ -221,6 +237,7 @@ class Replicas:
                         if name in before or not _is_scaled_from_one(self.sets.known[name])}
                 core.shared_networks.spread(
                     traffic, bool(kept != before or hosts.silent or core.migrations.open))
+            self._routed = known
 
     def _as_seen_here(self, name: str, found: ReplicaSet) -> ReplicaSet:
         own, each = found.replicas.get(self._core.host), self._applications.get(name)

@@ -99,21 +99,26 @@ class SharedNetworks:
     def run(self) -> None:
         """Do what has to be done after a change. Raises as the store and the engine do."""
         core, now = self._core, self._core.clock.monotonic()
-        if core.reconciler.last_run_at is None or core.engine_watch.silent_s():
-            return
-        # Until then, the books of the other hosts seem empty, and all helpers would be removed.
-        if not core.members.hosts() or core.heartbeats.heartbeat_of(core.host) is None:
+        if not self._knows_fleet() or core.engine_watch.silent_s():
             return
         if self._starting or now < self._paused_until:
             return
         # The view is a new one whenever workloads or containers have changed.
         view, seen = core.reconciler.view, ([row.address for row in core.members.hosts()], {
             host: each.number for host, each in self._books.others().items()}, self._down(),
-            self.traffic, now < self._postponed_until)
+            self.traffic, core.tunnel.mtu, now < self._postponed_until)
         if view is not self._view or seen != self._seen or now >= self._due:
             with self._lock:
                 self._due = now + (_SOON_S if self._change() else _AGAIN_S)
             self._view, self._seen = view, seen
+
+    def _knows_fleet(self) -> bool:
+        """False while the watcher starts. A change would then remove the helpers for other hosts,
+        or reset the connections to replicas."""
+        core = self._core
+        if core.reconciler.last_run_at is None or not core.members.hosts():
+            return False
+        return core.heartbeats.heartbeat_of(core.host) is not None and core.replicas.are_routed()
 
     @contextmanager
     def starting(self, application: str, may_be_first: bool) -> Iterator[Callable[[], None]]:
@@ -138,7 +143,7 @@ class SharedNetworks:
     def arrive(self, application: str) -> None:
         """Let the new containers of an application find those of other hosts from their start.
         Raises as ``run`` does."""
-        if self._core.reconciler.last_run_at is not None and any(
+        if self._knows_fleet() and any(
                 each.application == application
                 for book in self._books.others().values() for each in book.endpoints):
             with self._lock:

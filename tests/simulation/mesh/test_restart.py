@@ -6,11 +6,13 @@
 from __future__ import annotations
 
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import StoreUnavailable
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
 from simulator.fake_images import image_of
+from simulator.fixtures.replicas import fleet_with_replicas
 from simulator.fleet import Fleet
 
 PORTS = {"80/tcp": [{"HostIp": "", "HostPort": "8080"}]}
@@ -39,3 +41,40 @@ def test_the_routes_stay_until_the_watcher_knows_the_hosts(monkeypatch: pytest.M
         fleet.run(5)
     fleet.run(5)
     assert loaded and all("tcp . 8080 : 10.0.0.1" in each for each in loaded)
+
+
+def test_the_routes_to_replicas_stay_until_their_sets_are_read(monkeypatch: pytest.MonkeyPatch) -> None:
+    fleet, loaded = fleet_with_replicas(), []
+    before = fleet["h2"].netfilter.loaded
+    monkeypatch.setattr(fleet["h2"].netfilter, "load", loaded.append)
+    fleet["h2"].boot()
+    with monkeypatch.context() as starting:
+        starting.setattr(fleet["h2"].watcher.replicas.sets, "read", Mock(side_effect=StoreUnavailable("no answer", "")))
+        fleet.run(5)
+    fleet.run(5)
+    assert set(loaded) == {before}
+
+
+def test_a_set_that_cannot_be_read_does_not_stop_the_routing_forever(monkeypatch: pytest.MonkeyPatch) -> None:
+    fleet = fleet_with_replicas()
+    fleet["h2"].boot()
+    monkeypatch.setattr(fleet["h2"].watcher.replicas.sets, "read", Mock(side_effect=StoreUnavailable("no answer", "")))
+    fleet.run(15)
+    assert not fleet["h2"].watcher.mesh.is_started()
+    fleet.run(10)
+    assert fleet["h2"].watcher.mesh.is_started()
+
+
+def test_no_other_thread_writes_the_table_during_the_first_look_at_the_host(monkeypatch: pytest.MonkeyPatch) -> None:
+    fleet, loaded, seen = fleet_with_replicas(label=""), [], []
+
+    def listening() -> dict[str, bool]:
+        fleet["h2"].watcher.mesh.spread({})
+        seen.append(len(loaded))
+        return {}
+
+    monkeypatch.setattr(fleet["h2"].netfilter, "load", loaded.append)
+    monkeypatch.setattr(fleet["h2"].netfilter, "listening", listening)
+    fleet["h2"].boot()
+    fleet.run(5)
+    assert loaded and seen[0] == 0

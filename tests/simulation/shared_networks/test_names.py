@@ -260,3 +260,23 @@ def test_the_helpers_stay_while_the_watcher_of_another_host_starts(fleet, monkey
         fleet["h1"].boot()
     fleet.run(10)
     assert before and [each.id for each in fleet["h1"].engine.helpers()] == before
+
+
+def test_a_restarted_watcher_resets_no_connections_to_replicas(fleet, monkeypatch):
+    run(fleet, "h2", "wiki", labels={**MANAGED, "ringfleet.replicas": "3"})
+    fleet.run(40)
+    applied = {}
+    monkeypatch.setattr(fleet["h1"].namespaces, "apply", lambda pid, rules, **_more: applied.setdefault(pid, set()).add(rules.nft))
+    fleet["h1"].boot()
+    fleet.run(10)
+    assert {len(each) for each in applied.values()} == {1}
+
+
+def test_a_gateway_follows_the_packet_size_of_the_tunnel_at_once(fleet, monkeypatch):
+    run(fleet, "h2", "wiki", labels=MANAGED)
+    fleet.run(30)
+    monkeypatch.setattr(fleet["h1"].watcher.tunnel, "_follow", lambda: None)
+    for size in (1300, 1310):
+        fleet["h1"].watcher.tunnel.mtu = size
+        fleet.run(2)
+        assert f"mtu {size}" in rules_of(fleet, "h1", "ringfleet-gateway.proxy").ip
