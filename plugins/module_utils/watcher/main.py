@@ -164,9 +164,13 @@ def serve(settings, secrets, make_store=_ring_store):
         core.pool('page', 1).start('page', lambda: serve_http(core, settings, log))
     core.loop.alive = lambda: notify('WATCHDOG=1')
     notify('READY=1')
+    status = None
     while not ending.is_set():
         pause = core.loop.cycle()
-        notify('WATCHDOG=1\nSTATUS=%s' % core.loop.message[:200])
+        # Each message costs systemd about a millisecond.
+        if status != core.loop.message:
+            status = core.loop.message
+            notify('STATUS=%s' % status[:200])
         wake.wait(min(pause, 1.0))
         wake.clear()
     notify('STOPPING=1')
