@@ -66,7 +66,7 @@ def _rounds(hosts: list[str], scale: Callable[[int], object], update: Callable[[
         sleep(REST_S)
         scaled.append(_measure(hosts, 0, scale, 3))
     updated = [_measure(hosts, version, update, version) for version in range(1, UPDATES + 1)]
-    return [list(values) for rounds in (scaled, updated) for values in zip(*rounds)]
+    return [list(values) for rounds in (scaled, updated) for values in zip(*rounds, strict=True)]
 
 
 def _warm_up(host: Host) -> None:

@@ -86,6 +86,10 @@ def test_no_request_fails_while_replicas_are_added_updated_and_drained(fleet, sh
         scaled = fleet[2].module("scale", name=name, replicas=3)
         assert (scaled["failed"], scaled["changed"], scaled.get("healthy")) == (False, True, 3), scaled
         shop.wait_for("one", 3)
+        for host in fleet.hosts:
+            host.sh("systemctl", "restart", "ringfleet-watcher")
+        for host in fleet.hosts:
+            fleet.until(lambda host=host: host.call("replicas.info", name=name)["healthy"] == 3, "the new watchers")
 
         output = shop.deploy(fleet[2], "two")
         assert output.endswith("3 of 3 replicas are healthy.\nexit 0"), output

@@ -61,10 +61,12 @@ def test_the_start_of_a_further_replica_is_not_announced_but_its_health_is() -> 
     assert announced == ["healthy"]
 
 
-def test_the_first_replica_gets_its_row_after_the_others_have_started() -> None:
-    fleet = fleet_with_replicas(label="")
-    for host in fleet.hosts.values():
-        host.engine.add_image(image_of("web:1"))
+def test_the_owner_postpones_other_work_as_soon_as_it_has_planned_replicas(monkeypatch: pytest.MonkeyPatch) -> None:
+    fleet, postponed = fleet_with_replicas(label=""), []
+    core, copies = fleet["h1"].watcher, Mock(return_value=set())
+    monkeypatch.setattr(core, "look_again", lambda: postponed.append(core.replicas.are_starting()))
     fleet["h1"].call("replicas.scale", name="shop", replicas="3")
-    fleet.run_until(lambda: not fleet.row("shop").owner, 10)
-    assert "planned" not in [each.state for each in set_of(fleet).replicas.values()]
+    fleet.run_until(lambda: postponed)
+    monkeypatch.setattr(core.rehearsal, "_copies", copies)
+    core.rehearsal.run()
+    assert postponed[0] and not copies.called
