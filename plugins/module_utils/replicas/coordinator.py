@@ -37,6 +37,7 @@ class Coordinator:
         # {host: since when this one knows of its refusal}
         self._refused: dict[str, float] = {}
         self._lost: frozenset[str] = frozenset()
+        self._memory = 0
 
     def run(self, hosts: Hosts) -> None:
         """Does nothing unless this host coordinates. Raises as the store does."""
@@ -87,8 +88,9 @@ class Coordinator:
         spec = spec or kept(core.store, core.key, self._name, found.proven or found.version)
         report = core.load.report(replica_name(self._name, core.host)) or core.load.report(
             self._name)
-        need = Need(self._name, '', 0.0, report.memory_used if report else 0,
-                    parse_rules(spec.labels))
+        # While a workload becomes a replica, it may have a report under neither name.
+        self._memory = report.memory_used if report else self._memory
+        need = Need(self._name, '', 0.0, self._memory, parse_rules(spec.labels))
         views = core.scheduler.views('')
         if found.wanted == ALL:
             views = [each for each in views
