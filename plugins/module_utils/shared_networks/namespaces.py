@@ -92,7 +92,8 @@ class Namespaces:
             flows = _PROGRAMS.run(*_inside(pid, 'conntrack', '-L', '-f', 'ipv4'))
             if rules.redirects:
                 _redirect(pid, flows, rules.serving)
-            _wake_clients(pid, flows, rules.ended)
+            if rules.ended:
+                _wake_clients(pid, flows, rules.ended)
 
 
 def _unused(pid: int) -> dict[unused.Connection, float]:
