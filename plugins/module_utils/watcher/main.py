@@ -167,7 +167,7 @@ def serve(settings, secrets, make_store=_ring_store):
     status = None
     while not ending.is_set():
         pause = core.loop.cycle()
-        # Each message costs systemd about a millisecond.
+        # Each message wakes systemd. The loop resets the watchdog itself.
         if status != core.loop.message:
             status = core.loop.message
             notify('STATUS=%s' % status[:200])
