@@ -6,9 +6,15 @@
 from __future__ import annotations
 
 from dataclasses import asdict, fields
+from functools import lru_cache
 from typing import Any, TypeVar
 
 _Self = TypeVar('_Self', bound='FromDict')
+
+
+@lru_cache(maxsize=None)
+def _names(kind: Any) -> frozenset[str]:
+    return frozenset(each.name for each in fields(kind))
 
 
 class FromDict:
@@ -18,7 +24,7 @@ class FromDict:
     @classmethod
     def from_dict(cls: type[_Self], data: dict[str, Any]) -> _Self:
         """The object with these fields. Lists become tuples, and None the default."""
-        known = {each.name for each in fields(cls)}  # type: ignore[arg-type]
+        known = _names(cls)  # type: ignore[arg-type]
         return cls(**{key: tuple(value) if isinstance(value, list) else value
                       for key, value in data.items() if key in known and value is not None})
 

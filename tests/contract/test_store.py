@@ -282,12 +282,11 @@ def test_a_mark_is_ahead_only_of_a_row_without_its_step(store, unique):
 
 def test_events_are_selected_by_time_and_sorted(store, unique):
     now = int(time.time() * 1000)
-    early, late = (ClusterEvent(unique + end, 'moved', 'h1', 'web', 'm', 'd', now + shift)
-                   for end, shift in (('-1', -60000), ('-2', 0)))
+    early, late = (ClusterEvent('%s-%s' % (id_from(at - 1), unique), 'moved', 'h1', 'web', 'm', 'd', at) for at in (now - 60000, now))
     store.put_event(late)
     store.put_event(early)
-    assert [each for each in store.events(now - 120000) if each.id.startswith(unique)] == [early, late]
-    assert [each for each in store.events(now - 30000) if each.id.startswith(unique)] == [late]
+    assert [each for each in store.events(now - 120000) if each.id.endswith(unique)] == [early, late]
+    assert [each for each in store.events(now) if each.id.endswith(unique)] == [late]
 
 
 def test_the_moves_that_a_host_has_planned_are_selected_by_time(store, unique):

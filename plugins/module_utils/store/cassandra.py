@@ -35,6 +35,8 @@ _SHARD = 0
 _READ_TRIES = 3
 # A host's other writes are at most this much newer than its last heartbeat, in microseconds.
 _STAMP_MARGIN_US = 60 * 1000000
+# The id of an event is made just before its time is read.
+_ID_MARGIN_MS = 5000
 # Tokens change only when a node joins or leaves.
 _TOKENS_S = 60.0
 _REFUSED = 'it refuses this host, which has left the fleet. The playbook ringfleet.core.join makes it a member again'
@@ -279,10 +281,10 @@ class CassandraStore(Store):
 
     def events(self, since_at):
         # 5 s into the future, since other hosts' clocks may be slightly ahead.
-        found = []
+        found, first = [], id_from(max(0, int(since_at) - _ID_MARGIN_MS))
         for hour in hours_between(since_at, time.time() * 1000 + 5000):
             found.extend(ClusterEvent.from_dict(vars(row))
-                         for row in self._read_rows(self._prepared.events, (_SHARD, hour)) if row.sent_at >= since_at)
+                         for row in self._read_rows(self._prepared.events, (_SHARD, hour, first)) if row.sent_at >= since_at)
         return sorted(found, key=lambda each: (each.sent_at, each.id))
 
     def put_decision(self, decision):

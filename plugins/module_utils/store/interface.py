@@ -266,7 +266,7 @@ class Store(ABC):
 
     @abstractmethod
     def put_event(self, event):
-        """Send an event to all hosts. It expires by itself."""
+        """Send an event to all hosts. It expires by itself. Its id must come from lib.ids.new_id."""
 
     @abstractmethod
     def events(self, since_at):

@@ -70,7 +70,7 @@ class Statements:
         self.open_moves = prepare('SELECT id, name, changed_at FROM {ks}.moves_by_host WHERE host=?')
         self.put_event = prepare(
             'INSERT INTO {ks}.events (shard, hour, id, kind, host, name, move, detail, sent_at) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)')
-        self.events = prepare('SELECT * FROM {ks}.events WHERE shard=? AND hour=?')
+        self.events = prepare('SELECT * FROM {ks}.events WHERE shard=? AND hour=? AND id>=?')
         self.put_decision = prepare('INSERT INTO {ks}.decisions (day, %s) VALUES (?%s)' % (
             ', '.join(DECISION_COLUMNS), ', ?' * len(DECISION_COLUMNS)))
         self.decisions = prepare('SELECT * FROM {ks}.decisions WHERE host=? AND day=?')
@@ -82,7 +82,7 @@ class Statements:
             made.consistency_level = ConsistencyLevel.ONE
             return made
 
-        # Every host runs this each second. Without the other 50 columns it takes a fraction of the CPU time.
+        # Every host runs this every 1 to 3 s. Without the other 50 columns it takes a fraction of the CPU time.
         self.gossip = prepare_local('SELECT address, generation, heartbeat, status_with_port, status, host_id, rack FROM system_views.gossip_info')
         self.peers = prepare_local('SELECT peer, tokens FROM system.peers_v2')
         self.local = prepare_local('SELECT broadcast_address, tokens FROM system.local')
