@@ -28,6 +28,8 @@ from .orders import Post
 from .processes import Processes
 
 _POLL_S = 0.25
+# Each report wakes systemd, which waits ten seconds for it.
+_REPORT_S = 1.0
 _BACKLOG = 64
 _SEND_S = 1.0
 
@@ -92,13 +94,17 @@ class FenceTask:
 
 def run(task, stop):
     """Repeat the task until ``stop()``, and report to systemd's watchdog."""
+    report_due = 0.0
     while not stop():
+        now = time.clock_gettime(time.CLOCK_BOOTTIME)
         try:
-            task.step(time.clock_gettime(time.CLOCK_BOOTTIME))
+            task.step(now)
         except OSError as exc:
             # Without a receipt the watcher starts no exclusive container. The next step tries again.
             sys.stderr.write('%s\n' % exc)
-        notify('WATCHDOG=1')
+        if now >= report_due:
+            report_due = now + _REPORT_S
+            notify('WATCHDOG=1')
         time.sleep(_POLL_S)
 
 
