@@ -15,6 +15,7 @@ from ..cluster.host_states import DRAINED, LEAVING, LEFT, NORMAL, PERSON, descri
 from ..cluster.lookups import hosts_of
 from ..detector.liveness import HEARTBEAT
 from ..errors import DrainRefused, ProtocolError
+from ..hints.message import HOSTS
 from ..migration import state_machine
 from ..migration.planner import need_of
 from ..migration.request import MoveReader, move_request, plan_of
@@ -138,6 +139,7 @@ class DrainApi:
         if before.state == NORMAL:
             core.events.send(LEAVING_EVENT, detail='%s, requested by %s' % (before.host, by))
         core.store.notify(before.host)
+        core.hints.send(before.host, HOSTS)
         core.members.refresh()
 
     @query('drain.status')

@@ -25,6 +25,7 @@ from ..migration.request import coordinator_of, readable_plan
 from ..model import FAILOVER, RUNNING, WorkloadRow, HostRow
 from ..names import is_replica
 from ..observability.hooks import HOST_DOWN
+from ..scheduler.cooldown import DRAIN
 from ..scheduler.evacuate import pinned
 from .pending import ITS_HOST, ITS_LEASE, MOVING, NO_LEASE, NOT_ARMED, OTHERS, STOPPED, STOPPED_BY_USER, UNDER_WAY, Wait
 from .reschedule import Rescheduler, request_for
@@ -214,7 +215,8 @@ class FailoverController:
                 core.store.index_move(me, row.move, row.name)
                 self._core.hurry('moves')
 
-        moving = [row for row in view.rows.values() if row.move and not is_replacing(row)]
+        # After its commit, the row shows that a move belongs to a drain.
+        moving = [row for row in view.rows.values() if row.move and not is_replacing(row) and (row.owner, row.moved_for) != (row.move_to, DRAIN)]
         for_many(self._jobs, 'index', index, [row for row in moving if row.move not in known and is_mine(row)])
         self._seen = view
 

@@ -3,12 +3,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Sends heartbeats and hints directly to other hosts, and receives theirs.
 
-A hint only makes a host read the ring sooner than it would anyway. No message is answered.
+A hint only makes a host read the ring sooner than it would anyway. No message is answered. Instead,
+the last hint about moves is sent twice, and a gap in the sequence numbers reveals an earlier loss.
 """
 
 from __future__ import annotations
 
-import itertools
+import threading
+from collections import Counter
 from collections.abc import Callable, Iterable, Mapping
 from functools import lru_cache
 from ipaddress import ip_address
@@ -39,16 +41,24 @@ class Hints:
         self._datagrams = datagrams
         self._clock = clock
         self.started_at: int = clock.wall()
-        self._sequence = itertools.count(1)
+        self._sending = threading.Lock()
+        # {(host, kind): the last sequence number}
+        self._sent: Counter[tuple[str, int]] = Counter()
+        # {address: a datagram to send again with the next heartbeat}
+        self._repeats: dict[str, bytes] = {}
         self._peers: Mapping[str, Peer] = {}
         self._routes: dict[str, message.Route] = {}
-        self._handlers: dict[int, list[Callable[[], object]]] = {}
+        self._handlers: dict[int, list[Callable[[int], object]]] = {}
         # {(host, kind): (route, sequence number, monotonic second) of the last message}
         self._last: dict[tuple[str, int], tuple[message.Route, int, float]] = {}
         self._greeting_due = 0.0
 
     def on(self, kind: int, handler: Callable[[], object]) -> None:
         """Call a function for each message of a kind. It must return at once."""
+        self.on_subject(kind, lambda _subject: handler())
+
+    def on_subject(self, kind: int, handler: Callable[[int], object]) -> None:
+        """The same with the subject of the message, or message.ALL after a lost one."""
         self._handlers.setdefault(kind, []).append(handler)
 
     def set_peers(self, peers: Mapping[str, Peer]) -> None:
@@ -61,6 +71,10 @@ class Hints:
     def beat(self, backups: Iterable[str]) -> float:
         """Send the signs of life. Returns the seconds until the next call. Raises NetworkError."""
         self._datagrams.listen(self._receive)
+        with self._sending:
+            repeats, self._repeats = self._repeats, {}
+        for address, data in repeats.items():
+            self._datagrams.send(data, address)
         for host in backups:
             self.send(host, message.HEARTBEAT)
         if self._clock.monotonic() >= self._greeting_due:
@@ -68,14 +82,19 @@ class Hints:
             self.broadcast(message.GREETING)
         return HEARTBEAT_S
 
-    def send(self, host: str, kind: int) -> None:
+    def send(self, host: str, kind: int, subject: int = message.ALL) -> None:
         """Send a message to one host, which may be this one."""
         peer = self._peers.get(host)
         if host == self.host:
-            self._handle(kind)
+            self._handle(kind, subject)
         elif peer is not None:
-            self._datagrams.send(message.encode(self._key, (self.host, self.started_at, host),
-                                                kind, next(self._sequence)), peer.address)
+            with self._sending:
+                self._sent[host, kind] += 1
+                data = message.encode(self._key, (self.host, self.started_at, host), kind,
+                                      self._sent[host, kind], subject)
+                if kind == message.MOVES:
+                    self._repeats[peer.address] = data
+                self._datagrams.send(data, peer.address)
 
     def broadcast(self, kind: int) -> None:
         """Send a message to all other hosts."""
@@ -100,15 +119,16 @@ class Hints:
         route = self._routes.get(address)
         if route is None or (found := message.decode(self._key, route, data)) is None:
             return
-        kind, sequence = found
+        kind, sequence, subject = found
         last = self._last.get((route[0], kind))
         if last is None or last[0] != route or last[1] < sequence:
             self._last[route[0], kind] = (route, sequence, self._clock.monotonic())
-            self._handle(kind)
+            follows = last is not None and last[:2] == (route, sequence - 1)
+            self._handle(kind, subject if follows else message.ALL)
 
-    def _handle(self, kind: int) -> None:
+    def _handle(self, kind: int, subject: int) -> None:
         for handler in self._handlers.get(kind, ()):
-            handler()
+            handler(subject)
 
 
 @lru_cache(maxsize=4096)

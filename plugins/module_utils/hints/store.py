@@ -9,7 +9,7 @@ from collections.abc import Callable
 from typing import Any
 
 from .exchange import Hints
-from .message import HOSTS, MOVES
+from .message import MOVES, subject_of
 
 
 class HintingStore:
@@ -27,12 +27,13 @@ class HintingStore:
     def put_move(self, ident: str, to: str = '', changed_at: int = 0, **columns: Any) -> None:
         """Write a step of a move."""
         self._store.put_move(ident, to, changed_at, **columns)
-        self._hints.send(to, MOVES)
+        self._hints.send(to, MOVES, subject_of(ident))
 
-    def index_move(self, host: str, ident: str, name: str = '') -> None:
+    def index_move(self, host: str, ident: str, name: str = '', notifies: bool = True) -> None:
         """Add an open move. A hint to this host itself is never lost."""
-        self._store.index_move(host, ident, name, host != self._hints.host)
-        self._hints.send(host, MOVES)
+        self._store.index_move(host, ident, name, notifies and host != self._hints.host)
+        if notifies:
+            self._hints.send(host, MOVES)
 
     def unindex_move(self, host: str, ident: str) -> None:
         """Remove an open move."""
@@ -41,6 +42,6 @@ class HintingStore:
             self.unlisted(ident)
 
     def notify(self, host: str) -> None:
-        """Make a host read its own row."""
-        self._store.notify(host)
-        self._hints.send(host, HOSTS)
+        """Reach a host that gets no hints. This one gets its own."""
+        if host != self._hints.host:
+            self._store.notify(host)

@@ -8,13 +8,14 @@ import math
 from functools import partial
 
 from ..errors import ProtocolError, RingfleetError, StoreError
+from ..hints.message import subject_of
 from ..lib.notes import Notes
 from ..names import LABEL_MOVE, is_replica
 from ..rpc.peers import is_request
 from ..scheduler.cooldown import DRAIN
 from . import state_machine
 from .copy_data import path_of_data
-from .request import coordinator_of, plan_of, readable_plan
+from .request import coordinator_of, plan_of
 from .source import ITS_TURN, Source
 from .standby_data import note_arrival
 from .target import Target
@@ -25,7 +26,13 @@ STUCK_S = 180.0
 # A move is checked at once when the other host has taken a step. If it waits for something on this host, it is checked after a pause, which grows up to the
 # first value. If it waits for the other host, it is checked after the second one, because that host may be down.
 _PAUSE_S, _LONGEST_PAUSE_S = 1.0, 2.0
+# In a drain, most moves wait. This replaces the second value unless a workload has data or is between stop and commit, or a host is in doubt.
+_DRAIN_PAUSE_S = 8.0
 _NOTHING = state_machine.Action(state_machine.WAIT)
+
+
+def _is_plain_drain(plan):
+    return plan is not None and plan.trigger == DRAIN and not (plan.data or plan.exclusive)
 
 
 class MigrationController:
@@ -34,9 +41,11 @@ class MigrationController:
     ``requests``: ids of the other hosts' requests to this host, as of the last poll.
 
     :param jobs: ``start(key, call)`` runs a call unless one with the same key is still running. :param hurry: causes a poll at once.
+    :param is_alerted: returns whether a host may be failing.
     """
 
-    def __init__(self, parts, jobs, log, hurry=lambda: None):
+    def __init__(self, parts, jobs, log, hurry=lambda: None, is_alerted=lambda: True):
+        self._is_alerted = is_alerted
         self._hurry = hurry
         self._parts = parts
         self._jobs = jobs
@@ -48,13 +57,17 @@ class MigrationController:
         self.requests = ()
         self._waiting = Notes()
         self._acted = Notes()
-        # {id of a move: (when its last job started, its OpenMove then)}
+        # {id of a move: (when its last job started, its OpenMove and the number of its hints then)}
         self._checked = Notes()
         self._turns_ended = 0
         # {id of a move: the MoveRow of its last pass}
         self._seen = Notes()
+        # {id of a move: its MovePlan}, without those of replicas
+        self._plans = Notes()
         # Ids that this host has removed from its list since it last read the list.
         self._unlisted = Notes()
+        # {subject of hints: id of its open move}, and {that id: number of its hints}
+        self._subjects, self._hints = {}, Notes()
         # (MoveRow, MovePlan) to the next Action for a replica. That feature is installed later.
         self.relocate = lambda move, plan: _NOTHING
 
@@ -68,10 +81,9 @@ class MigrationController:
         """Ids of the open moves that took a step on this host within the last three minutes."""
         return tuple(ident for ident in self._open if not self.stuck(ident))
 
-    def drains_plainly(self, name):
-        """Whether a drain moves a workload without data or lease from or to this host."""
-        plans = (readable_plan(self._seen.get(ident)) for ident, each in self._listed.items() if each.name == name)
-        return not is_replica(name) and any(plan and plan.trigger == DRAIN and not (plan.data or plan.exclusive) for plan in plans)
+    def plain_drains(self):
+        """{id of a move: its workload} of those without data or lease that a drain moves from or to this host."""
+        return {ident: plan.name for ident, plan in self._plans.all().items() if _is_plain_drain(plan)}
 
     def event(self, event):
         """Take note of an engine's event."""
@@ -97,6 +109,15 @@ class MigrationController:
         """Read the list of open moves at the next poll."""
         self._listed_at = -math.inf
 
+    def hinted(self, subject):
+        """Another host has taken a step. Read its move at the next poll, or the list if that move is unknown."""
+        ident = self._subjects.get(subject)
+        if ident is None or self._unlisted.get(ident):
+            self.list_changed()
+        else:
+            self._hints.put(ident, self._hints.get(ident, 0) + 1)
+        self._hurry()
+
     def unlisted(self, ident):
         """This host has removed a move from its list. That needs no new read."""
         self._unlisted.put(ident, True)
@@ -118,31 +139,37 @@ class MigrationController:
             raise
         self._open = tuple(each for each in listed if not is_request(each))
         self.requests = tuple(each for each in listed if is_request(each))
-        self._waiting.retain(self._open)
-        self._acted.retain(self._open)
-        self._seen.retain(self._open)
-        self._target.settles_at.retain(self._open)
-        # The moves that wait for their turn are checked at once when one has ended.
-        has_ended = self._source.turns.ended != self._turns_ended
-        self._checked.retain(self._open)
-        self._parts.store.retain(self._open)
+        self._subjects = {subject_of(ident): ident for ident in self._open}
+        for each in (self._waiting, self._acted, self._seen, self._checked, self._hints, self._plans, self._target.settles_at, self._parts.store,
+                     self._source.stops):
+            each.retain(self._open)
         self._turns_ended = self._source.turns.ended
-        self._source.stops.retain(self._open)
-        now = self._parts.clock.monotonic()
         for ident in self._open:
-            if self._acted.get(ident) is None:
-                self._acted.put(ident, now)
-            at, before = self._checked.get(ident, (0.0, None))
-            seen = self._seen.get(ident)
-            is_behind = seen is not None and listed[ident].is_ahead_of(seen)
-            due = now - at >= self._pause_s(ident, at, is_behind) or has_ended and self.waiting(ident) == ITS_TURN
-            if (due or listed[ident] != before) and self._jobs.start('move ' + ident, partial(self.advance, ident, is_behind or listed[ident] != before)):
-                self._checked.put(ident, (now, listed[ident]))
+            self._check(ident, listed[ident])
         return self._open
+
+    def _check(self, ident, entry):
+        """Start a job for a move if it may be able to take a step. :param entry: its OpenMove."""
+        now, seen, hints = self._parts.clock.monotonic(), self._seen.get(ident), self._hints.get(ident, 0)
+        if self._acted.get(ident) is None:
+            self._acted.put(ident, now)
+        at, before, hints_before = self._checked.get(ident, (0.0, None, 0))
+        is_behind = seen is not None and entry.is_ahead_of(seen)
+        # After a hint, the list shows a step that was read long ago.
+        is_new = before is None or hints != hints_before or entry != before and (is_behind or not hints)
+        is_due = is_new or now - at >= self._pause_s(ident, at, is_behind) or self._gets_turn(ident)
+        if is_due and self._jobs.start('move ' + ident, partial(self.advance, ident, is_behind or is_new)):
+            self._checked.put(ident, (now, entry, hints))
+
+    def _gets_turn(self, ident):
+        plan = self._plans.get(ident)
+        return plan is not None and self.waiting(ident) == ITS_TURN and self._source.turns.take(ident, plan.target)
 
     def _pause_s(self, ident, checked_at, is_behind):
         if self._waiting.get(ident, _NOTHING).name == state_machine.WAIT_FOR_OTHER and not is_behind:
-            return _LONGEST_PAUSE_S
+            seen = self._seen.get(ident)
+            runs = seen is not None and (seen.source_step == state_machine.CLAIMED or state_machine.took_effect(seen))
+            return _DRAIN_PAUSE_S if runs and _is_plain_drain(self._plans.get(ident)) and not self._is_alerted() else _LONGEST_PAUSE_S
         settles_s = self._target.settles_at.get(ident, -math.inf) - checked_at
         return min(_LONGEST_PAUSE_S, settles_s) if settles_s > 0 else min(_PAUSE_S, self.waited_s(ident) / 2)
 
@@ -158,6 +185,7 @@ class MigrationController:
         """Take the steps of a move that are possible now. Can be repeated after a crash at any point. :param has_changed: by the other host."""
         if has_changed:
             self._parts.store.expect_step(ident, state_machine.SAME_ROW)
+        if has_changed or self.waiting(ident) == ITS_TURN:
             # The next step may copy data for an hour, and the old reason would hide its progress.
             self._waiting.drop(ident)
         for _step in range(_STEPS_PER_JOB):
@@ -199,6 +227,10 @@ class MigrationController:
             return state_machine.Action('begin')
         if is_replica(plan.name):
             return self.relocate(move, plan)
+        self._plans.put(ident, plan)
+        if move.source_step == state_machine.PLANNED and not move.target_step:
+            # The planner was interrupted, perhaps after its claim and before it told the target.
+            self._parts.store.notify(plan.target)
         if plan.source == self._parts.host:
             return self._source.advance(move, plan)
         if self._source_is_here(plan):

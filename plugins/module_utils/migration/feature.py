@@ -20,8 +20,8 @@ from .controller import MigrationController
 
 # Seconds between checks for moves if none is open. The heartbeat loop triggers a check when another host adds one.
 _IDLE_S = 10.0
-# While hints arrive from all hosts, the list of open moves is read only this often, in case one was lost.
-_LOST_HINT_S = 1.0
+# While hints arrive from all hosts, the list of open moves is read only this often, in case one was lost twice.
+_LOST_HINT_S = 3.0
 
 
 def install(core):
@@ -41,21 +41,20 @@ def install(core):
         core.host, settings, RecentRows(core.store, core.clock), core.engine, core.workloads, core.records, core.clock, core.key, core.transfer, core.events,
         core.new_id, core.load.host, core.free_disk, core.load.report, core.members.hosts, core.scheduler, ended, core.start_gate, core.decisions, core.mesh,
         core.shared_networks, core.giving_away, core.last_run, core.prepared, core.lock(), core.lock())
-    core.migrations = MigrationController(core.move_context, core.pool('moves', 32), core.log, lambda: core.hurry('moves'))
+    core.migrations = MigrationController(core.move_context, core.pool('moves', 32), core.log, lambda: core.hurry('moves'), lambda: core.detector.alerted)
     requests = PeerRequests(core.store, core.clock, core.peer_api, core.host, core.pool('requests', 4), core.log)
 
     def poll():
-        before = core.migrations.open
-        if set(before) - set(core.migrations.poll(_LOST_HINT_S if core.hints.hears_all() else 0.0)):
-            core.reconciler.dirty = True
+        before, drained = core.migrations.open, core.migrations.plain_drains()
+        for ident in set(before) - set(core.migrations.poll(_LOST_HINT_S if core.hints.hears_all() else 0.0)):
+            core.passes.move_ended(drained.get(ident, ''))
             core.loop.hurry('drain')
         requests.run(core.migrations.requests)
         core.load.note_work()
 
     core.loop.every(lambda: settings.poll_busy_s if core.migrations.open or core.detector.alerted else _IDLE_S, 'moves', poll)
     core.store.unlisted = core.migrations.unlisted
-    core.hints.on(MOVES, core.migrations.list_changed)
-    core.hints.on(MOVES, lambda: core.hurry('moves'))
+    core.hints.on_subject(MOVES, core.migrations.hinted)
     core.loop.status(lambda: ['moves open: %s' % ', '.join(core.migrations.open)] if core.migrations.open else [])
     core.busy.append(lambda: ('a move',) if core.migrations.active else ())
     core.metrics.watch(lambda: _gauges(core))

@@ -185,11 +185,13 @@ class Planner:
             if is_replica(plan.name):
                 # Its row stays with its host (replicas/relocation.py).
                 return plan
-            store.index_move(target, move.id, plan.name)
+            # The target can do nothing before the claim.
+            store.index_move(target, move.id, plan.name, notifies=False)
             store.remember(plan, self._swap(row, move=move.id, move_to=target, spec_hash=plan.spec_hash))
         finally:
             chosen.drop(plan.name)
         self._record.step(move, state_machine.CLAIMED, 'requested by %s' % request.by)
+        store.notify(target)
         return plan
 
     def _swap(self, row, **changes):

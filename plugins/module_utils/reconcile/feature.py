@@ -41,7 +41,7 @@ _DRAIN_S = 4.0
 
 
 def install(core):
-    """Adds ``reconciler``, ``inspector``, ``last_run``, ``replica_check``, ``garbage`` and ``duplicates``."""
+    """Adds ``reconciler``, ``passes``, ``inspector``, ``last_run``, ``replica_check``, ``garbage`` and ``duplicates``."""
     settings, jobs = core.settings, core.pool('starts', 4)
     adoption = Adoption(core.store, core.events, core.host)
     core.inspector = inspector = Inspector(core.store, core.workloads, core.clock, core.key, core.pool('inspections', 2), core.look_again)
@@ -63,7 +63,7 @@ def install(core):
     waiting = WaitingStarts(core.workloads.list, core.engine.inspect, last_run.interrupted)
     core.own_problems.watch(waiting.problems)
     core.own_problems.watch(inspector.problems)
-    passes = _Passes(core, duplicates, last_run, waiting)
+    core.passes = passes = _Passes(core, duplicates, last_run, waiting)
 
     core.loop.every(passes.period_s, 'workloads', passes.run)
     core.loop.every(_WRITES_S, 'writes', lambda: inspector.forget_writers(core.workloads.data.written.take()))
@@ -111,7 +111,7 @@ class _Passes:
                 continue
             can_wait = event is not None and self._can_wait(workload_of(event.name, event.labels))
             if can_wait:
-                self._postponed_until = min(self._postponed_until, now + _DRAIN_S)
+                self._postpone()
             core.reconciler.stream_broke() if event is None else core.reconciler.event(event, can_wait)
             for each in (core.leases, core.unhealthy, self._last_run):
                 each.stream_broke() if event is None else each.event(event)
@@ -151,9 +151,20 @@ class _Passes:
         if core.reconciler.settled() and self._postponed_until == math.inf:
             core.engine_events.settle()
 
+    def move_ended(self, drained):
+        """Cause a pass. In a drain, one covers several moves. :param drained: the workload if a drain has moved it plainly, otherwise ''."""
+        core = self._core
+        if drained and core.migrations.open and not core.shared_networks.concerns(drained):
+            self._postpone()
+        else:
+            core.reconciler.dirty = True
+
+    def _postpone(self):
+        self._postponed_until = min(self._postponed_until, self._core.clock.monotonic() + _DRAIN_S)
+
     def _can_wait(self, name):
         """Whether nothing waits for a pass after an event of a workload. Its move updates the mesh itself, and causes a pass when it ends."""
-        return self._core.migrations.drains_plainly(name) and not self._core.shared_networks.concerns(name)
+        return name in self._core.migrations.plain_drains().values() and not self._core.shared_networks.concerns(name)
 
     def _read_rows(self, now):
         """Without Docker, this host still passes on connections, and its own workloads may have left."""

@@ -12,7 +12,7 @@ from functools import partial
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import NetworkError
 from ansible_collections.ringfleet.core.plugins.module_utils.hints.exchange import Hints, Peer
-from ansible_collections.ringfleet.core.plugins.module_utils.hints.message import HOSTS, MOVES, decode, encode
+from ansible_collections.ringfleet.core.plugins.module_utils.hints.message import ALL, HOSTS, MOVES, decode, encode
 from ansible_collections.ringfleet.core.plugins.module_utils.hints.udp import Datagrams
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.clock import SystemClock
 
@@ -22,8 +22,12 @@ VALID = encode(KEY, ROUTE, MOVES, 5)
 
 @pytest.fixture
 def other():
+    # The port must be free at both addresses.
+    with socket.socket(type=socket.SOCK_DGRAM) as free:
+        free.bind((HERE, 0))
+        port = free.getsockname()[1]
     with socket.socket(type=socket.SOCK_DGRAM) as made:
-        made.bind((THERE, 0))
+        made.bind((THERE, port))
         made.settimeout(30)
         yield made
 
@@ -57,7 +61,24 @@ def test_only_new_messages_of_members_count(hints, other, datagrams, accepted):
 def test_a_message_comes_from_the_address_of_its_host(hints, other):
     hints.send("h2", MOVES)
     data, (address, _port) = other.recvfrom(100)
-    assert (address, decode(KEY, ("h1", hints.started_at, "h2"), data)) == (HERE, (MOVES, 1))
+    assert (address, decode(KEY, ("h1", hints.started_at, "h2"), data)) == (HERE, (MOVES, 1, ALL))
+
+
+def test_a_hint_after_a_lost_one_concerns_all_rows(hints, other):
+    subjects = queue.Queue()
+    hints.on_subject(MOVES, subjects.put)
+    for sequence in (1, 2, 4, 5):
+        other.sendto(encode(KEY, ROUTE, MOVES, sequence, 77), (HERE, other.getsockname()[1]))
+    assert [subjects.get(timeout=30) for _each in range(4)] == [ALL, 77, ALL, 77]
+
+
+def test_the_last_hint_about_moves_is_sent_once_more(hints, other):
+    hints.send("h2", MOVES, 77)
+    hints.beat(())
+    hints.beat(())
+    hints.send("h2", HOSTS)
+    received = iter(lambda: decode(KEY, ("h1", hints.started_at, "h2"), other.recv(100)), (HOSTS, 1, ALL))
+    assert [each for each in received if each[0] == MOVES] == [(MOVES, 1, 77)] * 2
 
 
 def test_a_port_in_use_is_reported(other):
