@@ -68,7 +68,7 @@ KEYS = {
     'docker_url': Key(str, 'unix:///var/run/docker.sock', about='address of the Docker engine, empty for a witness, which has none'),
     'compose_from': Key(list, ['*'], about='hosts whose root user may use Docker here with "ringfleet compose", as patterns; empty for none'),
     'hook_command': Key(list, [], about='command to run when hosts or workloads fail or recover, empty for none'),
-    'heartbeat_s': Key(float, 1.0, 0.2, 'seconds between reads of the heartbeats; a host writes its own half as often'),
+    'heartbeat_s': Key(float, 1.0, 0.2, 'shortest time between reads of the heartbeats, in seconds; a host writes its own half as often'),
     'suspect_after_s': Key(float, 5.0, 2.0, 'seconds after which a host is suspected if heartbeats, gossip and probes are all silent'),
     'maintenance_s': Key(float, 600.0, 30.0, 'seconds that a planned reboot may take before the failure detector counts the silence of the host'),
     'standby_delay_s': Key(float, 120.0, 0.0, 'seconds to wait for a lost host before a copy of its data is used elsewhere'),

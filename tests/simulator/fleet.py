@@ -33,6 +33,7 @@ from simulator.fake_tunnel import FakeTunnel
 
 KEY = b'k' * 32
 TICK_S = 0.5
+_BEAT = 'direct heartbeats'
 # Long waits have one tick for each round of heartbeats, which halves their cost.
 _LONG_S, _LONG_TICK_S = 300, 1.0
 
@@ -190,8 +191,9 @@ class SimulatedHost:
         if not self.up or not self.alive:
             return
         try:
-            for call in self.watcher.loop.threads.values():
-                call()
+            for name, call in self.watcher.loop.threads.items():
+                if name != _BEAT:
+                    call()
             if not self.hangs:
                 self.watcher.loop.cycle()
         except Crash:
@@ -247,6 +249,10 @@ class Fleet:
         tick_s = _LONG_TICK_S if seconds >= _LONG_S else TICK_S
         for _tick in range(int(seconds / tick_s)):
             self.time.pass_(tick_s)
+            for host in self.hosts.values():
+                # First, because they are due more often than ticks. Otherwise those of the last host would always seem late.
+                if host.up and host.alive:
+                    host.watcher.loop.threads[_BEAT]()
             for number, host in enumerate(self.hosts.values(), 1):
                 if host.alive and host.gossips:
                     self.tables.endpoints[host.address] = Endpoint(host.address, 1, int(self.time.now), 'NORMAL', 'id-%d' % number,

@@ -55,10 +55,14 @@ def is_off(ahead_s):
 
 @dataclass(frozen=True)
 class Reading:
-    """A successful read of the heartbeats: its start and end by the monotonic clock, and the wall clock at its end."""
+    """A successful read of the heartbeats: its start and end by the monotonic clock, and the wall clock at its end.
+
+    ``skipped_s``: the time before it in which reads were left out on purpose.
+    """
     begun: float
     ended: float
     wall: int
+    skipped_s: float = 0.0
 
     def stepped_since(self, last):
         """Whether the wall clock of this host was set since the Reading ``last``."""
@@ -85,7 +89,7 @@ class Skew:
             return Skew(heartbeat)
         if heartbeat.counter <= self.heartbeat.counter:
             return self
-        if gap_s > longest_gap_s:
+        if gap_s - reading.skipped_s > longest_gap_s:
             # This host paused or could not read, so the heartbeat may be old and says nothing about the clock.
             return replace(self, heartbeat=heartbeat)
         offset = (heartbeat.heartbeat_at - reading.wall) / 1000.0
@@ -103,6 +107,12 @@ class Skew:
             # One of the two clocks was set or has drifted: the old bounds are no longer valid.
             least, most = now_least, now_most
         return Skew(heartbeat, bounds, least, most, now)
+
+    def is_small(self):
+        """Whether the clock is well within the limit, also by its newest heartbeats. The wider bounds of rarer reads are enough then."""
+        if len(self.bounds) < HEARTBEATS:
+            return False
+        return all(-LIMIT_S + WRITTEN_S < each < WRITTEN_S for each in (self.least, max(least for least, _most in self.bounds[-2:])))
 
     def ahead_s(self, now, silent_after_s):
         """Seconds by which the clock is at least ahead; negative if it is at least that far behind, 0 if neither is certain.

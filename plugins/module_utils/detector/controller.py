@@ -4,7 +4,9 @@
 """The heartbeat loop. It runs in its own thread, so that a hanging Docker engine cannot delay heartbeats."""
 from __future__ import annotations
 
-from ..hints.message import HOSTS, MOVES
+from ..errors import StoreError
+from ..hints.message import HOSTS, MOVES, NEWS
+from .calm import MOST_SKIPPED
 
 _AFTER_S = 0.01
 
@@ -23,11 +25,21 @@ class HeartbeatRounds:
         self._suspects = ()
         self._notified_at = 0
         self._quiet = set()
+        self._skipped = 0
+        self._must_read = True
+
+    def expect_news(self):
+        """Do not skip the reads of the next round. Any thread may call it."""
+        self._must_read = True
 
     def beat(self):
         """Send the direct heartbeats, and notice hosts that have become quiet. Returns and raises as hints.exchange.Hints.beat."""
         core = self._core
-        before, self._quiet = self._quiet, set(core.detector.quiet())
+        quiet = core.detector.quiet()
+        before, self._quiet = self._quiet, set(quiet)
+        if any(core.clock.monotonic() - at < core.settings.suspect_after_s for at in quiet.values()):
+            # If its other backup has failed too, a host that gets no direct heartbeats from either must give the second opinion.
+            core.hints.broadcast(NEWS)
         if self._quiet - before:
             # The ring node stops asking a lost replica only after a scan has timed out. That should not happen during the failover.
             core.hurry('early plans', 'members')
@@ -39,7 +51,11 @@ class HeartbeatRounds:
         now = clock.monotonic()
         if now >= self._due:
             self._due = self._due + period if self._due + period > now else now + period
-            self._round()
+            try:
+                self._round()
+            except StoreError:
+                self.expect_news()
+                raise
             self._align(period)
         return max(0.0, self._due - clock.monotonic())
 
@@ -56,6 +72,11 @@ class HeartbeatRounds:
         self._sent = core.members.registered and (not self._sent or core.detector.alerted)
         if self._sent:
             core.heartbeats.send()
+        if not self._must_read and self._skipped < MOST_SKIPPED and core.detector.is_calm(core.settings.heartbeat_s):
+            self._skipped += 1
+            core.heartbeats.skip()
+            return
+        self._skipped, self._must_read = 0, False
         core.heartbeats.receive(core.members.hosts())
         own = core.heartbeats.heartbeat_of(core.host)
         if own is not None and own.notified_at != self._notified_at:

@@ -13,7 +13,7 @@ from ..cluster.host_states import LEFT, DOWN, NORMAL
 from ..cluster.lookups import reports_silent_docker
 from ..hints.exchange import HEARTBEAT_S
 from ..names import WITNESS
-from . import backup_hosts, liveness, loss_vote
+from . import backup_hosts, calm, liveness, loss_vote
 from .fault_tolerance import Node
 
 # If the observers of a suspected host have not marked it down for this long, any other host may.
@@ -57,7 +57,7 @@ class FailureDetector:
     def update(self):
         """Update the detector after each read of the heartbeats. Returns the HostRows to probe now.
 
-        These are the hosts in doubt and the hosts that this one observes. Observed hosts are probed in every round, so that the silence of the guard
+        These are the hosts in doubt and the hosts that this one observes. Observed hosts are probed with every read, so that the silence of the guard
         counts from the failure and not from the first read without a heartbeat.
         """
         now = self._clock.monotonic()
@@ -77,6 +77,15 @@ class FailureDetector:
         """Whether a host may be failing or was marked down within the last minute. Other tasks then run more often."""
         now = self._clock.monotonic()
         return bool(self._in_doubt or self.suspects() or any(now - since <= loss_vote.TOGETHER_S for since in self._down_since.values()))
+
+    def is_calm(self, period_s):
+        """Whether a heartbeat round may skip its reads, see calm.py. :param period_s: that of the rounds."""
+        rows = [row for row in self._members() if row.host != self._me]
+        if self.alerted or self.detector_suspended() or any(row.state == DOWN for row in rows):
+            return False
+        others = (self._heartbeats.as_other(row.host, self._signs(row)) for row in rows)
+        return None not in map(self._heartbeats.missed_at, self._observed) and calm.is_calm(
+            others, self._heartbeats.reads.counted, self._clock.monotonic(), period_s)
 
     def observes(self, host):
         """Whether this host is a backup of another one."""

@@ -8,7 +8,7 @@ import contextlib
 
 from ..cluster.host_states import LEFT, MEMBERS
 from ..errors import StoreError
-from ..hints.message import HEARTBEATS
+from ..hints.message import HEARTBEATS, NEWS
 from ..observability.prometheus import Gauge
 from ..store import last_repair
 from ..store.partitioner import token_of
@@ -47,6 +47,7 @@ def install(core):
     core.loop.apart('heartbeats', rounds.tend)
     core.loop.apart('direct heartbeats', rounds.beat)
     core.loop.every(_RARELY_S, 'news', read_news, core.pool('news', 1))
+    core.hints.on(NEWS, rounds.expect_news)
     core.hints.on(HEARTBEATS, lambda: core.hurry('news'))
     core.loop.every(lambda: core.settings.probe_s if len(core.members.hosts()) > 1 else 1.0, 'routes', measure)
     core.loop.status(lambda: _status(core))

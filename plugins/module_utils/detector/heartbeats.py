@@ -9,8 +9,9 @@ from dataclasses import replace
 from ..cluster.host_states import DOWN, LEFT
 from ..errors import StoreUnavailable
 from ..hints.exchange import HEARTBEAT_S, Peer
-from ..hints.message import HEARTBEATS
+from ..hints.message import HEARTBEATS, NEWS
 from ..model import Heartbeat, HostLoad
+from .calm import Other, news_in
 from .clock_skew import Reading, Skews, is_off
 from .liveness import OVERRUN_S, Reads, Signs, stalled
 
@@ -45,6 +46,9 @@ class Heartbeats:
         longest_gap_s = max(OVERRUN_S, 2 * settings.heartbeat_s)
         self._reads = Reads(longest_gap_s)
         self._skews = Skews(longest_gap_s)
+        # From the last good read to the last round that was skipped since.
+        self._skipped_s = 0.0
+        self._news = None
 
     def send(self):
         """Write the heartbeat of this host. Its timestamp never goes back, even if the wall clock does."""
@@ -55,6 +59,10 @@ class Heartbeats:
         heartbeat = Heartbeat(self._host, self._boot_id, self._started_at, self._counter, at, self._version,
                               self._registry.call('load.host'), **self._observations())
         self._store.put_heartbeat(heartbeat)
+        before, self._news = self._news, news_in(heartbeat)
+        if self._news != before:
+            self._hints.broadcast(NEWS)
+            self._hints.send(self._host, NEWS)
         return heartbeat
 
     def announce(self):
@@ -75,9 +83,16 @@ class Heartbeats:
         names = {report.name for report in reports}
         if self._shared is None:
             self._shared = {report.name for report in self._store.loads(self._host)}
-        self._store.put_loads(self._host, reports, sorted(self._shared - names))
+        if names or self._shared:
+            self._store.put_loads(self._host, reports, sorted(self._shared - names))
         self._shared = names
         return reports
+
+    def skip(self):
+        """Note a round without ``receive``."""
+        now = self._clock.monotonic()
+        self._skipped_s += now - self._reads.last
+        self._reads = self._reads.skipped(now)
 
     def receive(self, hosts):
         """Read the heartbeats of all hosts and the gossip of the local ring node.
@@ -88,7 +103,7 @@ class Heartbeats:
         try:
             heartbeats = self._store.heartbeats()
             # Read the clocks first: time that passes after the answer would count as delay of the heartbeats.
-            reading = Reading(now, self._clock.monotonic(), self._clock.wall())
+            reading = Reading(now, self._clock.monotonic(), self._clock.wall(), self._skipped_s)
         except StoreUnavailable:
             self._reads = self._reads.failed(now, 'the heartbeats could not be read')
             raise
@@ -106,7 +121,7 @@ class Heartbeats:
             if not _is_later(self._heartbeats.get(heartbeat.host, heartbeat), heartbeat):
                 self._heartbeats[heartbeat.host] = heartbeat
             signs = self._signs.get(heartbeat.host, Signs(listed=now))
-            self._signs[heartbeat.host] = replace(signs, heartbeat=signs.heartbeat.seen((heartbeat.started_at, heartbeat.counter), now))
+            self._signs[heartbeat.host] = replace(signs, heartbeat=signs.heartbeat.seen((heartbeat.started_at, heartbeat.counter), now, self._skipped_s))
         self._hints.set_peers({row.host: Peer(row.address, self._heartbeats[row.host].started_at)
                                for row in hosts if row.host != self._host and row.host in self._heartbeats and row.state != DOWN})
         try:
@@ -118,10 +133,11 @@ class Heartbeats:
         for row in hosts:
             endpoint, signs = self._endpoints.get(row.address), self._signs[row.host]
             if endpoint is not None and endpoint.status == 'NORMAL':
-                seen = signs.gossip.seen((endpoint.generation, endpoint.heartbeat), now)
+                seen = signs.gossip.seen((endpoint.generation, endpoint.heartbeat), now, self._skipped_s)
                 self._signs[row.host] = replace(signs, gossip=seen)
-        advanced = sum(1 for host, signs in self._signs.items() if host != self._host and now in (signs.heartbeat.advanced, signs.gossip.advanced))
-        self._reads = self._reads.succeeded(now, advanced)
+        advanced = sum(1 for host, signs in self._signs.items()
+                       if host != self._host and now - self._skipped_s in (signs.heartbeat.advanced, signs.gossip.advanced))
+        self._reads, self._skipped_s = self._reads.succeeded(now, advanced), 0.0
 
     def heartbeat_of(self, host):
         """The last heartbeat of a host, or None."""
@@ -138,11 +154,16 @@ class Heartbeats:
 
     def stalled(self, host):
         """Which of liveness.HEARTBEAT and liveness.GOSSIP stopped or were never read for a host."""
-        return stalled(self.signals_of(host), self._clock.monotonic(), self._suspect_after_s)
+        return stalled(self.signals_of(host), self._clock.monotonic() - self._skipped_s, self._suspect_after_s)
 
     def signals_of(self, host):
         """The Signs of a host, without its probe."""
         return self._signs.get(host, Signs())
+
+    def as_other(self, host, signs):
+        """The calm.Other for a host with these Signs."""
+        skew = self._skews.hosts.get(host)
+        return Other(signs, self._hints.hears(host), skew is not None and skew.is_small())
 
     def missed_at(self, host):
         """The monotonic second at which the next direct heartbeat of a host is or was due. None if it has sent none."""
@@ -151,7 +172,7 @@ class Heartbeats:
 
     def clock_ahead_s(self, host):
         """Seconds by which the clock of a host is at least ahead of this one; negative if it is behind, 0 if neither is certain, None if unknown."""
-        return 0.0 if host == self._host else self._skews.ahead_s(host, self._clock.monotonic(), self._suspect_after_s)
+        return 0.0 if host == self._host else self._skews.ahead_s(host, self._clock.monotonic() - self._skipped_s, self._suspect_after_s)
 
     def clocks_off(self):
         """Names of the hosts whose clocks differ too much from this one, sorted."""

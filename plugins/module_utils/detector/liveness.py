@@ -39,18 +39,18 @@ _RELAY_S = 2.5
 class Signal:
     """A counter of another host.
 
-    ``value``: its last value. ``changed``: the second when this value was first read. ``advanced``: the same, but None if no earlier value was
+    ``value``: its last value. ``changed``: the second when this value was first read. ``advanced``: see ``seen``. None if no earlier value was
     known, because a first value does not prove that the host is alive.
     """
     value: tuple = ()
     changed: float = None
     advanced: float = None
 
-    def seen(self, value, now):
-        """The signal after ``value`` was read at ``now``."""
+    def seen(self, value, now, skipped_s=0.0):
+        """The signal after ``value`` was read at ``now``. After ``skipped_s`` without reads, it proves only that the host was alive before them."""
         if value == self.value:
             return self
-        return Signal(value, now, None if self.changed is None else now)
+        return Signal(value, now, None if self.changed is None else now - skipped_s)
 
     def age(self, now):
         """Seconds since the last change, or None if the signal was never read."""
@@ -98,7 +98,7 @@ def stalled(signs, now, after_s):
 class Reads:
     """The reads of heartbeats and gossip by this host. The silence of others counts only between good reads.
 
-    ``last``: the last read. ``counted``: the last read in which another host advanced. ``steady``: the first such read since the last problem of
+    ``last``: the last round. ``counted``: the last read in which another host advanced. ``steady``: the first such read since the last problem of
     this host, None while the problem lasts. ``frozen``: the number of reads in a row in which no host advanced. ``problem``: the last problem.
 
     :param longest_gap_s: a longer time between two reads is a pause of this host.
@@ -115,6 +115,10 @@ class Reads:
         if self.last is None or now - self.last <= self.longest_gap_s:
             return self
         return replace(self, steady=None, problem='the watcher paused for %.1f s' % (now - self.last))
+
+    def skipped(self, now):
+        """The Reads after a round that needed none. That is no pause."""
+        return replace(self.at(now), last=now)
 
     def failed(self, now, why):
         """The Reads after a read failed at ``now``."""

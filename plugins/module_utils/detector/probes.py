@@ -88,7 +88,7 @@ class Routes:
     def ask(self, row):
         """Probe the host of one HostRow. Returns the Probe. The answer of a guard with another host name counts as an error.
 
-        The route time is not updated: some hosts are probed every second and others every 10 s, so their averages would cover different periods.
+        The route time is not updated: some hosts are probed every 1 to 3 s and others every 10 s, so their averages would cover different periods.
         """
         began = self._clock.monotonic()
         found = self._send_probe(row.address, self._port)

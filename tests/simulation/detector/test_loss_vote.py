@@ -54,7 +54,7 @@ def test_a_backup_whose_detector_is_suspended_has_no_veto(fleet, methods, which)
     fleet.run_until(lambda: runs(fleet, 'web'), 60)
 
 
-def test_backups_probe_a_guard_every_second_and_other_hosts_rarely(fleet):
+def test_backups_probe_a_guard_often_and_other_hosts_rarely(fleet):
     asked = {name: 0 for name in fleet.hosts}
 
     def count(host):
@@ -66,7 +66,7 @@ def test_backups_probe_a_guard_every_second_and_other_hosts_rarely(fleet):
     for host in fleet.hosts.values():
         count(host)
     fleet.run(30)
-    often = {name for name, times in asked.items() if times >= 30}
+    often = {name for name, times in asked.items() if times >= 10}
     assert often == {host.name for host in backups(fleet, 'h1')}
     assert all(2 <= asked[host.name] <= 4 for host in others(fleet, 'h1', *often))
 

@@ -5,15 +5,13 @@
 
 from __future__ import annotations
 
+import random
 from collections import Counter
 from dataclasses import replace
 
 import pytest
 from simulator.fixtures.drain import MANAGED, drain, filled, host_row
 from simulator.fixtures.migration import fleet_with
-
-# The failure detector sends these with or without a drain.
-BACKGROUND = ("gossip", "heartbeats", "put_heartbeat")
 
 
 def brief(fleet):
@@ -34,7 +32,30 @@ def test_a_drain_of_nine_services_needs_few_requests(monkeypatch):
             break
         fleet.run(1)
     assert host_row(fleet).state == "drained"
-    assert calls.total() - sum(calls[name] for name in BACKGROUND) <= 560, calls
+    assert calls.total() <= 560, calls
+
+
+@pytest.mark.parametrize("seed", range(5))
+def test_a_drain_ends_if_half_of_the_datagrams_are_lost(seed, monkeypatch):
+    fleet, chance = filled(), random.Random(seed)
+    fleet.run(120)
+    for host in fleet.hosts.values():
+        monkeypatch.setattr(host, "delivers_to", lambda _there: chance.random() < 0.5)
+    drain(fleet)
+    fleet.run(25)
+    assert host_row(fleet).state == "drained"
+
+
+@pytest.mark.parametrize("phase_s", [0, 3, 6])
+def test_the_target_soon_learns_of_a_claim_that_was_not_recorded(phase_s):
+    fleet = fleet_with("stop-first", image_on_target=True)
+    fleet.run(120 + phase_s)
+    fleet["h1"].fuse.at = ("_cas", "after")
+    fleet["h1"].call("move.ask", name="web", target="h2")
+    fleet.run_until(lambda: fleet["h1"].crashes)
+    assert fleet.row("web").move
+    fleet.run(4)
+    assert fleet["h2"].watcher.migrations.open
 
 
 def test_a_brief_status_shows_at_once_that_the_drain_was_undone():
