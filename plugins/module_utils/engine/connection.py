@@ -22,6 +22,7 @@ except ImportError:  # pragma: no cover - the watcher's environment always has i
 # The newest version of the Engine API that ringfleet uses. Later ones leave out fields of inspected
 # containers that a move needs, such as the MAC address that the user chose.
 NEWEST_API = '1.51'
+_WALKS = 3
 _SOCKETS = ('unix:///var/run/docker.sock', 'unix:///run/docker.sock')
 _UNITS = (
     'etc/systemd/system/docker.service',
@@ -87,6 +88,21 @@ def query(client: Any, path: str, missing: type[EngineError] = NoSuchContainer,
         kind = docker.errors.NotFound if answer.status_code == 404 else docker.errors.APIError
         raise kind(answer.reason, answer, answer.text.strip())
     return answer.json()
+
+
+def walked(call: Callable[[], Any]) -> Any:
+    """The result of a call for which Docker walks the files of a container. Raises as the SDK does.
+
+    With containerd's image store, a path that vanishes meanwhile fails the whole walk
+    (containerd/containerd#11278). That also happens to the mount point of a stopped container.
+    """
+    for _try in range(_WALKS - 1):
+        try:
+            return call()
+        except docker.errors.APIError as exc:
+            if 'no such file or directory' not in str(exc.explanation):
+                raise
+    return call()
 
 
 class DaemonInfo:

@@ -14,7 +14,7 @@ from ..devices.shared import present
 from ..errors import EngineError, EngineUnavailable, NoSuchContainer, NoSuchImage, NoSuchNetwork, NoSuchVolume
 from ..lib.shared_call import SharedCall
 from ..names import LABEL_HELPER, LABEL_MOVE
-from .connection import DaemonInfo, check_not_stopped, connect, query
+from .connection import DaemonInfo, check_not_stopped, connect, query, walked
 from .containerd import Containerd, disk_of
 from .create_request import HARMLESS_WARNINGS, with_endpoints
 from .interface import LIFE, STATE, Engine, Event, summary_of, without_helpers
@@ -130,13 +130,13 @@ class DockerEngine(Engine):
     def layer_size(self, ref):
         with _translated():
             ident = self._client.inspect_container(ref)['Id']
-            found = self._client.containers(all=True, size=True, filters={'id': ident})
+            found = walked(lambda: self._client.containers(all=True, size=True, filters={'id': ident}))
         return int(found[0].get('SizeRw') or 0) if found else 0
 
     def changes(self, ref):
         with _translated():
             inspected = self.inspect(ref)
-            found = own_changes(self._client.diff(ref) or [], inspected)
+            found = own_changes(walked(lambda: self._client.diff(ref)) or [], inspected)
             timed = [self._timed(inspected, each) for each in found[:_TIMED_FILES]]
         return [each for each in timed if each is not None] + found[_TIMED_FILES:]
 

@@ -8,7 +8,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
+import docker
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.docker import DockerEngine
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, EngineUnavailable, NoSuchImage
@@ -117,3 +119,14 @@ def test_only_the_status_404_means_that_something_is_gone(api: DockerApi) -> Non
     api.path.unlink()
     with pytest.raises(EngineUnavailable):
         engine.inspect("web")
+
+
+@pytest.mark.parametrize("method, call", [("changes", "diff"), ("layer_size", "containers")])
+def test_a_walk_is_repeated_a_few_times_if_a_path_vanishes(api: DockerApi, monkeypatch: pytest.MonkeyPatch, method: str, call: str) -> None:
+    api.answers["GET /containers/abc/json"] = {"Id": "abc", "HostConfig": {}, "GraphDriver": {"Data": {"UpperDir": "/layer"}}}
+    gone = docker.errors.APIError("500", explanation="mount callback failed: lstat /a: no such file or directory")
+    monkeypatch.setattr(docker.APIClient, call, Mock(side_effect=[gone, gone, [], gone, gone, gone]))
+    walk = getattr(DockerEngine(api.url), method)
+    assert not walk("abc")
+    with pytest.raises(EngineError, match="no such file"):
+        walk("abc")
