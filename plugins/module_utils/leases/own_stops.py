@@ -43,6 +43,12 @@ class OwnStops:
         with self._lock:
             self._set(self._idents.difference(idents))
 
+    def note_event(self, ident: str) -> None:
+        """Docker reports a start or removal. The stop of an earlier watcher may be newer than a
+        repeated event, so it is left to ``confirm``."""
+        if ident not in self._inherited:
+            self.remove((ident,))
+
     def confirm(self, stopped: Collection[str]) -> None:
         """Forget the stops of an earlier watcher unless their containers are still stopped."""
         with self._lock:

@@ -150,7 +150,7 @@ class StartGate:
 
     def forget_stop(self, ident):
         """The container was started again or removed."""
-        self._stopped.remove((ident,))
+        self._stopped.note_event(ident)
 
     def confirm_stops(self, stopped):
         """As leases.own_stops.OwnStops.confirm."""

@@ -30,3 +30,11 @@ def test_a_full_disk_does_not_prevent_a_stop() -> None:
     stops = OwnStops(Mock(read_record=lambda _name: {}, write_record=Mock(side_effect=FilesError("No space left"))), log)
     stops.add(["web"])
     assert ("web" in stops, log.warning.call_count) == (True, 1)
+
+
+def test_a_repeated_event_of_an_old_start_does_not_undo_a_stop():
+    stops = OwnStops(Mock(read_record=lambda _name: {"inherited": True}), Mock())
+    stops.add(["new"])
+    for each in ("inherited", "new"):
+        stops.note_event(each)
+    assert "inherited" in stops and "new" not in stops
