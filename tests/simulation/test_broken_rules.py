@@ -303,7 +303,7 @@ RULES = (
     Rule(move_without_the_disk, ('data', 'late_disk'), 10, 'with its data of'),
     Rule(changes_on_the_target_that_are_overlooked, ('data', 'job_on_target'), 10, 'with its data of'),
     Rule(shared_volume_that_is_put_aside, ('data', 'neighbour'), 10, 'from another application'),
-    Rule(late_rows_that_are_overlooked, ('data', 'job'), 20, 'exists nowhere'),
+    Rule(late_rows_that_are_overlooked, ('data', 'job'), 40, 'exists nowhere', 30),
     Rule(deletion_without_proof, ('data', 'loss', 'move'), 40, 'has deleted the newest data', first=24))
 
 

@@ -81,11 +81,11 @@ class FailureDetector:
     def is_calm(self, period_s):
         """Whether a heartbeat round may skip its reads, see calm.py. :param period_s: that of the rounds."""
         rows = [row for row in self._members() if row.host != self._me]
-        if self.alerted or self.detector_suspended() or any(row.state == DOWN for row in rows):
+        reads, now = self._heartbeats.reads, self._clock.monotonic()
+        if self.alerted or reads.detector_suspended(now, self._suspect_after_s) or any(row.state == DOWN for row in rows):
             return False
         others = (self._heartbeats.as_other(row.host, self._signs(row)) for row in rows)
-        return None not in map(self._heartbeats.missed_at, self._observed) and calm.is_calm(
-            others, self._heartbeats.reads.counted, self._clock.monotonic(), period_s)
+        return None not in map(self._heartbeats.missed_at, self._observed) and calm.is_calm(others, reads.counted, now, period_s)
 
     def observes(self, host):
         """Whether this host is a backup of another one."""
