@@ -10,8 +10,7 @@ never adds to the silence of a host: silence is counted up to the last read (liv
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import asdict
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from ..model import Heartbeat
 from .liveness import Signs
@@ -46,7 +45,7 @@ def is_calm(others: Iterable[Other], read_at: float, now: float, period_s: float
 
 def news_in(heartbeat: Heartbeat) -> object:
     """The part of a heartbeat whose changes other hosts must read in their next round."""
-    load: dict[str, Any] = asdict(heartbeat.load)
+    load = heartbeat.load.to_dict()
     facts = {name: value for name, value in load.items() if not name.startswith(_MEASURED)}
     return facts, heartbeat.suspects, bool(heartbeat.detector_suspended)
 

@@ -10,6 +10,7 @@ from collections import Counter
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import StoreUnavailable
 from simulator.fixtures.host_down import die, fleet_of
+from simulator.fixtures.image_copies import backups_of
 
 # Each of the three rounds between two reads, in both halves of its second.
 phases = pytest.mark.parametrize("phase_s", [0, 0.5, 1, 1.5, 2, 2.5])
@@ -21,8 +22,8 @@ def calm_fleet(size=3, phase_s=0):
     return fleet
 
 
-def backups(fleet, name):
-    return [fleet[each] for each in fleet[name].watcher.detector.observers]
+def bystander(fleet):
+    return next(each for each in fleet.hosts.values() if each.name not in ("h1", *backups_of(fleet)))
 
 
 def reads_of(host, seconds):
@@ -57,7 +58,7 @@ def test_no_host_looks_silent_between_two_reads():
 @phases
 def test_a_failure_is_suspected_as_early_as_ever(phase_s):
     fleet = calm_fleet(5, phase_s)
-    observer = backups(fleet, "h1")[0]
+    observer = fleet[backups_of(fleet)[0]]
     die(fleet, "h1")
     fleet.run(4)
     assert not observer.watcher.detector.suspects()
@@ -68,7 +69,7 @@ def test_a_failure_is_suspected_as_early_as_ever(phase_s):
 @phases
 def test_a_late_read_does_not_make_a_dead_host_count_for_a_majority(phase_s):
     fleet = calm_fleet(5, phase_s)
-    watcher = next(each.watcher for each in fleet.hosts.values() if each.name != "h1" and each not in backups(fleet, "h1"))
+    watcher = bystander(fleet).watcher
     died_at = watcher.clock.monotonic()
     die(fleet, "h1")
     fleet.run(4)
@@ -88,7 +89,7 @@ def test_a_host_whose_watcher_restarts_is_not_quiet(phase_s):
 @phases
 def test_all_hosts_read_once_a_backup_finds_a_host_quiet(phase_s):
     fleet = calm_fleet(5, phase_s)
-    other = next(each for each in fleet.hosts.values() if each.name != "h1" and each not in backups(fleet, "h1"))
+    other = bystander(fleet)
     die(fleet, "h1")
     fleet.run(2)
     assert reads_of(other, 3) == 3
