@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import json
-import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterator
@@ -17,6 +16,7 @@ from typing import Any
 
 from integration.fleet import Host
 from lab import inventory
+from lab.shell import completed
 
 ROOT = Path(__file__).resolve().parents[2]
 INVENTORY = inventory.FILE
@@ -31,7 +31,7 @@ class BenchError(Exception):
 
 def run(*command: str, text: str | None = None) -> str:
     """Run a command and return its output. Raises BenchError with its error output if it fails."""
-    done = subprocess.run(command, input=text, capture_output=True, text=True, cwd=ROOT, check=False)
+    done = completed(command, input=text, cwd=ROOT)
     if done.returncode:
         raise BenchError(f"{' '.join(command)[:200]}: {(done.stderr or done.stdout).strip()[-1500:]}")
     return done.stdout

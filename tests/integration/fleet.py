@@ -15,6 +15,7 @@ from contextlib import closing, contextmanager
 import docker
 import requests
 from lab import hosts as lab_hosts, inventory, preloaded
+from lab.shell import completed
 
 from integration.relay import Relay
 
@@ -25,7 +26,7 @@ API = '1.41'
 
 def sh(*argv, check=True, text=None):
     """Run a command on this machine and return its standard output."""
-    done = subprocess.run(argv, input=text, capture_output=True, text=True, check=False)
+    done = completed(argv, input=text)
     if check and done.returncode:
         raise AssertionError('%s ended with %d: %s%s' % (' '.join(argv), done.returncode, done.stdout[-2000:], done.stderr[-2000:]))
     return done.stdout

@@ -8,6 +8,8 @@ Docker 20.10 has this fault. On newer versions, the test finds nothing to repair
 
 from __future__ import annotations
 
+import threading
+
 # Pauses the container until Docker hangs, then lets the watcher's code unpause it.
 REPAIR = """
 import os, subprocess, sys, time
@@ -44,3 +46,11 @@ def test_a_container_with_a_frozen_health_check_goes_on(fleet, name):
     assert "hung" in host.sh("/opt/ringfleet/venv/bin/python", "-c", REPAIR, name)
     assert host.inspect(name)["State"]["Status"] == "running"
     assert host.docker("exec", name, "/bin/busybox", "echo", "works") == "works"
+
+
+def test_a_command_of_a_test_waits_for_the_end_of_a_pause(fleet, name):
+    host = fleet[1]
+    host.docker("run", "-d", "--name", name, "--label", "rflab=it", "rflab-web:1")
+    host.docker("pause", name)
+    threading.Timer(2, host.docker, ("unpause", name)).start()
+    assert host.docker("exec", name, "sh", "-c", "echo once >> /runs; cat /runs") == "once"

@@ -30,7 +30,7 @@ def test_a_frozen_host_is_switched_off_and_on(fleet, name, volume):
         finally:
             sh("docker", "unpause", frozen.name, check=False)
         fleet.until(lambda: fleet.row(name)["owner"] != frozen.name and not fleet.row(name)["move"], "the failover")
-        assert owner_of(fleet, name).run_in(name, "cat /data/log").split() == ["started"] * 2
+        assert owner_of(fleet, name).docker("exec", name, "cat", "/data/log").split() == ["started"] * 2
         assert f"{frozen.name}: it was switched off by" in fleet[1].sh("ringfleet", "events")
         fleet.wait_until_alive()
         assert [host for host, status, _ident in fleet.copies(name) if status == "running"] == [fleet.row(name)["owner"]]

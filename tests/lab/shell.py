@@ -9,6 +9,7 @@ import contextlib
 import fcntl
 import hashlib
 import pathlib
+import re
 import subprocess
 import time
 import typing
@@ -16,16 +17,35 @@ import typing
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 CACHE = ROOT / ".cache"
 LAB_CACHE = CACHE / "lab"
+_EXEC_ON_HOST = re.compile(r"docker exec (-i )?\S+ docker exec ")
+# The words of dockerd, and those of containerd and runc if the pause has just begun.
+_PAUSED = re.compile(r"unpause the container before exec|cannot exec in a paused ")
+# Longer than the default of standby_pause_s.
+_PAUSE_S = 40.0
 
 
 class LabError(Exception):
     """The lab cannot continue. The text says why and what to do."""
 
 
+def completed(argv: typing.Sequence[str], **options: typing.Any) -> subprocess.CompletedProcess[str]:
+    """Run a command and capture its output. A "docker exec" on a host waits for a paused container.
+
+    Ringfleet pauses containers for copies of their data at any time. Docker then refuses the command before it begins, so it can be repeated.
+    """
+    deadline = time.monotonic() + _PAUSE_S
+    while True:
+        done = subprocess.run(argv, capture_output=True, text=True, check=False, **options)
+        is_paused = done.returncode and _EXEC_ON_HOST.match(" ".join(map(str, argv))) and _PAUSED.search(done.stdout + done.stderr)
+        if not is_paused or time.monotonic() > deadline:
+            return done
+        time.sleep(0.2)
+
+
 def run(*argv: str, stdin: typing.IO | None = None, text: str | None = None, env: dict[str, str] | None = None,
         cwd: pathlib.Path | None = None) -> str:
     """Run a command and return its standard output. Raises LabError with its error output if it fails."""
-    done = subprocess.run(argv, stdin=stdin, input=text, env=env, cwd=cwd, capture_output=True, text=True, check=False)
+    done = completed(argv, stdin=stdin, input=text, env=env, cwd=cwd)
     if done.returncode:
         tail = (done.stderr.strip() or done.stdout.strip())[-2000:]
         raise LabError(f"{' '.join(argv)[:300]} failed with {done.returncode}: {tail}")
@@ -34,7 +54,7 @@ def run(*argv: str, stdin: typing.IO | None = None, text: str | None = None, env
 
 def succeeds(*argv: str) -> bool:
     """Whether a command exits with 0."""
-    return subprocess.run(argv, stdin=subprocess.DEVNULL, capture_output=True, check=False).returncode == 0
+    return completed(argv, stdin=subprocess.DEVNULL, errors="replace").returncode == 0
 
 
 def wait_for(what: str, question: typing.Callable[[], bool], timeout: float, step: float = 0.1) -> None:

@@ -91,7 +91,7 @@ def _state(fleet: Fleet) -> dict[str, Any]:
         "rows": {name: {key: row[key] for key in KEPT} for name, row in rows.items()},
         "containers": {name: (each["Id"], each["State"]["StartedAt"], each["RestartCount"])
                        for name, each in containers.items()},
-        "data": {name: owners[rows[name]["owner"]].run_in(name, "cat /data/file")
+        "data": {name: owners[rows[name]["owner"]].sh("docker", "exec", name, "cat", "/data/file")
                  for name in ("up-files", "up-moved")},
         "copies": _copies(fleet),
         "put aside": _put_aside(fleet[3]),
