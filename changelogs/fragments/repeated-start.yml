@@ -1,3 +1,3 @@
 ---
 bugfixes:
-  - If the watcher restarted after it had stopped a container for a move, and the move was aborted, that container could stay stopped.
+  - A container could stay stopped after an aborted move, if Docker's event of its earlier start arrived late or was repeated.

@@ -214,8 +214,9 @@ def test_a_saved_and_loaded_image_keeps_its_layers(bench):
 
 
 def test_events_report_each_state_change_of_a_container(bench):
-    seen = []
+    seen, began = [], bench.clock.wall()
     for event in events_of(bench, bench.engine.start):
+        assert began <= event.at_ms <= bench.clock.wall()
         if event.action in ('create', 'start', 'die', 'stop', 'destroy'):
             assert (event.name, event.labels['rflab']) == (bench.name, 'contract')
             seen.append(event.action)

@@ -88,7 +88,7 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
         """``docker container prune``."""
         for box in [box for box in self.boxes.values() if box['State']['Status'] in ('created', 'exited', 'dead')]:
             self.remove(box['Id'])
-        self.queue.append(Event('prune', '', '', {}, self.clock.wall() // 1000))
+        self.queue.append(Event('prune', '', '', {}, self.clock.wall()))
 
     def write(self, ref, path, kind='added', modified_ns=CREATED_S * 10 ** 9 + 123456789):
         """Change a file in the writable layer of a container."""
@@ -160,7 +160,7 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
     def _emit(self, action, box, health=''):
         labels = dict(box['Config']['Labels'], name=box['Name'].lstrip('/'))
         box['State'].update({'FinishedAt': time_of(self.clock)} if action == 'die' else {})
-        self.queue.append(Event(action, box['Id'], labels['name'], labels, self.clock.wall() // 1000, health))
+        self.queue.append(Event(action, box['Id'], labels['name'], labels, self.clock.wall(), health))
 
     def _box(self, ref):
         self.settle()

@@ -310,7 +310,7 @@ class DockerEngine(Engine):
             for each in stream:
                 attributes = (each.get('Actor') or {}).get('Attributes') or {}
                 action, _colon, health = each.get('Action', '').partition(': ')
-                yield Event(action, (each.get('Actor') or {}).get('ID', ''), attributes.get('name', ''), attributes, int(each.get('time') or 0), health)
+                yield Event(action, (each.get('Actor') or {}).get('ID', ''), attributes.get('name', ''), attributes, each.get('timeNano', 0) // 10**6, health)
 
     def about(self):
         with _translated():

@@ -64,7 +64,7 @@ STATE = ('health_status', 'oom')
 
 @dataclass(frozen=True)
 class Event:
-    """An event of a container: one of LIFE or STATE. ``at`` is in Unix seconds. ``health``: the new status, if its health has changed.
+    """An event of a container: one of LIFE or STATE. ``at_ms`` is in Unix milliseconds. ``health``: the new status, if its health has changed.
 
     The event of a prune comes at its end and has neither name nor id. Other events are left out: every health check causes three (exec_*).
     """
@@ -72,8 +72,13 @@ class Event:
     id: str
     name: str
     labels: dict = field(default_factory=dict)
-    at: int = 0
+    at_ms: int = 0
     health: str = ''
+
+    @property
+    def at(self):
+        """The Unix second."""
+        return self.at_ms // 1000
 
 
 def architecture_of(engine):

@@ -38,7 +38,7 @@ def install(core):
 
     core.lease = Lease(core.store, core.clock, core.settings, fencing, few, core.look_again, core.log, contact_terms)
     core.lease_watch = ExpiryWatch(core)
-    core.start_gate = StartGate(core.host, core.store, core.workloads, core.lease, fencing, OwnStops(core.records, core.log), core.log)
+    core.start_gate = StartGate(core.host, core.store, core.workloads, core.lease, fencing, OwnStops(core.records, core.clock, core.log), core.log)
     core.leases = LeaseController(core, fencing, core.pool('exclusive', 8))
     core.without_docker = WithoutDocker(core, fencing)
     core.giving_away = GivingAway(core, core.without_docker)

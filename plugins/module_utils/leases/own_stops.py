@@ -22,44 +22,52 @@ _RECORD = 'own-stops'
 class OwnStops:
     """A set of ids of containers."""
 
-    def __init__(self, files: RecordFiles, log: Any) -> None:
+    def __init__(self, files: RecordFiles, clock: Any, log: Any) -> None:
         self._files = files
+        self._clock = clock
         self._log = log
         self._lock = threading.Lock()
-        self._idents = frozenset(files.read_record(_RECORD))
-        self._inherited = self._idents
+        # {id: the wall-clock millisecond just before its stop}
+        self._stops: dict[str, int] = dict(files.read_record(_RECORD))
+        self._inherited = frozenset(self._stops)
 
     def __contains__(self, ident: object) -> bool:
-        return ident in self._idents
+        return ident in self._stops
 
     def add(self, idents: Collection[str]) -> None:
         """These containers are about to be stopped."""
         with self._lock:
             self._inherited = self._inherited.difference(idents)
-            self._set(self._idents.union(idents))
+            self._set({**self._stops, **dict.fromkeys(idents, self._clock.wall())})
 
     def remove(self, idents: Collection[str]) -> None:
         """These containers were started or removed."""
         with self._lock:
-            self._set(self._idents.difference(idents))
+            self._drop(idents)
 
-    def note_event(self, ident: str) -> None:
-        """Docker reports a start or removal. The stop of an earlier watcher may be newer than a
-        repeated event, so it is left to ``confirm``."""
-        if ident not in self._inherited:
-            self.remove((ident,))
+    def note_event(self, ident: str, at_ms: int) -> None:
+        """Docker reports a start or removal. It may be older than the stop, because events wait
+        in a queue and are repeated after each new connection."""
+        with self._lock:
+            stopped_at = self._stops.get(ident, 0)
+            is_clock_set_back = at_ms <= self._clock.wall() < stopped_at
+            if at_ms >= stopped_at or is_clock_set_back:
+                self._drop((ident,))
 
     def confirm(self, stopped: Collection[str]) -> None:
         """Forget the stops of an earlier watcher unless their containers are still stopped."""
         with self._lock:
-            self._set(self._idents - self._inherited.difference(stopped))
-            self._inherited &= self._idents
+            self._drop(self._inherited.difference(stopped))
 
-    def _set(self, idents: frozenset[str]) -> None:
-        if idents != self._idents:
-            self._idents = idents
+    def _drop(self, idents: Collection[str]) -> None:
+        self._inherited = self._inherited.difference(idents)
+        self._set({ident: at for ident, at in self._stops.items() if ident not in idents})
+
+    def _set(self, stops: dict[str, int]) -> None:
+        if stops != self._stops:
+            self._stops = stops
             try:
-                self._files.write_record(_RECORD, dict.fromkeys(sorted(idents), True))
+                self._files.write_record(_RECORD, stops)
             except FilesError as exc:
                 # A workload must be able to leave a full disk.
                 self._log.warning('the stops of containers are not recorded: %s', exc)

@@ -148,9 +148,9 @@ class StartGate:
         """This host is about to stop a workload itself, exclusive or not. The stop must not count as its user's."""
         self._stopped.add(self._containers(ident))
 
-    def forget_stop(self, ident):
-        """The container was started again or removed."""
-        self._stopped.note_event(ident)
+    def forget_stop(self, ident, at_ms):
+        """The container was started or removed at this wall-clock millisecond."""
+        self._stopped.note_event(ident, at_ms)
 
     def confirm_stops(self, stopped):
         """As leases.own_stops.OwnStops.confirm."""

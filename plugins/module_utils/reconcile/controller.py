@@ -80,7 +80,7 @@ class Reconciler:
         if event.action in ('kill', 'stop') and known and not self._gate.stopped(event.id):
             self._pending_removals.halted(event)
         if event.action in ('start', 'destroy'):
-            self._gate.forget_stop(event.id)
+            self._gate.forget_stop(event.id, event.at_ms)
         if event.action == 'start':
             self._pending_removals.started(event)
         if event.action in ('start', 'update', 'rename'):

@@ -90,7 +90,7 @@ def follow(dockerd, path):
 
 
 def test_unhandled_events_are_requested_again_after_a_restart(tmp_path):
-    stop, destroy = Event('stop', 'id', 'web', {}, 1005), Event('destroy', 'id', 'web', {}, 1007)
+    stop, destroy = Event('stop', 'id', 'web', {}, 1005_000), Event('destroy', 'id', 'web', {}, 1007_000)
     dockerd = Dockerd([stop])
     events, found = follow(dockerd, tmp_path / 'events')
     assert (dockerd.asked, found) == ([1000], [stop])

@@ -87,7 +87,7 @@ class Host:
     def restart_watcher(self):
         self.fencing = Fencing(self.files, self.boot_id, self.clock)
         self.lease = Lease(self.store, self.clock, self.settings, self.fencing, lambda: self.too_few, self.look_again, self.log)
-        self.start_gate = StartGate('h1', self.store, self.workloads, self.lease, self.fencing, OwnStops(self.records, self.log), self.log)
+        self.start_gate = StartGate('h1', self.store, self.workloads, self.lease, self.fencing, OwnStops(self.records, self.clock, self.log), self.log)
         self.reconciler = SimpleNamespace(last_run_at=None, view=None, dirty=False, stopping=lambda _name: False)
 
     def look_again(self):

@@ -100,7 +100,7 @@ def test_a_stop_for_a_move_is_remembered_until_the_next_start(host, db):
     host.guard.step()
     assert (start(host, db), host.start_gate.stopped(db)) == ('started', False)
     host.start_gate.note_stop(db)
-    host.start_gate.forget_stop(db)
+    host.start_gate.forget_stop(db, host.clock.wall())
     assert not host.start_gate.stopped(db)
 
 
