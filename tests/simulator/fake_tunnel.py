@@ -8,7 +8,7 @@ from __future__ import annotations
 import typing
 
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import NetworkError
-from ansible_collections.ringfleet.core.plugins.module_utils.tunnel.device import Interface
+from ansible_collections.ringfleet.core.plugins.module_utils.tunnel.device import DEVICE, Interface
 
 if typing.TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
@@ -39,7 +39,8 @@ class FakeTunnel:
         self._pinged: Collection[str] | None = None
 
     def interfaces(self) -> list[Interface]:
-        return [Interface("eth0", 1500, (self._host.address,))]
+        own = [Interface(DEVICE, self.loaded.mtu, (), "vxlan")] if self.loaded else []
+        return [Interface("eth0", 1500, (self._host.address,)), *own]
 
     def filtered(self) -> set[str]:
         return self.filters

@@ -162,6 +162,10 @@ class Tunnel:
     def _follow(self) -> None:
         ports, now = self._fleet.ports(), self._clock.monotonic()
         if ports is None:
+            if self.mtu == _LEAST:
+                # Gateways must not shrink their packets because the watcher has restarted.
+                self.mtu = next((each.mtu for each in self._device.interfaces()
+                                 if each.name == DEVICE), _LEAST)
             return
         is_kept = False
         if self._numbers is None:

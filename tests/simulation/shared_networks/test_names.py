@@ -280,3 +280,13 @@ def test_a_gateway_follows_the_packet_size_of_the_tunnel_at_once(fleet, monkeypa
         fleet["h1"].watcher.tunnel.mtu = size
         fleet.run(2)
         assert f"mtu {size}" in rules_of(fleet, "h1", "ringfleet-gateway.proxy").ip
+
+
+def test_the_packet_size_stays_while_the_watcher_starts(fleet):
+    run(fleet, "h2", "wiki", labels=MANAGED)
+    fleet.run(30)
+    size = fleet["h1"].watcher.tunnel.mtu
+    fleet["h1"].boot()
+    # The thread of the tunnel runs before the ring has answered.
+    fleet["h1"].watcher.tunnel.run()
+    assert fleet["h1"].watcher.tunnel.mtu == size > 1280
