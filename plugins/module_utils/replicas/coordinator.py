@@ -57,7 +57,7 @@ class Coordinator:
         :param spec: that which new replicas get, if the caller has it.
         """
         pruned = placement.pruned(found, hosts)
-        return placement.filled(pruned, hosts, self._candidates(pruned, hosts, spec))
+        return placement.filled(pruned, hosts, self._candidates(pruned, hosts, spec, found))
 
     def _release_lost(self, found: ReplicaSet, hosts: Hosts) -> None:
         core = self._core
@@ -73,8 +73,9 @@ class Coordinator:
                 core.store.swap(row, released(replace(row, owner='', instance='')))
             core.look_again()
 
-    def _candidates(self, found: ReplicaSet, hosts: Hosts, spec: Spec | None) -> dict[str, str]:
-        """As placement.filled expects them."""
+    def _candidates(self, found: ReplicaSet, hosts: Hosts, spec: Spec | None,
+                    before: ReplicaSet) -> dict[str, str]:
+        """As placement.filled expects them. :param before: the set with its lost replicas."""
         core, now = self._core, self._core.clock.monotonic()
         if hosts.lost - self._lost:
             # An old refusal must not delay a failover.
@@ -86,11 +87,7 @@ class Coordinator:
         if not missing or not free:
             return {}
         spec = spec or kept(core.store, core.key, self._name, found.proven or found.version)
-        report = core.load.report(replica_name(self._name, core.host)) or core.load.report(
-            self._name)
-        # While a workload becomes a replica, it may have a report under neither name.
-        self._memory = report.memory_used if report else self._memory
-        need = Need(self._name, '', 0.0, self._memory, parse_rules(spec.labels))
+        need = Need(self._name, '', 0.0, self._memory_of(before), parse_rules(spec.labels))
         views = core.scheduler.views('')
         if found.wanted == ALL:
             views = [each for each in views
@@ -103,6 +100,20 @@ class Coordinator:
         self._refused = {host: self._refused[host] for host in waiting}
         return {each.host: ', '.join(each.excluded) or waiting.get(each.host, '')
                 for each in sorted(choice.scores, key=lambda each: each.host in found.refused)}
+
+    def _memory_of(self, found: ReplicaSet) -> int:
+        """Bytes that a replica uses, 0 if no host has reported one."""
+        core = self._core
+        report = core.load.report(replica_name(self._name, core.host)) or core.load.report(
+            self._name)
+        # The value is kept: while a workload becomes a replica, neither name may have a report.
+        if report:
+            self._memory = report.memory_used
+        elif not self._memory:
+            others = core.scheduler.reports_of(sorted(found.replicas.keys() - {core.host}))
+            self._memory = max((each.memory_used for one in others.values() for each in one.values()
+                                if application_of(each.name) == self._name), default=0)
+        return self._memory
 
 
 def _bare(found: ReplicaSet) -> ReplicaSet:

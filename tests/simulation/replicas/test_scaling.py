@@ -113,6 +113,17 @@ def test_with_all_a_host_without_room_is_reported():
     assert "h3: it needs 64 MiB of memory" in scale(fleet, "all")["shortage"]
 
 
+def test_the_memory_of_the_last_replica_counts_after_its_loss():
+    fleet = Fleet()
+    fleet["h3"].cgroups.host_mib = 1 << 20
+    deploy(fleet["h1"], labels={"simulator.memory": str(1 << 26), "ringfleet.require": "host!=h2"})
+    fleet.run(30)
+    scale(fleet, 2)
+    power_off(fleet["h1"])
+    fleet.run(30)
+    assert "h3: it needs 64 MiB of memory" in problems(fleet)
+
+
 @pytest.mark.parametrize(("label", "mode", "count"), [("all", "ro", 3), ("all", "rw", 1), ("3", "ro", 1)])
 def test_an_agent_on_every_host_reads_the_files_of_its_own_host(label, mode, count):
     fleet = Fleet()
