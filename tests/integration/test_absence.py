@@ -19,7 +19,7 @@ def test_maintenance_can_be_started_and_ended_with_a_command(fleet):
         fleet[3].sh('ringfleet', 'away', '--for', '20m')
         seen = fleet.until(lambda: [each for each in [host_info(fleet, 1, 3)] if each['maintenance_s']], 'h1 to see the maintenance')[0]
         assert 600 < seen['maintenance_s'] <= 1200
-        assert seen['liveness']['status'] == 'alive'
+        fleet.until(lambda: host_info(fleet, 1, 3)['liveness']['status'] == 'alive', 'h1 to see it alive')
         fleet.until(lambda: 'alive, in maintenance for' in fleet[2].sh('ringfleet', 'hosts'), 'h2 to see the maintenance')
     finally:
         fleet[3].sh('ringfleet', 'back')

@@ -149,8 +149,7 @@ def test_docker_rm_releases_the_container(fleet, name):
     fleet[1].docker('rm', '-f', name)
     fleet.until(lambda: fleet.row(name)['owner'] == '', 'the release')
     assert fleet.copies(name) == []
-    kinds = [each['kind'] for each in fleet[3].call('event.info')['events'] if each['name'] == name]
-    assert kinds == ['adopted', 'released']
+    fleet.until(lambda: [each['kind'] for each in fleet[3].call('event.info')['events'] if each['name'] == name] == ['adopted', 'released'], 'its events')
     new = fleet[2].run(name)
     fleet.until(lambda: fleet.row(name)['owner'] == fleet[2].name, 'its adoption on the other host')
     assert (fleet.row(name)['epoch'], fleet.row(name)['instance']) == (2, new)

@@ -164,10 +164,14 @@ def test_container_lock_is_idempotent_has_a_check_mode_and_refuses_others(fleet,
 
 
 def test_every_member_knows_how_many_hosts_may_fail(fleet, unchanged):
-    for result in fleet.each(lambda host: host.module('fleet_info')):
-        failover = result['failover']
+    def knows(host):
+        failover = host.module('fleet_info')['failover']
         assert (failover['armed'], failover['tolerance']['hosts']) == (True, 1)
         assert 'some data may have no quorum (3 copies)' in failover['tolerance']['reasons'][0]
+        return True
+
+    # After a pause of its own, a host judges no other for a moment.
+    fleet.each(lambda host: fleet.until(lambda: knows(host), 'its judgement', 30))
     fleet.until(lambda: 'Can tolerate the loss of 1 more host' in fleet[1].sh('ringfleet', 'status', check=False), 'the status')
 
 

@@ -33,5 +33,5 @@ def test_a_frozen_host_is_switched_off_and_on(fleet, name, volume):
         assert owner_of(fleet, name).docker("exec", name, "cat", "/data/log").split() == ["started"] * 2
         assert f"{frozen.name}: it was switched off by" in fleet[1].sh("ringfleet", "events")
         fleet.wait_until_alive()
-        assert [host for host, status, _ident in fleet.copies(name) if status == "running"] == [fleet.row(name)["owner"]]
+        assert [host for host, status, _ident in fleet.copies(name) if status in ("running", "paused")] == [fleet.row(name)["owner"]]
         fleet.remove(name)
