@@ -23,6 +23,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.store.cassandra imp
 from ansible_collections.ringfleet.core.plugins.module_utils.store.connection import cluster_of
 from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore, Tables
 from lab import hosts, web
+from lab.shell import succeeds
 from simulator.clock import VirtualClock, VirtualTime
 from simulator.fake_engine import FakeEngine
 from simulator.fake_images import image_of
@@ -38,6 +39,9 @@ def ring_client(tmp_path_factory):
     """A function that connects to the lab's ring with the credentials of a watcher and a given clock."""
     folder = tmp_path_factory.mktemp('ring')
     ca_file = folder / 'ca.pem'
+
+    if not succeeds('docker', 'exec', hosts.name(1), 'test', '-e', '/etc/ringfleet/secret.json'):
+        pytest.exit('The lab has no fleet. Run: make test PARTS="lab join contract"', 1)
 
     def read(path):
         return subprocess.run(['docker', 'exec', hosts.name(1), 'cat', path], check=True, capture_output=True).stdout
