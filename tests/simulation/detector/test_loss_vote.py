@@ -54,7 +54,11 @@ def test_a_backup_whose_detector_is_suspended_has_no_veto(fleet, methods, which)
     fleet.run_until(lambda: runs(fleet, 'web'), 60)
 
 
-def test_backups_probe_a_guard_often_and_other_hosts_rarely(fleet):
+@pytest.mark.parametrize(('blocks_udp', 'least'), [(False, 10), (True, 30)])
+def test_backups_probe_a_guard_often_and_other_hosts_rarely(fleet, blocks_udp, least):
+    for host in fleet.hosts.values():
+        host.blocks_udp = blocks_udp
+    fleet.run(30)
     asked = {name: 0 for name in fleet.hosts}
 
     def count(host):
@@ -66,7 +70,7 @@ def test_backups_probe_a_guard_often_and_other_hosts_rarely(fleet):
     for host in fleet.hosts.values():
         count(host)
     fleet.run(30)
-    often = {name for name, times in asked.items() if times >= 10}
+    often = {name for name, times in asked.items() if times >= least}
     assert often == {host.name for host in backups(fleet, 'h1')}
     assert all(2 <= asked[host.name] <= 4 for host in others(fleet, 'h1', *often))
 
