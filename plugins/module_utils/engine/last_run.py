@@ -13,6 +13,7 @@ from collections.abc import Collection
 from typing import Any, Protocol
 
 from ..files.record import Record, RecordFiles
+from ..lib.timestamps import is_before
 from .interface import Event
 from .layer import ns_of
 
@@ -52,7 +53,7 @@ class LastRun:
         # Ids of the containers that were last seen running before this host booted.
         self.before_boot = {ident for ident, seen in self._seen.items() if seen < self.booted_at()}
         self._killed: set[str] = set()
-        # {id: second since the epoch in which the watcher stopped the container}
+        # {id: wall-clock millisecond at which the watcher stopped the container}
         self._interrupted = Record(records, _INTERRUPTED)
         # {id: (when it was stopped, in monotonic seconds, and its value in _seen)}
         self._stopped: dict[str, tuple[float, int]] = {}
@@ -66,7 +67,8 @@ class LastRun:
             self._stopped.pop(event.id, None)
             self._seen[event.id] = self._clock.wall()
             # Events from before the interruption may still arrive.
-            if event.at > self._interrupted.entries().get(event.id, event.at):
+            stopped_at = self._interrupted.entries().get(event.id)
+            if stopped_at and not is_before(event.at_ms, stopped_at, self._clock.wall()):
                 self._interrupted.drop(event.id)
         elif event.action == 'die':
             seen = self._seen.pop(event.id, None)
@@ -76,7 +78,7 @@ class LastRun:
     def interrupt(self, idents: Collection[str]) -> None:
         """The watcher is about to stop containers that must start again as after a reboot."""
         for ident in idents:
-            self._interrupted.put(ident, self._clock.wall() // 1000)
+            self._interrupted.put(ident, self._clock.wall())
 
     def is_interruption(self, event: Event) -> bool:
         """Whether an event belongs to such a stop. The next watcher may receive it again."""

@@ -15,6 +15,7 @@ from typing import Any
 
 from ..errors import FilesError
 from ..files.record import RecordFiles
+from ..lib.timestamps import is_before
 
 _RECORD = 'own-stops'
 
@@ -49,9 +50,7 @@ class OwnStops:
         """Docker reports a start or removal. It may be older than the stop, because events wait
         in a queue and are repeated after each new connection."""
         with self._lock:
-            stopped_at = self._stops.get(ident, 0)
-            is_clock_set_back = at_ms <= self._clock.wall() < stopped_at
-            if at_ms >= stopped_at or is_clock_set_back:
+            if not is_before(at_ms, self._stops.get(ident, 0), self._clock.wall()):
                 self._drop((ident,))
 
     def confirm(self, stopped: Collection[str]) -> None:

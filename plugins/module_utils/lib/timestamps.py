@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Converts wall-clock milliseconds to UTC text, among others to the days and hours by which append-only tables are partitioned."""
+"""Compares wall-clock milliseconds, and converts them to UTC text, among others to the days and hours by which append-only tables are partitioned."""
 from __future__ import annotations
 
 from datetime import datetime, timedelta, timezone
@@ -33,3 +33,8 @@ def hours_between(first_at, last_at):
         hours.append(now.strftime('%Y-%m-%dT%H'))
         now += timedelta(hours=1)
     return hours
+
+
+def is_before(at, noted_at, now):
+    """Whether something happened before a time that this host has noted. False if it happened after the clock was set back."""
+    return at < noted_at and not at <= now < noted_at

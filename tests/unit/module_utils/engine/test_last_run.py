@@ -144,3 +144,15 @@ def test_the_record_is_written_only_when_needed(host):
     assert host.writes == 2
     run.update([], [])
     assert host.records == {'last-run': {}}
+
+
+@pytest.mark.parametrize(('started_ms', 'now', 'is_own'), [
+    (-1, 1, True), (500, 1, False),
+    # The clock was set back after the stop, as is common soon after a boot.
+    (-1, -60, True), (-60 * MINUTE, -60, False)])
+def test_a_stop_is_that_of_a_user_once_an_interrupted_container_has_started_again(host, started_ms, now, is_own):
+    running(host).interrupt(['a'])
+    host.now = now
+    run = restarted(host)
+    run.event(Event('start', 'a', 'web', at_ms=NOON + started_ms))
+    assert run.is_interruption(Event('stop', 'a', 'web')) == is_own
