@@ -58,6 +58,15 @@ class Fleet(Protocol):
         """Hosts that are silent, or report problems with the tunnel themselves."""
 
 
+def _present_mtu(device: Any) -> int:
+    """Gateways must not shrink their packets because the watcher has restarted."""
+    try:
+        return next((each.mtu for each in device.interfaces() if each.name == DEVICE), _LEAST)
+    except NetworkError:
+        # Tunnel.run lists the interfaces too, and reports the error.
+        return _LEAST
+
+
 class Tunnel:
     """The tunnel of one host.
 
@@ -86,7 +95,7 @@ class Tunnel:
         self._unanswered: dict[str, int] = {}
         self._interfaces: tuple[str, ...] = ()
         # Bytes of the largest packet that passes through the tunnel.
-        self.mtu = _LEAST
+        self.mtu = _present_mtu(device) if self._port else _LEAST
         # The public key of this host, '' if it does not encrypt.
         self.key = ''
         # {address of another host: its public key}
@@ -162,10 +171,6 @@ class Tunnel:
     def _follow(self) -> None:
         ports, now = self._fleet.ports(), self._clock.monotonic()
         if ports is None:
-            if self.mtu == _LEAST:
-                # Gateways must not shrink their packets because the watcher has restarted.
-                self.mtu = next((each.mtu for each in self._device.interfaces()
-                                 if each.name == DEVICE), _LEAST)
             return
         is_kept = False
         if self._numbers is None:
