@@ -186,6 +186,7 @@ after:
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.errors import DrainRefused
+from ..module_utils.rpc import operations
 from ..module_utils.rpc.client import argument_spec, asker, run
 from ..module_utils.rpc.durations import with_durations
 
@@ -205,7 +206,7 @@ def drain(module, client):
     changed = status['changed']
     if params['wait'] and not module.check_mode:
         wait_s = params['deadline'] + MORE_S if params['timeout'] is None else params['timeout']
-        status = client.poll(lambda answer: answer['ended'], 'drain.status', timeout_s=wait_s, every_s=1.0, host=host)
+        status = operations.drain(client, host, wait_s)
     result = dict({key: status[key] for key in STATUS}, changed=changed, departures=plan['departures'], before=plan['before'], after=plan['after'],
                   diff={'before': plan['before'], 'after': plan['after'] if changed else plan['before']})
     if module.check_mode:

@@ -59,11 +59,10 @@ def drain(client, arguments):
         return now['ended']
 
     try:
-        answer = client.poll(ended, 'drain.status', timeout_s=_MOVE_S + _MORE_S, every_s=1.0, host=arguments.host, brief=True)
+        answer = operations.drain(client, arguments.host, _MOVE_S + _MORE_S, ended)
     except KeyboardInterrupt:
         arguments.say('%s is not empty yet. The drain goes on. To end it: ringfleet resume %s' % (arguments.host, arguments.host))
         raise
-    answer = answer if answer['ended'] else client.call('drain.status', host=arguments.host)
     if not answer['ended']:
         return answer, '%s is not empty yet: %s. The drain goes on. Run the command again to wait for its end.' % (
             answer['host'], ', '.join(answer['left'])), False

@@ -53,7 +53,7 @@ class DrainApi:
 
         ``without_room``: workloads that no host has room for. ``pinned``: workloads that cannot move at all.
         """
-        plan = self._plan(hosts)
+        plan = self._plan(hosts, self._core.store.scan(WorkloadRow))
         return {'observer': self._core.settings.host, 'hosts': list(hosts),
                 'without_room': [each.name for each in plan.without_room], 'pinned': [each.name for each in plan.departures if each.pinned],
                 'departures': [{'name': each.name, 'host': each.source, 'target': each.target, 'pinned': each.pinned, 'reason': each.reason, 'ends': each.ends,
@@ -61,11 +61,11 @@ class DrainApi:
                                for each in plan.departures],
                 'before': plan.before, 'after': plan.after}
 
-    def _plan(self, hosts):
+    def _plan(self, hosts, rows):
         core, hosts = self._core, list(dict.fromkeys(hosts))
         for host in hosts:
             hosts_of(core, host)
-        rows, now, views = core.store.scan(WorkloadRow), core.clock.wall(), core.scheduler.views_from(hosts)
+        now, views = core.clock.wall(), core.scheduler.views_from(hosts, rows)
         reports = core.scheduler.reports_of(hosts)
         groups = [(host, [self._leaver(row, reports[host].get(row.name), now) for row in rows if row.owner == host and not row.move], views[host])
                   for host in hosts]
@@ -100,12 +100,13 @@ class DrainApi:
         """Whether the drain was started, or would be without ``check``."""
         hosts_of(self._core, host)
         before = self._core.store.read(HostRow, host)
-        changed = self._needs_start(before)
-        if changed:
-            self._check_room(before, partial, avoid)
-        if changed and not check:
-            self._start(before, by, deadline_s, partial, avoid)
-        return changed
+        if not self._needs_start(before):
+            return False
+        rows = self._core.store.scan(WorkloadRow)
+        self._check_room(before, rows, partial, avoid)
+        if not check:
+            self._start(before, rows, by, deadline_s, partial, avoid)
+        return True
 
     def _needs_start(self, row):
         """False for a host that is drained, or being drained within its deadline. :raises StateRefused: the state allows no drain."""
@@ -116,21 +117,21 @@ class DrainApi:
             return True
         return self._core.drains.of(row.host).deadline_at <= self._core.clock.wall()
 
-    def _check_room(self, row, partial, avoid):
+    def _check_room(self, row, rows, partial, avoid):
         others = [each.host for each in self._core.members.hosts() if each.state == NORMAL and each.host not in (row.host, *avoid)]
         if not others:
             raise DrainRefused('Host %s is the last host in state normal' % row.host, 'Join another host first.')
         hosts = [row.host, *(each for each in avoid if each != row.host)]
-        stuck = self._plan(hosts).without_room
+        stuck = self._plan(hosts, rows).without_room
         if stuck and not partial:
             raise DrainRefused('The other hosts have no room for all workloads of %s: %s' % (' and '.join(hosts), '; '.join(each.reason for each in stuck)),
                                'Add a host or stop workloads. To move only what fits, set partial.')
 
-    def _start(self, before, by, deadline_s, partial, avoid):
+    def _start(self, before, rows, by, deadline_s, partial, avoid):
         core = self._core
         now = core.clock.wall()
         last = core.drains.of(before.host)
-        replicas = {row.name for row in core.store.scan(WorkloadRow) if row.owner == before.host and is_replica(row.name)}
+        replicas = {row.name for row in rows if row.owner == before.host and is_replica(row.name)}
         drain = Drain(by, last.started_at or now, now + deadline_s * 1000, partial, tuple(avoid), tuple(sorted(replicas.union(last.replicas))))
         if before.state == NORMAL:
             # The state comes first: a request without it would drain the host when it returns from a failure, perhaps years later.
@@ -140,7 +141,6 @@ class DrainApi:
             core.events.send(LEAVING_EVENT, detail='%s, requested by %s' % (before.host, by))
         core.store.notify(before.host)
         core.hints.send(before.host, HOSTS)
-        core.members.refresh()
 
     @query('drain.status')
     def drain_status(self, host: str, brief: bool = False):

@@ -88,7 +88,7 @@ class DrainController:
         owned = [row for row in rows if row.owner == me and not is_replica(row.name)]
         if all(row.name in moving and not is_replica(row.name) for row in rows):
             self._awaited = core.migrations.open or None
-        blockers = self._send(owned, moving, self._request(own)) if any(row.name not in moving for row in owned) else {}
+        blockers = self._send(owned, moving, self._request(own), found) if any(row.name not in moving for row in owned) else {}
         blockers.update((row.name, core.replicas.blocker(row.name)) for row in rows if is_replica(row.name))
         self._publish(blockers)
         texts = ['%d left' % sum(row.owner == me for row in rows)]
@@ -137,11 +137,11 @@ class DrainController:
         listed = self._core.store.open_moves(self._core.settings.host)
         return {each.name or ident for ident, each in listed.items() if is_move(ident)}
 
-    def _send(self, owned, moving, drain):
+    def _send(self, owned, moving, drain, rows):
         """Request the next moves. Returns {workload: (reason, remedy)} of the workloads that stay for now.
 
         :param owned: WorkloadRows of this host. :param moving: names of the containers that are moving; those requested here are added.
-        :param drain: the Drain.
+        :param drain: the Drain. :param rows: all WorkloadRows.
         """
         core, me, now = self._core, self._core.settings.host, self._core.clock.wall()
         leavers = sorted(((Leaver(need_of(core.load.report(row.name), row.name, me), row.priority, row.exclusive), row) for row in owned),
@@ -159,7 +159,7 @@ class DrainController:
                 blocker = ('the deadline passed before its move could start', 'Run the drain again with a longer deadline.')
             if blocker is None and slots > 0 and not (row.exclusive and plain) and self._time.take():
                 request = self._request_for(row.name, drain)
-                views = views or core.scheduler.views(me, core.scheduler.moving(me, FEW_REPORTS))
+                views = views or core.scheduler.views(me, core.scheduler.moving(me, FEW_REPORTS, rows))
                 choice = choice_for(request, leaver.need, views, weights)
                 if choice.host:
                     self._ask(request)

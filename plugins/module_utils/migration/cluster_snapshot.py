@@ -91,9 +91,9 @@ class ClusterSnapshot:
         origin = self.origin(source)
         return [origin.seen(view) for view in self._views(*(moving or self.moving()))]
 
-    def views_from(self, sources):
-        """{source: views(source)} for several sources. Reads the workloads' rows only once."""
-        views = self._views(*self.moving())
+    def views_from(self, sources, rows=None):
+        """{source: views(source)} for several sources. Reads the workloads' rows only once. :param rows: as for ``moving``."""
+        views = self._views(*self.moving(rows=rows))
         return {source: [origin.seen(view) for view in views] for source, origin in ((each, self.origin(each)) for each in sources)}
 
     def origin(self, source):
@@ -119,16 +119,17 @@ class ClusterSnapshot:
                                   dict(row.facts, host=row.host), frozenset(names.get(row.host, ()))))
         return found
 
-    def moving(self, source='', most=None):
+    def moving(self, source='', most=None, rows=None):
         """({host: (cores, bytes)} reserved for workloads that are moving there and do not show in the host's load yet,
         {host: names of the workloads that it owns or that are moving there}).
 
         :param most: read the reports of so many hosts at most, first those of ``source``. Nothing is reserved for workloads that move from others, or
             have just arrived somewhere. None for all hosts.
+        :param rows: all WorkloadRows, if the caller has just read them. Only for forecasts: a move that was claimed since is missing.
         """
         promised, names = {}, {}
         # Before the rows, because a choice is dropped when its row is written.
-        chosen, rows = self.chosen.all(), self._store.scan(WorkloadRow)
+        chosen, rows = self.chosen.all(), self._store.scan(WorkloadRow) if rows is None else rows
         owners = dict.fromkeys(row.owner for row in rows if row.owner and (row.move_to or row.name in chosen))
         reports = self.reports_of(sorted(owners, key=lambda owner: owner != source)[:most])
         for row in rows:

@@ -6,7 +6,8 @@ from __future__ import annotations
 
 import time
 
-from ..errors import MoveRefused, ScaleRefused
+from ..errors import MoveRefused, ProtocolError, ScaleRefused
+from .envelope import INVALID_PARAMS
 
 _ENDED = ('done', 'unhealthy', 'aborted')
 # Rows follow new replicas within this time, unless their host has a problem that "ringfleet status" shows.
@@ -73,3 +74,15 @@ def outcome_of(result):
         return 'Workload %s runs on %s now but is not healthy: %s. Check its log, or move it again.' % (
             result['name'], result['target'], result['target_note'])
     return 'Workload %s runs on %s.' % (result['name'], result['target'])
+
+
+def drain(client, host, timeout_s, ended=lambda status: status['ended']):
+    """Wait for the drain of a host. Returns its whole drain.status, also if it has not ended in time. :param ended: called with each brief status."""
+    try:
+        status = client.poll(ended, 'drain.status', timeout_s=timeout_s, every_s=1.0, host=host, brief=True)
+    except ProtocolError as exc:
+        if exc.code != INVALID_PARAMS:
+            raise
+        # A host that is not upgraded yet has no brief status.
+        return client.poll(ended, 'drain.status', timeout_s=timeout_s, every_s=1.0, host=host)
+    return status if status['ended'] else client.call('drain.status', host=host)
