@@ -15,6 +15,7 @@ from ..hints.exchange import HEARTBEAT_S
 from ..names import WITNESS
 from . import backup_hosts, calm, liveness, loss_vote
 from .fault_tolerance import Node
+from .outage import Outage
 
 # If the observers of a suspected host have not marked it down for this long, any other host may.
 SWEEP_S = 30.0
@@ -49,6 +50,7 @@ class FailureDetector:
         self._in_doubt = self._observed = frozenset()
         self._suspects = ()
         self._backups_due = 0.0
+        self._outage = Outage(clock.monotonic() - clock.boottime())
         # Names of the hosts that observe this one.
         self.observers = ()
         # The result of ``alert`` in the last heartbeat round.
@@ -61,6 +63,7 @@ class FailureDetector:
         counts from the failure and not from the first read without a heartbeat.
         """
         now = self._clock.monotonic()
+        self._outage = self._outage.after(self._heartbeats.reads.counted)
         if now >= self._backups_due:
             self._observed, self._backups_due = frozenset(backup_hosts.observes(self._me, self.places(), self._token_of)), now + _BACKUPS_S
             self.observers = backup_hosts.backups(self._me, self.places(), self._token_of) if self._membership.own() in self._members() else ()
@@ -110,6 +113,12 @@ class FailureDetector:
         since = max((at for (name, _generation), at in self._down_since.items() if name == host), default=None)
         age = self._heartbeats.ages_of(host)[0]
         return max(0.0, since - (self._clock.monotonic() - age)) if since is not None and age is not None else 0.0
+
+    def awaited_s(self, host):
+        """Seconds since the end of the last outage of most hosts. Infinity if a host has been alive since."""
+        # The loop may ask before the first heartbeat round after an outage.
+        now = self._clock.monotonic()
+        return self._outage.after(now).awaited_s(self._heartbeats.signals_of(host).heartbeat.advanced, now)
 
     def judgement(self, row):
         """The Judgement on a host. This host always judges itself alive."""

@@ -9,7 +9,6 @@ open moves alone, and every step can be repeated, so its successor continues whe
 """
 from __future__ import annotations
 
-import math
 from dataclasses import replace
 from itertools import groupby
 
@@ -27,8 +26,10 @@ from ..names import is_replica
 from ..observability.hooks import HOST_DOWN
 from ..scheduler.cooldown import DRAIN
 from ..scheduler.evacuate import pinned
+from .copy_delay import CopyDelay
 from .pending import ITS_HOST, ITS_LEASE, MOVING, NO_LEASE, NOT_ARMED, OTHERS, STOPPED, STOPPED_BY_USER, UNDER_WAY, Wait
 from .reschedule import Rescheduler, request_for
+from .room import Room
 
 # A coordinator whose watcher is silent for this long is replaced.
 _STUCK_S = 30.0
@@ -40,8 +41,6 @@ _LONG_S = 0.8
 _FEW_HOSTS = 2
 # The longest time for which a workload keeps those of lower priority waiting.
 _PATIENCE_S = 60.0
-# After a power failure of all hosts, they wait for the last one this many times longer than usual.
-_OUTAGES = 5
 # Kinds of waiting that are recorded as decisions here. "No place" is recorded with its candidates by the planner, the others are not final.
 _DECIDED = frozenset((ITS_HOST, STOPPED, ITS_LEASE, NOT_ARMED))
 # Steps of a target that has admitted the workload and has its image: the move needs no other host.
@@ -50,7 +49,7 @@ _HAS_ROOM = frozenset((state_machine.IMAGE_READY, state_machine.CREATED, state_m
 
 
 class FailoverController:
-    """Claims failed hosts and coordinates their failover.
+    """Claims failed hosts and coordinates their failover. ``room``: its Room.
 
     :param core: watcher.core.Core.
     """
@@ -64,8 +63,8 @@ class FailoverController:
         self._seen = None
         self._held_since = {}
         self._waits = {}
-        # {workload: since when it waits for a failover from a copy of its data}
-        self._copies_since = {}
+        self._copy_delay = CopyDelay(core)
+        self.room = Room(core)
 
     @property
     def pending(self):
@@ -109,7 +108,7 @@ class FailoverController:
         claimable = failed + [row for row in orphaned if row not in failed]
         if not mine and not claimable:
             self._publish({}, ())
-            self._copies_since = {}
+            self._copy_delay.retain(())
             return
         now = self._core.clock.monotonic()
         if not claimable and now < self._due:
@@ -151,6 +150,10 @@ class FailoverController:
         for name, wait in waits.items():
             if wait.kind in _DECIDED:
                 core.decisions.refuse(request_for(core, name, wait.host), wait.reason)
+
+    def look_again(self):
+        """Do not skip the next pass."""
+        self._due = 0.0
 
     def gone(self):
         """Names of the hosts that cannot coordinate a failover: down, about to be marked down, left, or with a watcher that is silent for long."""
@@ -232,16 +235,25 @@ class FailoverController:
                 self._end_committed_moves(host.host)
         rows = sorted(self._containers_of(of), key=lambda row: (-row.priority, row.name))
         self._placing.begin(self._began)
-        self._copies_since = {name: since for name, since in self._copies_since.items() if name in {row.name for row in rows}}
+        self._copy_delay.retain({row.name for row in rows})
         self._held_since = {level: since for level, since in self._held_since.items() if level in {row.priority for row in rows}}
-        pending, before = {}, ''
+        pending, before, timed = {}, '', {}
         for level, its_rows in groupby(rows, key=lambda row: row.priority):
             waits = {row.name: self._leased(of[row.owner], row) or self._standing(row) or (
-                Wait(row.owner, before, OTHERS) if before else self._placing.ask(row)) for row in its_rows}
+                Wait(row.owner, before, OTHERS) if before else self._ask(of[row.owner], row, timed.get(row.owner))) for row in its_rows}
             pending.update(waits)
+            timed.update((wait.host, name) for name, wait in waits.items() if wait.is_timed)
             if not before and self._holds_up(level, waits.values()):
                 before = 'workloads of priority %d come first' % level
+        for host in of.keys() - timed.keys():
+            self.room.release(host)
         return pending
+
+    def _ask(self, host, row, first):
+        """Request the failover of a workload. :param first: the name of one with a higher priority that will be placed later, or None."""
+        if first and row.name in self.room.held_back(host):
+            return Wait(row.owner, 'room is short, and %s has a higher priority' % first, OTHERS)
+        return self._placing.ask(row)
 
     def _containers_of(self, of, losses=()):
         """WorkloadRows of these hosts that need a failover: all of a host that is down, only exclusive ones where just the lease expired."""
@@ -279,7 +291,7 @@ class FailoverController:
             return None
         if not lease_rules.has_lease(host):
             return Wait(host.host, NO_LEASE % host.host, ITS_HOST)
-        return Wait(host.host, lease_rules.in_words(self._core.lease_watch.runs_out_s(host)), ITS_LEASE)
+        return Wait(host.host, lease_rules.in_words(self._core.lease_watch.runs_out_s(host)), ITS_LEASE, is_timed=True)
 
     def _standing(self, row):
         """The Wait of a workload, or None when it is time to request its failover."""
@@ -290,19 +302,7 @@ class FailoverController:
         reason = pinned(row, self._placing.report(row), copies, self._core.members.hosts())
         if reason:
             return Wait(row.owner, '%s; it waits for %s' % (reason, row.owner), ITS_HOST)
-        delay_s = self._copy_delay_s(row) if copies.hosts else 0
-        if delay_s:
-            return Wait(row.owner, 'its host has newer data than the copies, and may return within %d s' % delay_s, ITS_HOST)
-        return self._placing.standing(row)
-
-    def _copy_delay_s(self, row):
-        """Seconds until a copy of the data of a workload may be used, in steps of ten. Its host may be back by then, with what it wrote since the copy.
-
-        After a power failure of all hosts it may boot last, so the others wait longer.
-        """
-        now, delay_s = self._core.clock.monotonic(), self._core.settings.standby_delay_s
-        since = self._copies_since.setdefault(row.name, now)
-        return 10 * math.ceil(max(0.0, since + delay_s - now, _OUTAGES * delay_s - self._core.clock.boottime()) / 10)
+        return self._copy_delay.wait_of(row, copies) or self._placing.standing(row)
 
     def _settled(self, row):
         """The Wait of a workload that is stopped or already moving, so that there is nothing to decide, or None."""

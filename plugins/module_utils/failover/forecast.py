@@ -35,7 +35,8 @@ def _suspended_reason(core):
     return 'the failure detector of %s is suspended: %s' % (core.settings.host, reason) if reason else ''
 
 
-def _leaver(row, report, host_rows, copies, refused):
+def leaver_of(row, report, host_rows, copies, refused):
+    """The Leaver of a WorkloadRow whose host is lost. :param host_rows: HostRows by name. :param refused: as Need.refused."""
     # Only hosts with copies matter here.
     others = [host_rows[host] for host in copies.hosts if host in host_rows and host != row.owner]
     reason = pinned(row, report, copies, others)
@@ -74,8 +75,8 @@ class Forecast:
         copies, refusals, reports = all_copies(core.store), core.refusals.all(), core.scheduler.reports_of(hosts)
         found = []
         for host in dict.fromkeys(hosts):
-            leavers = [_leaver(row, reports[host].get(row.name), self._hosts, copies.get(row.name, StandbyCopies()),
-                               refusals.against(row.name, self._backups.get(host, ())))
+            leavers = [leaver_of(row, reports[host].get(row.name), self._hosts, copies.get(row.name, StandbyCopies()),
+                                 refusals.against(row.name, self._backups.get(host, ())))
                        for row in self._owned.get(host, ()) if row.desired_state == RUNNING]
             departures, after = rehearsal.of(core.scheduler.origin(host), leavers)
             # For every host of a large fleet the utilisation of all others would be millions of figures.

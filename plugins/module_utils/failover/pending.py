@@ -29,11 +29,15 @@ UNDER_WAY, NO_PLACE, ITS_HOST, STOPPED, ITS_LEASE, OTHERS, NOT_ARMED = (
 
 @dataclass(frozen=True)
 class Wait:
-    """Why a workload of the failed ``host`` waits. ``kind``: one of the constants above. ``placing``: a host with room is still being searched."""
+    """Why a workload of the failed ``host`` waits. ``kind``: one of the constants above. ``placing``: a host with room is still being searched.
+
+    ``is_timed``: it will be placed after a known time.
+    """
     host: str
     reason: str
     kind: str
     placing: bool = False
+    is_timed: bool = False
 
     @property
     def lasting_reason(self):

@@ -20,14 +20,10 @@ from functools import partial
 from typing import Any
 
 from ..cluster.host_states import DOWN, LEFT
-from ..cluster.standby_copies import copies_of
-from ..detector import liveness
+from ..detector import liveness, outage
 from ..errors import FenceError, StoreError
 from ..leases.lease_rules import has_lease
-from ..migration.planner import need_of
-from ..model import RUNNING, FleetRow, HostRow, WorkloadRow
-from ..scheduler.evacuate import Leaver, pinned
-from ..scheduler.rehearse import Rehearsal
+from ..model import FleetRow, HostRow
 from ..store.values import change_value, value_at, value_in
 from .agents import Agents
 from .ledger import KEY, Ledger
@@ -99,6 +95,7 @@ class PowerFencing:
             self._has_resumed = True
         down = {row.host for row in core.members.hosts() if row.state == DOWN}
         self._rescue_due = {host: due for host, due in self._rescue_due.items() if host in down}
+        gone = core.failover.gone() if down else ()
         for row in core.members.hosts():
             if row.state != DOWN:
                 self._failures.pop(row.host, None)
@@ -111,10 +108,10 @@ class PowerFencing:
                 self._jobs.start('fence ' + row.host, partial(self._step, row.host))
             is_mine = (row.state, row.coordinator) == (DOWN, core.host) and (
                 row.host not in self._spared)
-            may_be_off = is_mine and len(down) > 1 and self._agents.has(row.host)
+            may_be_off = is_mine and len(gone) > 1 and self._agents.has(row.host)
             if may_be_off and now >= self._rescue_due.get(row.host, 0.0):
                 self._rescue_due[row.host] = now + _AGAIN_S
-                self._jobs.start('rescue ' + row.host, partial(self._rescue, row.host, down))
+                self._jobs.start('rescue ' + row.host, partial(self._rescue, row.host, gone))
 
     def _watch(self, row: HostRow) -> None:
         core, judged = self._core, self._core.detector.judgement(row)
@@ -128,7 +125,7 @@ class PowerFencing:
             if is_paused or judged.status == liveness.IN_MAINTENANCE:
                 self._spared.add(row.host)
 
-    def _rescue(self, host: str, down: Container[str]) -> None:
+    def _rescue(self, host: str, gone: Container[str]) -> None:
         """Switch a host on for a coordinator that has failed after switching it off.
 
         The entry in the ledger stays open: that coordinator may only be frozen.
@@ -137,7 +134,7 @@ class PowerFencing:
         try:
             ledger = value_at(core.store, KEY, Ledger)
             is_recent = ledger.age_s(host, core.clock.wall()) < _GIVE_UP_S
-            if ledger.open.get(host, '') in down and is_recent:
+            if ledger.open.get(host, '') in gone and is_recent:
                 self._agents.of(host).switch_on()
             elif host in ledger.open and is_recent:
                 return
@@ -155,6 +152,8 @@ class PowerFencing:
         core = self._core
         is_mine = (row.state, row.coordinator) == (DOWN, core.host)
         if not is_mine or row.lease_expired or row.host in self._spared:
+            return False
+        if core.detector.awaited_s(row.host) < outage.WAIT_S:
             return False
         return has_lease(row) and self._agents.works(row.host) and not (
             core.detector.detector_suspended() or core.detector.judgement(row).alive)
@@ -186,9 +185,11 @@ class PowerFencing:
         ledger = value_in(before, Ledger).pruned(members, {
             name for name, each in members.items()
             if core.detector.judgement(each).not_reporting}, core.clock.wall())
-        # Once for each failure, so that a broken cable causes no boot loop.
+        # Once for each failure, so that a broken cable causes no boot loop. A power cut only harms
+        # workloads that have to wait for their host.
         is_wanted = ledger.generations.get(host) != row.generation and (
-            not core.failover.not_armed_reason() and self._would_help(host))
+            not core.failover.not_armed_reason()
+            and core.failover.room.has_place_for_exclusive(host))
         reason = ledger.blocking_reason(host, core.host)
         if is_wanted and reason:
             self._fail(host, 'is not switched off', FenceError(reason))
@@ -246,30 +247,16 @@ class PowerFencing:
             core.lease_watch.mark_expired(current, 'it was switched off by %s' % core.host)
         else:
             core.members.refresh()
+            core.failover.look_again()
             attempt.row = None
         core.hurry('failover', 'power fencing')
-
-    def _would_help(self, host: str) -> bool:
-        """Whether an exclusive workload of a host can start elsewhere. A power cut only harms
-        those that have to wait for their host."""
-        core, reports = self._core, self._core.scheduler.reports(host)
-        others, leavers = [each for each in core.members.hosts() if each.host != host], []
-        for row in core.store.scan(WorkloadRow):
-            if row.owner == host and row.exclusive and row.desired_state == RUNNING:
-                report, copies = reports.get(row.name), copies_of(core.store, row.name)
-                need = need_of(report, row.name, host, tuple(copies.usable(others, report)) or None)
-                leavers.append(
-                    Leaver(need, row.priority, True, pinned(row, report, copies, others)))
-        rehearsal = Rehearsal(core.scheduler.views(''), core.config.weights())
-        departures, _load = rehearsal.of(core.scheduler.origin(host), leavers)
-        return any(each.target for each in departures)
 
     def _finish(self, host: str, attempt: _Attempt) -> None:
         """Switch a host on, and close its entry."""
         core = self._core
-        age_s = core.clock.monotonic() - attempt.began
+        age_s, state = core.clock.monotonic() - attempt.began, core.members.of(host).state
         attempt.due = core.clock.monotonic() + _AGAIN_S
-        if attempt.is_sent and age_s < _GIVE_UP_S and core.members.of(host).state != LEFT:
+        if attempt.is_sent and age_s < _GIVE_UP_S and state != LEFT:
             try:
                 self._agents.of(host).switch_on()
             except FenceError as exc:
@@ -277,6 +264,10 @@ class PowerFencing:
                 return
             if not attempt.is_certain and core.clock.monotonic() - attempt.sent < _LATE_S:
                 return
+        elif attempt.is_sent and state == DOWN and host not in self._failures:
+            self._fail(host, 'may still be switched off', FenceError(
+                '%s was interrupted while it restarted that host' % core.host,
+                'Switch it on by hand.'))
         change_value(core.store, KEY, Ledger, lambda now: now.closed(host, core.host))
         del self._attempts[host]
 

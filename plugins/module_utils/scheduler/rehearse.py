@@ -4,10 +4,11 @@
 """Simulates the failover of one host after the other, each as if it alone were lost. Pure."""
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Container, Iterable, Sequence
 from dataclasses import replace
 from typing import Any
 
+from ..names import is_replica
 from .evacuate import Departure, Leaver
 from .host_view import HostView, Need, Origin, predicted, promised
 from .ranking import Ranking
@@ -27,15 +28,39 @@ class Rehearsal:
         self.before = {host: predicted(view, 0.0, 0) for host, view in self._ranking.views.items()}
 
     def of(self, origin: Origin,
-           leavers: Iterable[Leaver]) -> tuple[tuple[Departure, ...], dict[str, dict[str, Any]]]:
+           leavers: Sequence[Leaver]) -> tuple[tuple[Departure, ...], dict[str, dict[str, Any]]]:
         """(the Departures of a lost host, {target: its utilisation afterwards}).
 
         The resources of each workload are reserved on its target before the next one is placed.
         """
+        return self._place(origin, leavers, self.held_back(origin, leavers))
+
+    def held_back(self, origin: Origin, leavers: Sequence[Leaver]) -> frozenset[str]:
+        """Names of the workloads that must not start first, because they would take the room of an
+        exclusive one with a higher priority."""
+        def unplaced(held: Container[str]) -> set[str]:
+            return {each.name for each in self._place(origin, leavers, held)[0] if not each.target}
+
+        lowest = min((each.priority for each in leavers), default=0)
+        waiting = {each.need.name: each.priority for each in leavers
+                   if each.exclusive and not each.pinned and each.priority > lowest}
+        starved = unplaced(()).intersection(waiting) if waiting else set()
+        for level in sorted({waiting[name] for name in starved}, reverse=True):
+            # Replicas are replaced by their own controller, which does not wait.
+            lower = frozenset(each.need.name for each in leavers
+                              if each.priority < level and not is_replica(each.need.name))
+            left_out = unplaced(lower)
+            if starved - left_out:
+                few = lower & left_out
+                return few if unplaced(few) <= left_out else lower
+        return frozenset()
+
+    def _place(self, origin: Origin, leavers: Iterable[Leaver],
+               held: Container[str]) -> tuple[tuple[Departure, ...], dict[str, dict[str, Any]]]:
         departures = []
         came: dict[str, list[Need]] = {}
         changed: dict[str, HostView] = {}
-        for leaver in sorted(leavers, key=_order):
+        for leaver in sorted(leavers, key=lambda each: _order(each, held)):
             need = leaver.need
             if leaver.pinned:
                 departures.append(Departure(need.name, origin.host, '', leaver.pinned))
@@ -63,7 +88,9 @@ class Rehearsal:
                     ranking.weights, others=len(ranking.views.keys() - {origin.host}) - len(named))
 
 
-def _order(leaver: Leaver) -> tuple[bool, int, str]:
-    """Highest priority first, then by name. Exclusive workloads come last: they wait for the lease.
-    """
-    return leaver.exclusive, -leaver.priority, leaver.need.name
+def _order(leaver: Leaver, held: Container[str]) -> tuple[int, int, str]:
+    """By how long a workload waits: for the lease, then for its host's newer data, then for those.
+    After that, highest priority first, then by name."""
+    need = leaver.need
+    waits = 3 if need.name in held else 0 if not leaver.exclusive else 2 if need.hosts else 1
+    return waits, -leaver.priority, need.name

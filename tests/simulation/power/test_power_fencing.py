@@ -221,3 +221,49 @@ def test_the_entry_of_a_dead_coordinator_is_reported_and_expires(seconds):
     texts = str([host.watcher.own_problems.texts() for host in fleet.hosts.values()])
     is_reported = f"{coordinator.name} may still be switching h1 off" in texts
     assert (is_reported, ("off", "h1") in commands(switch)) == (seconds == 40, seconds == 300)
+
+
+def test_a_host_stays_on_if_the_rehearsals_show_that_nothing_could_start():
+    fleet = standby.new_fleet()
+    for name in ("h2", "h3"):
+        fleet[name].engine.run("db", "db:1")
+    fleet, switch = with_switch(fleet)
+    fleet.run(150)
+    assert standby.copies(fleet)
+    isolate(fleet)
+    fleet.run(40)
+    assert switch.switched == []
+
+
+def test_a_host_is_switched_on_if_only_the_watcher_of_its_coordinator_fails():
+    fleet, switch = with_switch(CheckedFleet())
+    isolate(fleet)
+    fleet.run_until(lambda: switch.switched, 15)
+    fleet[switch.switched[0][0]].up = False
+    fleet.run_until(lambda: ("on", "h1") in commands(switch), 60)
+
+
+def test_a_host_that_was_left_off_is_reported():
+    fleet, switch = with_switch(CheckedFleet())
+    isolate(fleet)
+    fleet.run_until(lambda: switch.switched, 15)
+    coordinator = fleet[switch.switched[0][0]]
+    power_off(coordinator)
+    fleet.run(620)
+    power_on(coordinator)
+    fleet.run(40)
+    assert commands(switch) == [("off", "h1")]
+    assert "host h1 may still be switched off" in problems(fleet)
+
+
+def test_a_lost_answer_at_the_end_of_the_lease_delays_nothing(monkeypatch):
+    fleet, _switch = with_switch(CheckedFleet())
+    for name in ("h2", "h3"):
+        def swap(before, after, real=fleet[name].store.swap):
+            written = real(before, after)
+            if getattr(after, "lease_expired", False) and not before.lease_expired:
+                raise OutcomeUnknown("timeout")
+            return written
+        monkeypatch.setattr(fleet[name].store, "swap", swap)
+    power_off(fleet["h1"])
+    fleet.run_until(lambda: fleet.row("db").owner != "h1", 11)

@@ -62,7 +62,7 @@ class Core:
         self.hurried, self.jobs, self.decided, self.sent, self.told = [], [], [], [], []
         self.members = SimpleNamespace(hosts=lambda: self.store.scan(HostRow), refresh=lambda: self.store.scan(HostRow), maintenance_left_s=lambda _row: 0)
         self.detector = SimpleNamespace(losses=lambda: self.losses, judgement=self._judgement, suspects=lambda: self.suspects, backups=dict,
-                                        silent_s=lambda _host: 0.0, may_claim=lambda _row: True)
+                                        silent_s=lambda _host: 0.0, may_claim=lambda _row: True, awaited_s=lambda _host: self.clock.boottime())
         self.heartbeats = SimpleNamespace(heartbeat_of=lambda host: SimpleNamespace(version=self.versions.get(host, '9.0.0')))
         self.scheduler = SimpleNamespace(weights=Weights, moving=lambda *_args: 'moving', views=self._views, reports=lambda _host: self.reports)
         self.refusals = SimpleNamespace(all=lambda: SimpleNamespace(against=lambda _name, _backups: dict(self.refused)))

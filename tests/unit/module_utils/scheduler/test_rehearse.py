@@ -61,8 +61,10 @@ class MadeUpFleet:
         return Leaver(need, chance.choice((0, 0, 5)), chance.random() < 0.3, "it cannot run elsewhere" if chance.random() < 0.1 else "")
 
 
-def order(leaver: Leaver) -> tuple[bool, int, str]:
-    return leaver.exclusive, -leaver.priority, leaver.need.name
+def in_order(leavers: list[Leaver], held: frozenset[str]) -> list[Leaver]:
+    ranked = sorted(leavers, key=lambda each: (-each.priority, each.need.name))
+    free = sorted((each for each in ranked if each.need.name not in held), key=lambda each: (each.exclusive, each.exclusive and bool(each.need.hosts)))
+    return free + [each for each in ranked if each.need.name in held]
 
 
 @settings(max_examples=400)
@@ -77,7 +79,7 @@ def test_the_forecast_is_that_of_the_planner(seed: int) -> None:
         departures, after = rehearsal.of(origin, leavers)
         views = {view.host: origin.seen(view) for view in fleet.views}
         expected, came = [], {}
-        for leaver in sorted(leavers, key=order):
+        for leaver in in_order(leavers, rehearsal.held_back(origin, leavers)):
             choice = None if leaver.pinned else plan(leaver.need, tuple(views.values()), fleet.weights, Cause(DOWN))
             expected.append((leaver.need.name, choice.host if choice else "", choice.reason if choice else leaver.pinned))
             if choice and choice.host:

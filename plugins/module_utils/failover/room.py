@@ -1,0 +1,61 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds out whether the exclusive workloads of a lost host will have room after their wait."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ..cluster.standby_copies import StandbyCopies, all_copies
+from ..migration.cluster_snapshot import FEW_REPORTS
+from ..model import RUNNING, HostRow, WorkloadRow
+from ..names import is_replica
+from ..scheduler.evacuate import Leaver
+from ..scheduler.rehearse import Rehearsal
+from .forecast import leaver_of
+
+
+class Room:
+    """Its methods raise as the store does. :param core: watcher.core.Core."""
+
+    def __init__(self, core: Any) -> None:
+        self._core = core
+        # {host: (which of its failures, the result of held_back)}
+        self._held: dict[str, tuple[tuple[int, int], frozenset[str]]] = {}
+
+    def has_place_for_exclusive(self, host: str) -> bool:
+        """Whether any exclusive workload of a host can start elsewhere."""
+        rehearsal, leavers = self._rehearse(host)
+        departures, _load = rehearsal.of(self._core.scheduler.origin(host), leavers)
+        placed = {each.name for each in departures if each.target}
+        return any(each.exclusive and each.need.name in placed for each in leavers)
+
+    def held_back(self, row: HostRow) -> frozenset[str]:
+        """As Rehearsal.held_back. Once for each failure: while moves are open, a workload may
+        count both as reserved and in the load of its target."""
+        failure = row.generation, row.failover_epoch
+        if row.host not in self._held or self._held[row.host][0] != failure:
+            rehearsal, leavers = self._rehearse(row.host)
+            origin = self._core.scheduler.origin(row.host)
+            self._held[row.host] = failure, rehearsal.held_back(origin, leavers)
+        return self._held[row.host][1]
+
+    def release(self, host: str) -> None:
+        """The exclusive workloads have had their turn. If they fail, they block no others."""
+        if host in self._held:
+            self._held[host] = self._held[host][0], frozenset()
+
+    def _rehearse(self, host: str) -> tuple[Rehearsal, list[Leaver]]:
+        core = self._core
+        rows, hosts = core.store.scan(WorkloadRow), {row.host: row for row in core.members.hosts()}
+        copies, reports = all_copies(core.store), core.scheduler.reports(host)
+        refusals, backups = core.refusals.all(), core.detector.backups().get(host, ())
+        leavers = [
+            leaver_of(row, reports.get(row.name), hosts, copies.get(row.name, StandbyCopies()),
+                      refusals.against(row.name, backups))
+            for row in rows if row.owner == host and row.desired_state == RUNNING
+            # The views count what is moving already.
+            if row.exclusive or not (row.move_to or is_replica(row.name))]
+        views = core.scheduler.views('', core.scheduler.moving(host, FEW_REPORTS, rows))
+        return Rehearsal(views, core.config.weights()), leavers
