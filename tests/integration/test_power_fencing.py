@@ -1,9 +1,11 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A host hangs. Another one switches it off, its application starts elsewhere, and the host comes back."""
+"""A host that hangs is switched off and on. One that is missing after an outage of most hosts is awaited."""
 
 from __future__ import annotations
+
+import time
 
 import pytest
 
@@ -34,4 +36,24 @@ def test_a_frozen_host_is_switched_off_and_on(fleet, name, volume):
         assert f"{frozen.name}: it was switched off by" in fleet[1].sh("ringfleet", "events")
         fleet.wait_until_alive()
         assert [host for host, status, _ident in fleet.copies(name) if status in ("running", "paused")] == [fleet.row(name)["owner"]]
+        fleet.remove(name)
+
+
+def test_a_host_that_returns_late_after_an_outage_keeps_its_newest_data(fleet, name, volume):
+    late = fleet[3]
+    late.run(name, "-v", f"{volume}:/data", "--label", "ringfleet.standby=1h", command=("sleep", "9999"))
+    with power_fencing(fleet, late):
+        wait_for_copies(fleet, name)
+        late.docker("exec", name, "sh", "-c", "echo newest > /data/log")
+        # The hosts of the lab share the uptime of this machine, so the second one freezes instead of booting.
+        sh("docker", "pause", fleet[2].name)
+        with fleet.without(late):
+            try:
+                time.sleep(30)
+            finally:
+                sh("docker", "unpause", fleet[2].name)
+            fleet.until(lambda: f"ringfleet use-copy {name}" in fleet[1].sh("ringfleet", "status", check=False), "the wait for the late host")
+            assert fleet.copies(name) == []
+        fleet.until(lambda: late.run_in(name, "cat /data/log") == "newest\n", "the application on its host")
+        assert fleet.row(name)["owner"] == late.name
         fleet.remove(name)

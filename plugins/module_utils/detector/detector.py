@@ -50,7 +50,7 @@ class FailureDetector:
         self._in_doubt = self._observed = frozenset()
         self._suspects = ()
         self._backups_due = 0.0
-        self._outage = Outage(clock.monotonic() - clock.boottime())
+        self._outage = Outage(clock.monotonic() - clock.boottime(), clock.monotonic())
         # Names of the hosts that observe this one.
         self.observers = ()
         # The result of ``alert`` in the last heartbeat round.

@@ -23,16 +23,16 @@ _LATE_S = 3.0
 @dataclass(frozen=True)
 class Outage:
     """``ended``: when this host booted, or saw others again after a long time without them.
-    ``counted``: as in liveness.Reads."""
+    ``counted``: as in liveness.Reads, or when this watcher started."""
 
     ended: float
-    counted: float | None = None
+    counted: float
 
     def after(self, counted: float | None) -> Outage:
         """The last outage after another read of the heartbeats."""
-        if counted is None or self.counted is None or counted - self.counted < _SHORTEST_S:
-            return Outage(self.ended, counted)
-        return Outage(counted, counted)
+        if counted is None:
+            return self
+        return Outage(counted if counted - self.counted >= _SHORTEST_S else self.ended, counted)
 
     def awaited_s(self, advanced: float | None, now: float) -> float:
         """Seconds since its end, or infinity for a host that has sent a heartbeat since.
