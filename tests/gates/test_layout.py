@@ -52,7 +52,6 @@ PURE = (
     "mesh/routes.py", "mesh/ruleset.py", "monitoring/anomaly.py", "monitoring/condition.py", "monitoring/history.py", "migration/state_machine.py",
     "tunnel/paths.py", "tunnel/peers.py", "tunnel/ruleset.py", "balance/offload.py", "balance/rebalance.py",
     "replicas/placement.py", "replicas/progress.py", "replicas/replica_set.py", "replicas/rollout.py", "hints/message.py", "power/ledger.py",
-    "detector/outage.py",
 )
 # Clocks, randomness and I/O. A pure file receives such values as arguments.
 IMPURE = {"asyncio", "docker", "cassandra", "datetime", "io", "logging", "os", "pathlib", "random", "secrets", "selectors", "signal",

@@ -15,7 +15,6 @@ from ..hints.exchange import HEARTBEAT_S
 from ..names import WITNESS
 from . import backup_hosts, calm, liveness, loss_vote
 from .fault_tolerance import Node
-from .outage import Outage
 
 # If the observers of a suspected host have not marked it down for this long, any other host may.
 SWEEP_S = 30.0
@@ -30,11 +29,11 @@ _HEAD_START_S = 0.75
 class FailureDetector:
     """Judges the other hosts from the point of view of this one.
 
-    :param heartbeats: detector.heartbeats.Heartbeats. :param routes: detector.probes.Routes, for the answers of the guards.
+    :param heartbeats: detector.heartbeats.Heartbeats. :param routes: detector.probes.Routes, for the answers of the guards. :param outage: LastOutage.
     :param settings: for ``host``, ``suspect_after_s`` and ``docker_wait_s``. :param token_of: function from a name to its token, as the ring's partitioner.
     """
 
-    def __init__(self, heartbeats, routes, membership, clock, settings, token_of):
+    def __init__(self, heartbeats, routes, membership, clock, settings, token_of, outage):
         self._heartbeats = heartbeats
         self._routes = routes
         self._membership = membership
@@ -50,7 +49,7 @@ class FailureDetector:
         self._in_doubt = self._observed = frozenset()
         self._suspects = ()
         self._backups_due = 0.0
-        self._outage = Outage(clock.monotonic() - clock.boottime(), clock.monotonic())
+        self._outage = outage
         # Names of the hosts that observe this one.
         self.observers = ()
         # The result of ``alert`` in the last heartbeat round.
@@ -63,7 +62,7 @@ class FailureDetector:
         counts from the failure and not from the first read without a heartbeat.
         """
         now = self._clock.monotonic()
-        self._outage = self._outage.after(self._heartbeats.reads.counted)
+        self._outage.update(self._heartbeats.reads.counted)
         if now >= self._backups_due:
             self._observed, self._backups_due = frozenset(backup_hosts.observes(self._me, self.places(), self._token_of)), now + _BACKUPS_S
             self.observers = backup_hosts.backups(self._me, self.places(), self._token_of) if self._membership.own() in self._members() else ()
@@ -116,9 +115,7 @@ class FailureDetector:
 
     def awaited_s(self, host):
         """Seconds since the end of the last outage of most hosts. Infinity if a host has been alive since."""
-        # The loop may ask before the first heartbeat round after an outage.
-        now = self._clock.monotonic()
-        return self._outage.after(now).awaited_s(self._heartbeats.signals_of(host).heartbeat.advanced, now)
+        return self._outage.awaited_s(self._heartbeats.signals_of(host).heartbeat.advanced)
 
     def judgement(self, row):
         """The Judgement on a host. This host always judges itself alive."""

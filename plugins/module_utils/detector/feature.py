@@ -15,6 +15,7 @@ from ..store.partitioner import token_of
 from .controller import HeartbeatRounds
 from .detector import FailureDetector
 from .heartbeats import Heartbeats
+from .outage import LastOutage
 from .probes import Routes
 
 # For a task that hints start.
@@ -30,7 +31,8 @@ def install(core):
     probes = core.pool('probes', 4)
     core.routes = Routes(core.settings.guard_port, core.clock, core.probe)
     core.heartbeats = Heartbeats(core.store, core.api, core.clock, core.settings, core.me.boot_id, core.version, observations, core.hints)
-    core.detector = FailureDetector(core.heartbeats, core.routes, core.members, core.clock, core.settings, token_of)
+    core.detector = FailureDetector(core.heartbeats, core.routes, core.members, core.clock, core.settings, token_of,
+                                    LastOutage(core.records, core.clock, core.log))
 
     def measure():
         # On a worker, because a host that does not answer blocks until the timeout.

@@ -234,13 +234,14 @@ class FailoverController:
             if host.state == DOWN:
                 self._end_committed_moves(host.host)
         rows = sorted(self._containers_of(of), key=lambda row: (-row.priority, row.name))
+        self.room.reserve(of, rows)
         self._placing.begin(self._began)
         self._copy_delay.retain({row.name for row in rows})
         self._held_since = {level: since for level, since in self._held_since.items() if level in {row.priority for row in rows}}
         pending, before, timed = {}, '', {}
         for level, its_rows in groupby(rows, key=lambda row: row.priority):
             waits = {row.name: self._leased(of[row.owner], row) or self._standing(row) or (
-                Wait(row.owner, before, OTHERS) if before else self._ask(of[row.owner], row, timed.get(row.owner))) for row in its_rows}
+                Wait(row.owner, before, OTHERS) if before else self._ask(row, timed.get(row.owner))) for row in its_rows}
             pending.update(waits)
             timed.update((wait.host, name) for name, wait in waits.items() if wait.is_timed)
             if not before and self._holds_up(level, waits.values()):
@@ -249,9 +250,9 @@ class FailoverController:
             self.room.release(host)
         return pending
 
-    def _ask(self, host, row, first):
+    def _ask(self, row, first):
         """Request the failover of a workload. :param first: the name of one with a higher priority that will be placed later, or None."""
-        if first and row.name in self.room.held_back(host):
+        if first and self.room.holds_back(row):
             return Wait(row.owner, 'room is short, and %s has a higher priority' % first, OTHERS)
         return self._placing.ask(row)
 

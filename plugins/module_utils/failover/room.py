@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..cluster.standby_copies import StandbyCopies, all_copies
@@ -21,7 +22,7 @@ class Room:
 
     def __init__(self, core: Any) -> None:
         self._core = core
-        # {host: (which of its failures, the result of held_back)}
+        # {host: (which of its failures, the result of Rehearsal.held_back)}
         self._held: dict[str, tuple[tuple[int, int], frozenset[str]]] = {}
 
     def has_place_for_exclusive(self, host: str) -> bool:
@@ -31,15 +32,24 @@ class Room:
         placed = {each.name for each in departures if each.target}
         return any(each.exclusive and each.need.name in placed for each in leavers)
 
-    def held_back(self, row: HostRow) -> frozenset[str]:
-        """As Rehearsal.held_back. Once for each failure: while moves are open, a workload may
-        count both as reserved and in the load of its target."""
-        failure = row.generation, row.failover_epoch
-        if row.host not in self._held or self._held[row.host][0] != failure:
-            rehearsal, leavers = self._rehearse(row.host)
-            origin = self._core.scheduler.origin(row.host)
-            self._held[row.host] = failure, rehearsal.held_back(origin, leavers)
-        return self._held[row.host][1]
+    def reserve(self, hosts: Mapping[str, HostRow], rows: Sequence[WorkloadRow]) -> None:
+        """Decide which workloads of lost hosts are held back. Once for each failure, before its
+        first move: a workload that has just arrived may count twice or not at all.
+
+        :param rows: their workloads, highest priority first.
+        """
+        lowest = {row.owner: row.priority for row in rows}
+        for row in rows:
+            failure = hosts[row.owner].generation, hosts[row.owner].failover_epoch
+            is_decided = row.owner in self._held and self._held[row.owner][0] == failure
+            if row.exclusive and row.priority > lowest[row.owner] and not is_decided:
+                rehearsal, leavers = self._rehearse(row.owner)
+                origin = self._core.scheduler.origin(row.owner)
+                self._held[row.owner] = failure, rehearsal.held_back(origin, leavers)
+
+    def holds_back(self, row: WorkloadRow) -> bool:
+        """Whether a workload would take the room of an exclusive one with a higher priority."""
+        return row.owner in self._held and row.name in self._held[row.owner][1]
 
     def release(self, host: str) -> None:
         """The exclusive workloads have had their turn. If they fail, they block no others."""

@@ -185,11 +185,11 @@ class PowerFencing:
         ledger = value_in(before, Ledger).pruned(members, {
             name for name, each in members.items()
             if core.detector.judgement(each).not_reporting}, core.clock.wall())
-        # Once for each failure, so that a broken cable causes no boot loop. A power cut only harms
-        # workloads that have to wait for their host.
-        is_wanted = ledger.generations.get(host) != row.generation and (
-            not core.failover.not_armed_reason()
-            and core.failover.room.has_place_for_exclusive(host))
+        # Once for each failure, so that a broken cable causes no boot loop.
+        is_first = ledger.generations.get(host) != row.generation
+        # A power cut only harms workloads that have to wait for their host.
+        is_wanted = is_first and not core.failover.not_armed_reason() and (
+            core.failover.room.has_place_for_exclusive(host))
         reason = ledger.blocking_reason(host, core.host)
         if is_wanted and reason:
             self._fail(host, 'is not switched off', FenceError(reason))

@@ -47,3 +47,12 @@ def test_the_room_is_free_again_if_the_database_cannot_start():
     fleet.run(100)
     assert moved(fleet) == {"tiny"}
     fleet.run_until(lambda: "web" in moved(fleet), 200)
+
+
+def test_a_workload_that_moves_before_the_database_counts():
+    fleet = crowded(352)
+    fleet["h1"].engine.run("api", "db:1", labels(20))
+    fleet.run(60)
+    power_off(fleet["h1"])
+    fleet.run(200)
+    assert (fleet.row("api").owner, moved(fleet)) == ("h2", {"db", "tiny"})

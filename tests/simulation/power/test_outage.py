@@ -9,6 +9,7 @@ import pytest
 from simulator.fake_power import PowerSwitch
 from simulator.fixtures import standby
 from simulator.fixtures.exclusive import power_off, power_on
+from simulator.fixtures.host_down import coordinator_of
 
 
 @pytest.fixture
@@ -64,3 +65,11 @@ def test_the_next_failure_of_a_host_that_has_returned_is_handled_at_once(fleet, 
     fleet.run(60)
     power_off(fleet["h1"])
     fleet.run_until(lambda: fleet.row("db").owner != "h1", 45)
+
+
+def test_a_new_watcher_goes_on_waiting(fleet):
+    outage(fleet, ("h3",))
+    fleet.run(60)
+    coordinator_of(fleet, "h1").boot()
+    fleet.run(60)
+    assert fleet.row("db").owner == "h1"
