@@ -95,7 +95,6 @@ class PowerFencing:
             self._has_resumed = True
         down = {row.host for row in core.members.hosts() if row.state == DOWN}
         self._rescue_due = {host: due for host, due in self._rescue_due.items() if host in down}
-        gone = core.failover.gone() if down else ()
         for row in core.members.hosts():
             if row.state != DOWN:
                 self._failures.pop(row.host, None)
@@ -108,8 +107,11 @@ class PowerFencing:
                 self._jobs.start('fence ' + row.host, partial(self._step, row.host))
             is_mine = (row.state, row.coordinator) == (DOWN, core.host) and (
                 row.host not in self._spared)
-            may_be_off = is_mine and len(gone) > 1 and self._agents.has(row.host)
-            if may_be_off and now >= self._rescue_due.get(row.host, 0.0):
+            may_be_off = is_mine and self._agents.has(row.host)
+            if not may_be_off or now < self._rescue_due.get(row.host, 0.0):
+                continue
+            gone = core.failover.gone()
+            if len(gone) > 1:
                 self._rescue_due[row.host] = now + _AGAIN_S
                 self._jobs.start('rescue ' + row.host, partial(self._rescue, row.host, gone))
 

@@ -15,6 +15,9 @@ from .ranking import Ranking
 from .score import Weights
 from .select_host import Choice, hosts_named, plan
 
+# What a workload of a lost host waits for, shortest first.
+_FOR_NOTHING, _FOR_LEASE, _FOR_NEWER_DATA, _FOR_EXCLUSIVE = range(4)
+
 
 class Rehearsal:
     """The failovers of a fleet. Each workload gets the target that select_host.plan would choose.
@@ -89,8 +92,12 @@ class Rehearsal:
 
 
 def _order(leaver: Leaver, held: Container[str]) -> tuple[int, int, str]:
-    """By how long a workload waits: for the lease, then for its host's newer data, then for those.
-    After that, highest priority first, then by name."""
+    """By how long a workload waits, then highest priority first, then by name."""
     need = leaver.need
-    waits = 3 if need.name in held else 0 if not leaver.exclusive else 2 if need.hosts else 1
+    if need.name in held:
+        waits = _FOR_EXCLUSIVE
+    elif leaver.exclusive:
+        waits = _FOR_NEWER_DATA if need.hosts else _FOR_LEASE
+    else:
+        waits = _FOR_NOTHING
     return waits, -leaver.priority, need.name

@@ -137,7 +137,8 @@ def test_a_copy_of_the_data_is_used_after_two_minutes(core):
 @pytest.mark.usefixtures('db')
 def test_after_a_power_failure_of_all_hosts_a_copy_waits_for_ten_minutes(core):
     core.clock.boot()
-    assert pending_after(core, 100)['db'].startswith(COPIES_WAIT % 500)
+    remedy = ', because it may be booting after an outage. If it is not, run "ringfleet use-copy db"'
+    assert pending_after(core, 100) == {'db': COPIES_WAIT % 500 + remedy}
 
 
 @pytest.mark.parametrize('returns', [lambda core: core.store.change(HostRow, 'h1', coordinator=''), lambda core: core.workload('db', owner='h4')])
