@@ -42,6 +42,8 @@ class FailureDetector:
         self._suspect_after_s = settings.suspect_after_s
         self._docker_wait_s = settings.docker_wait_s
         self._token_of = token_of
+        # Only the probe of the next round can show that just datagrams are lost.
+        self._quiet_s = max(QUIET_S, settings.heartbeat_s + 0.5)
         # {host: the monotonic second since which its Docker does not answer}
         self._docker_silent = {}
         # {(host, generation): the monotonic second at which this host first saw it marked down}
@@ -98,7 +100,7 @@ class FailureDetector:
         now, found = self._clock.monotonic(), {}
         for host in self._observed:
             row, heard_at = self._membership.of(host), (self._heartbeats.missed_at(host) or now) - HEARTBEAT_S
-            if now - heard_at >= QUIET_S and row is not None and liveness.failed_at(self._signs(row), self._suspect_after_s) is not None:
+            if now - heard_at >= self._quiet_s and row is not None and liveness.failed_at(self._signs(row), self._suspect_after_s) is not None:
                 found[host] = heard_at
         return found
 

@@ -14,10 +14,12 @@ from typing import Any
 from ..cluster.spec_store import Spec, kept
 from ..engine import images
 from ..errors import RingfleetError
+from ..hints.message import GREETING
 from ..lib.notes import Notes
 from ..migration.request import failover_plan
 from ..model import WorkloadRow
 from ..rpc.registry import method
+from ..scheduler.placement_labels import replaces
 from ..workloads import networks
 
 PREPARE = 'failover.prepare'
@@ -63,8 +65,9 @@ class Preparation:
         core, (host, since) = self._core, self._asked.get(name, ('', 0.0))
         if not host or core.clock.monotonic() - since >= KEPT_S:
             return False
-        row, answered = core.reconciler.view.rows.get(name), core.routes.answers_of(host).answered
-        return (row is None or row.owner == host) and (answered is None or answered < since)
+        row = core.reconciler.view.rows.get(name)
+        signs = core.routes.answers_of(host).answered, core.hints.heard_at(host, GREETING)
+        return (row is None or row.owner == host) and all(at is None or at < since for at in signs)
 
     def _start(self, jobs: Any, name: str, call: Any) -> None:
         def run() -> None:
@@ -110,6 +113,8 @@ class Preparation:
         core, request = self._core, spec.request
         if request['data'] or request['volumes'] or any(map(_has_volume, spec.configs)):
             return False
+        if replaces(spec.labels):
+            return False  # A deployment here would find containers that lack their files.
         lasting = set(core.engine.networks()) - core.prepared.networks()
         if row.exclusive or not lasting.issuperset(request['external_networks']):
             return False
@@ -120,7 +125,8 @@ class Preparation:
     def _create(self, spec: Spec, row: WorkloadRow, move: str) -> None:
         core, request = self._core, spec.request
         new = [each['Name'] for each in networks.missing(request, core.engine.networks())]
-        core.prepared.expect(failover_plan(spec, row, None, None, id=move), new)
+        core.prepared.expect(failover_plan(spec, row, None, None, id=move), new,
+                             core.workloads.restart_policies(request))
         # The move adds the files. Copying some into a container would create its bind mounts.
         bare = [dict(each, copied='') for each in request['containers']]
         self._late_until[row.name] = core.clock.monotonic() + _LATE_S

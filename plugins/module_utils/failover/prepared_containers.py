@@ -4,7 +4,8 @@
 """Containers that are created for a failover before it is certain.
 
 They belong to no workload until a move takes them over, so the rest of the watcher does not see
-them. Otherwise it could adopt them, or find that their names are ambiguous.
+them. Otherwise it could adopt them, or find that their names are ambiguous. If a person deploys the
+project here meanwhile, Compose uses them for the unchanged services. Then they are that person's.
 """
 
 from __future__ import annotations
@@ -18,6 +19,7 @@ from ..errors import NoSuchContainer
 from ..files.record import Record, RecordFiles
 from ..model import MovePlan
 from ..names import LABEL_MOVE, has_leftover_name, leftover_name
+from ..workloads.workload import group
 
 
 class PreparedContainers:
@@ -40,10 +42,13 @@ class PreparedContainers:
         """The workloads for which there may be containers."""
         return sorted(self._record.entries())
 
-    def expect(self, plan: MovePlan, networks: list[str]) -> None:
-        """Note the containers of a future move and their new networks, before they are created."""
-        self._record.put(plan.name,
-                         {'move': plan.id, 'version': _version(plan), 'networks': networks})
+    def expect(self, plan: MovePlan, networks: list[str], policies: dict[str, Any]) -> None:
+        """Note the containers of a future move and their new networks, before they are created.
+
+        :param policies: {container: the restart policy that its user chose}.
+        """
+        self._record.put(plan.name, {'move': plan.id, 'version': _version(plan),
+                                     'networks': networks, 'policies': policies})
 
     def moves(self) -> set[str]:
         """The values of their label LABEL_MOVE."""
@@ -58,7 +63,13 @@ class PreparedContainers:
         with self.lock(plan.name):
             entry = self._record.entries().get(plan.name)
             if entry and (entry['move'], entry['version']) == (plan.id, _version(plan)):
-                self._record.drop(plan.name)
+                found = self._engine.matching(LABEL_MOVE, plan.id)
+                is_untouched = [each.state for each in found] == ['created'] * len(plan.containers)
+                if is_untouched or plan.id not in _deployed(self._engine.containers()):
+                    # A move starts only containers that have never run. It creates missing ones.
+                    for ident in [each.id for each in found if each.state == 'exited']:
+                        self._engine.remove(ident)
+                    self._record.drop(plan.name)
         self.discard(plan.name)
 
     def discard(self, name: str, is_final: bool = True) -> None:
@@ -72,6 +83,12 @@ class PreparedContainers:
             if entry is None:
                 return
             found = self._engine.matching(LABEL_MOVE, entry['move'])
+            if entry['move'] in _deployed(self._engine.containers()):
+                for each in found:
+                    if each.name in entry.get('policies', ()):
+                        self._engine.set_restart(each.id, entry['policies'][each.name])
+                self._record.drop(name)
+                return
             started = min((each.id for each in found if each.state != 'created'), default='')
             for each in found:
                 with contextlib.suppress(NoSuchContainer):
@@ -84,6 +101,9 @@ class PreparedContainers:
                 self._engine.remove_network(network)
             if is_final or started:
                 self._record.drop(name)
+            else:
+                # From now on, a network of such a name may be a user's.
+                self._record.put(name, dict(entry, networks=[]))
 
 
 class WithoutPrepared:
@@ -108,7 +128,15 @@ class WithoutPrepared:
         # Containers may be created or discarded while the engine answers.
         before, found = self._prepared.moves(), ask(*arguments)
         moves = before | self._prepared.moves()
+        if moves:
+            moves -= _deployed(found)
         return [each for each in found if each.labels.get(LABEL_MOVE) not in moves]
+
+
+def _deployed(listed: list[Summary]) -> set[str]:
+    """Ids of the moves to whose containers a person has added others of the same project."""
+    makers = ({each.labels.get(LABEL_MOVE, '') for each in one.containers} for one in group(listed))
+    return {move for moves in makers if '' in moves for move in moves}
 
 
 def _version(plan: MovePlan) -> list[str]:

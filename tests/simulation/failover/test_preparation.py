@@ -196,8 +196,76 @@ def test_the_admission_of_prepared_containers_lists_the_containers_once(fleet, m
         counts[plan.name] = listings.call_count - before[0], images.call_count - before[1]
         return waits
 
+    # Docker filters by label itself, which is fast. The fake engine would list everything.
+    monkeypatch.setattr(target.engine, "matching", partial(type(target.engine).matching, Mock(containers=target.engine.containers)))
     monkeypatch.setattr(target.engine, "containers", listings)
     monkeypatch.setattr(target.engine, "image", images)
     actions["admit"] = counted
     fleet.run(10)
     assert runs(fleet, "web") and counts["web"] == (1, 1)
+
+
+@pytest.mark.parametrize("name", ["web", "shop-db-1"])
+def test_a_container_that_a_person_has_started_and_that_has_ended_runs_after_the_failover(fleet, name):
+    host, ident, _state = prepare(fleet)[name]
+    fleet[host].engine.start(ident)
+    fleet[host].engine.stop(ident, 1)
+    fleet.run(30)
+    assert containers(fleet)[name][2] == "running"
+    assert {each["outcome"] for each in fleet[host].call("move.info")["moves"]} == {"done"}
+
+
+@pytest.mark.parametrize("returns", [True, False], ids=["false alarm", "failure"])
+def test_a_deployment_that_uses_prepared_containers_stays_whole(fleet, returns):
+    """Compose recreates the service that has changed, and only starts the others."""
+    host = fleet[prepare(fleet)["shop-web-1"][0]]
+    host.engine.remove("shop-web-1")
+    project.up(host, {"web": project.SHOP["web"]}, {"web": {"ringfleet.on_conflict": "replace"}})
+    for name in ("shop-db-1", "shop-api-1"):
+        host.engine.start(name)
+    fleet["h1"].alive = returns
+    fleet.run(120)
+    assert fleet.row("shop").owner == host.name
+    for service in project.SHOP:
+        found = host.engine.inspect(f"shop-{service}-1")
+        assert (found["State"]["Status"], found["HostConfig"]["RestartPolicy"]["Name"]) == ("running", "always")
+
+
+def test_an_application_that_may_be_deployed_on_any_host_gets_no_container(fleet):
+    fleet["h1"].engine.run("blog", "web:1", {"ringfleet.managed": "true", "ringfleet.on_conflict": "replace"})
+    fleet.run(15)
+    die(fleet, "h1")
+    fleet.run(4)
+    assert "web" in containers(fleet) and "blog" not in containers(fleet)
+
+
+def test_a_network_that_a_user_creates_after_a_false_alarm_stays(fleet):
+    host = fleet[prepare(fleet)["shop-db-1"][0]]
+    fleet["h1"].alive = True
+    host.boot()
+    fleet.run(10)
+    host.engine.create_network({"Name": "shop_default", "Driver": "bridge", "Labels": {}})
+    fleet.run(200)
+    assert "shop_default" in host.engine.nets
+
+
+def test_a_false_alarm_ends_although_the_guard_does_not_answer(fleet):
+    probe = fleet.probe
+    fleet.probe = lambda address, *more: probe("" if address == fleet["h1"].address else address, *more)
+    prepare(fleet)
+    fleet["h1"].alive = True
+    fleet.run(10)
+    assert containers(fleet) == {}
+
+
+def test_lost_datagrams_alone_prepare_nothing_if_rounds_are_rare(fleet, monkeypatch):
+    for host in fleet.hosts.values():
+        host.settings = {"heartbeat_s": 3.0, "suspect_after_s": 15.0}
+        host.boot()
+    fleet.run(60)
+    for _phase in range(6):
+        monkeypatch.setattr(fleet["h1"], "delivers_to", lambda _there: False)
+        fleet.run(3.5)
+        monkeypatch.undo()
+        fleet.run(6)
+    assert [fleet[host].engine.created for host in OTHERS] == [0, 0]
