@@ -37,5 +37,5 @@ class ClusterEvents:
         self._received = {ident: at for ident, at in self._received.items() if at >= since}
         fresh = [each for each in self._store.events(since) if each.id not in self._received]
         self._received.update((each.id, each.sent_at) for each in fresh)
-        self._received_until = max(self._received_until, self._clock.wall())
+        self._received_until = self._clock.wall()
         return fresh
