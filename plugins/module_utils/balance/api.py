@@ -43,7 +43,8 @@ class RebalanceApi:
         core, now = self._core, self._core.clock.wall()
         hosts = [row.host for row in hosts_of(core) if row.state == NORMAL]
         reports, tenants, stays = core.scheduler.reports_of(hosts), [], {}
-        for row in sorted(core.store.scan(WorkloadRow), key=lambda each: each.name):
+        rows = core.store.scan(WorkloadRow)
+        for row in sorted(rows, key=lambda each: each.name):
             if row.owner not in reports:
                 continue
             report = reports[row.owner].get(row.name)
@@ -53,7 +54,7 @@ class RebalanceApi:
                 stays[row.name] = 'its load is unknown'
             else:
                 tenants.append(tenant_of(row, report, now))
-        plan = plan_rebalance(core.scheduler.views_from(hosts), tenants, max_moves)
+        plan = plan_rebalance(core.scheduler.views_from(hosts, rows), tenants, max_moves)
         return {'observer': core.settings.host, 'paused': core.config.pause().reason, 'before': plan.before, 'after': plan.after,
                 'spread_before': plan.spreads[0], 'spread_after': plan.spreads[-1],
                 'stays': [{'name': name, 'reason': why} for name, why in sorted(dict(stays, **plan.stays).items())],

@@ -71,7 +71,7 @@ class Forecast:
     def describe(self, hosts):
         """The forecast as plain objects, one for each of these members."""
         core = self._core
-        rehearsal = Rehearsal(core.scheduler.views(''), core.config.weights())
+        rehearsal = Rehearsal(core.scheduler.views('', core.scheduler.moving(rows=self._rows.values())), core.config.weights())
         copies, refusals, reports = all_copies(core.store), core.refusals.all(), core.scheduler.reports_of(hosts)
         found = []
         for host in dict.fromkeys(hosts):
