@@ -107,6 +107,7 @@ class ExitApi:
             raise ExitRefused('Host %s is %s, not down' % (row.host, describe(row)), 'Run this again without ringfleet_dead: the host is then drained first.')
         reasons = {each['name']: each['reason'] for each in self._core.pending.known() if not each['under_way']}
         unfinished = sorted({name for name in owned if name not in reasons} | self._unfinished(row.host, rows))
+        unfinished += ['%s (%s)' % (name, reasons[name]) for name in owned if name not in unfinished and self._core.pending.is_temporary(reasons[name])]
         if unfinished:
             raise ExitRefused('The failover of %s is not finished: %s' % (row.host, ', '.join(unfinished)), 'Wait for it; see fleet_info.')
         if owned and not abandon:

@@ -27,7 +27,7 @@ from ..observability.hooks import HOST_DOWN
 from ..scheduler.cooldown import DRAIN
 from ..scheduler.evacuate import pinned
 from .copy_delay import CopyDelay
-from .pending import ITS_HOST, ITS_LEASE, MOVING, NO_LEASE, NOT_ARMED, OTHERS, STOPPED, STOPPED_BY_USER, UNDER_WAY, Wait
+from .pending import ITS_HOST, ITS_LEASE, MOVING, NO_LEASE, NOT_ARMED, OTHERS, PRIORITY_FIRST, ROOM_IS_SHORT, STOPPED, STOPPED_BY_USER, UNDER_WAY, Wait
 from .reschedule import Rescheduler, request_for
 from .room import Room
 
@@ -106,9 +106,9 @@ class FailoverController:
         orphaned = [row for row in rows.values() if row.coordinator != me != row.host and row.coordinator in gone and (
             row.state == DOWN or row.lease_expired)]
         claimable = failed + [row for row in orphaned if row not in failed]
+        self._copy_delay.retain({row.host for row in mine})
         if not mine and not claimable:
             self._publish({}, ())
-            self._copy_delay.retain(())
             return
         now = self._core.clock.monotonic()
         if not claimable and now < self._due:
@@ -236,7 +236,6 @@ class FailoverController:
         rows = sorted(self._containers_of(of), key=lambda row: (-row.priority, row.name))
         self.room.reserve(of, rows)
         self._placing.begin(self._began)
-        self._copy_delay.retain({row.name for row in rows})
         self._held_since = {level: since for level, since in self._held_since.items() if level in {row.priority for row in rows}}
         pending, before, timed = {}, '', {}
         for level, its_rows in groupby(rows, key=lambda row: row.priority):
@@ -245,7 +244,7 @@ class FailoverController:
             pending.update(waits)
             timed.update((wait.host, name) for name, wait in waits.items() if wait.is_timed)
             if not before and self._holds_up(level, waits.values()):
-                before = 'workloads of priority %d come first' % level
+                before = PRIORITY_FIRST % level
         for host in of.keys() - timed.keys():
             self.room.release(host)
         return pending
@@ -253,7 +252,7 @@ class FailoverController:
     def _ask(self, row, first):
         """Request the failover of a workload. :param first: the name of one with a higher priority that will be placed later, or None."""
         if first and self.room.holds_back(row):
-            return Wait(row.owner, 'room is short, and %s has a higher priority' % first, OTHERS)
+            return Wait(row.owner, ROOM_IS_SHORT % first, OTHERS)
         return self._placing.ask(row)
 
     def _containers_of(self, of, losses=()):

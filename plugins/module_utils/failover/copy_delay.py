@@ -12,11 +12,10 @@ from typing import Any
 from ..cluster.standby_copies import ANY_AGE_S, StandbyCopies
 from ..detector import outage
 from ..model import WorkloadRow
-from .pending import ITS_HOST, Wait
+from .pending import ITS_HOST, NEWER_DATA, Wait
 
 # After its own boot, this host waits so many times longer, also for a host that it has seen since.
 _OUTAGES = 5
-_REASON = 'its host has newer data than the copies, and may return within %d s'
 _REMEDY = ', because it may be booting after an outage. If it is not, run "ringfleet use-copy %s"'
 
 
@@ -25,12 +24,12 @@ class CopyDelay:
 
     def __init__(self, core: Any) -> None:
         self._core = core
-        # {workload: the monotonic seconds at which its usual wait and that after an outage end}
-        self._ends: dict[str, tuple[float, float]] = {}
+        # {(host, workload): when its usual wait and that after an outage end, in monotonic seconds}
+        self._ends: dict[tuple[str, str], tuple[float, float]] = {}
 
-    def retain(self, names: Container[str]) -> None:
-        """All other workloads wait from the beginning at their next failure."""
-        self._ends = {name: ends for name, ends in self._ends.items() if name in names}
+    def retain(self, hosts: Container[str]) -> None:
+        """The workloads of all other hosts wait from the beginning at their next failure."""
+        self._ends = {key: ends for key, ends in self._ends.items() if key[0] in hosts}
 
     def wait_of(self, row: WorkloadRow, copies: StandbyCopies) -> Wait | None:
         """None if the workload has no copies, or may start with one now."""
@@ -38,15 +37,15 @@ class CopyDelay:
             return None
         core = self._core
         now, delay_s = core.clock.monotonic(), core.settings.standby_delay_s
-        usual, longer = self._ends.get(row.name, (now + delay_s, -math.inf))
+        usual, longer = self._ends.get((row.owner, row.name), (now + delay_s, -math.inf))
         # It never shrinks: a host that returns sends heartbeats before it has its lease again.
         longer = max(longer, now + _OUTAGES * delay_s - core.clock.boottime(),
                      now + outage.WAIT_S - core.detector.awaited_s(row.owner))
-        self._ends[row.name] = usual, longer
+        self._ends[row.owner, row.name] = usual, longer
         left_s, remedy = usual - now, ''
         if longer > usual and copies.max_age_s != ANY_AGE_S:
             left_s, remedy = longer - now, _REMEDY % row.name
         if left_s <= 0:
             return None
-        reason = _REASON % (10 * math.ceil(left_s / 10)) + remedy
+        reason = NEWER_DATA % (10 * math.ceil(left_s / 10)) + remedy
         return Wait(row.owner, reason, ITS_HOST, is_timed=True)

@@ -22,6 +22,8 @@ from ..names import is_replica
 BEING_PLACED, MOVING = 'it is being placed', 'it is moving to %s'
 STOPPED_BY_USER = 'its user stopped it'
 NO_LEASE = 'it is exclusive and %s has no lease, so no other host may start it'
+NEWER_DATA = 'its host has newer data than the copies, and may return within %d s'
+ROOM_IS_SHORT, PRIORITY_FIRST = 'room is short, and %s has a higher priority', 'workloads of priority %d come first'
 # Kinds of waiting, as the metrics show them. Alerts depend on them: a workload without a place needs a person, a stopped one does not.
 UNDER_WAY, NO_PLACE, ITS_HOST, STOPPED, ITS_LEASE, OTHERS, NOT_ARMED = (
     'under way', 'no place', 'its host', 'stopped', 'its lease', 'others', 'not armed')
@@ -84,6 +86,11 @@ class PendingWorkloads:
         reasons = {host: self._reasons(row) for host, row in failed.items()}
         return [_describe(row, failed[row.owner], not_armed or reasons[row.owner].get(row.name))
                 for row in sorted(core.store.scan(WorkloadRow), key=lambda each: each.name) if row.owner in failed and not is_replica(row.name)]
+
+    @staticmethod
+    def is_temporary(reason):
+        """Whether the failover goes on by itself after this reason. Coordinators share only the text."""
+        return reason.startswith((ITS_LEASE, *(text.partition('%')[0] for text in (NEWER_DATA, ROOM_IS_SHORT, PRIORITY_FIRST))))
 
     def _reasons(self, row):
         """{workload: reason} of a failed host, from its coordinator. Workloads whose failover is in progress have '' or are missing."""
