@@ -172,6 +172,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.errors import report
 from ..module_utils.host_state.host import HostError
 from ..module_utils.host_state.preflight import gather, problems
+from ..module_utils.rpc.client import Client
 
 RETURNED = ('joined', 'node_running', 'seeds', 'hostname', 'system', 'architecture', 'python', 'java')
 
@@ -179,7 +180,7 @@ RETURNED = ('joined', 'node_running', 'seeds', 'hostname', 'system', 'architectu
 def check(wanted):
     """Return the module's result. ``clock``: when the check began and ended, for the action plugin."""
     begun = time.time()
-    facts = gather(wanted)
+    facts = gather(wanted, watcher=Client())
     found = problems(facts, wanted)
     if found:
         raise HostError('Nothing was changed on this host: %s' % '; '.join(found))

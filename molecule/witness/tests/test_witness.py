@@ -60,6 +60,11 @@ def test_the_witness_forwards_published_ports(members: dict[str, Host]) -> None:
     wait_for("the port of witness-1 at the address of the witness", answers, 60)
 
 
+def test_the_witness_cannot_get_the_virtual_address(members: dict[str, Host]) -> None:
+    runs = [members[name].service("ringfleet-address").is_running for name in sorted(members)]
+    assert runs == [False, True, True]
+
+
 @pytest.mark.parametrize("number", [0, 1, 2], ids=["witness", "first", "second"])
 def test_each_of_the_three_can_be_lost(members: dict[str, Host], number: int) -> None:
     names = sorted(members)

@@ -20,7 +20,7 @@ from ..migration import state_machine
 from ..migration.planner import need_of
 from ..migration.request import MoveReader, move_request, plan_of
 from ..model import WorkloadRow, HostRow
-from ..names import is_replica
+from ..names import WITNESS, is_replica
 from ..rpc.registry import method, query
 from ..scheduler.cooldown import DRAIN
 from ..scheduler.evacuate import Leaver, evacuate
@@ -118,9 +118,10 @@ class DrainApi:
         return self._core.drains.of(row.host).deadline_at <= self._core.clock.wall()
 
     def _check_room(self, row, rows, partial, avoid):
-        others = [each.host for each in self._core.members.hosts() if each.state == NORMAL and each.host not in (row.host, *avoid)]
+        others = [each.host for each in self._core.members.hosts() if each.state == NORMAL and WITNESS not in each.facts
+                  if each.host not in (row.host, *avoid)]
         if not others:
-            raise DrainRefused('Host %s is the last host in state normal' % row.host, 'Join another host first.')
+            raise DrainRefused('Host %s is the last host in state normal that runs applications' % row.host, 'Join another host first.')
         hosts = [row.host, *(each for each in avoid if each != row.host)]
         stuck = self._plan(hosts, rows).without_room
         if stuck and not partial:

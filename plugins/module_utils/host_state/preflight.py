@@ -16,6 +16,7 @@ import sys
 from concurrent.futures import ThreadPoolExecutor
 
 from .. import tunnel_range
+from ..errors import RingfleetError
 from ..version import VERSION
 
 ARCHITECTURES = ('x86_64', 'aarch64')
@@ -34,16 +35,18 @@ _VERSION = r"VERSION = '(\d+)\.(\d+)\.(\d+)'"
 _VARIABLES = {'datacenter': 'ringfleet_datacenter', 'rack': 'ringfleet_rack', 'tokens': 'member_tokens'}
 
 
-def gather(wanted, root='/'):
+def gather(wanted, root='/', watcher=None):
     """The facts of this host, without a judgement.
 
     :param wanted: the parameters of the module host_check. :param root: the folder in which the host's files are.
+    :param watcher: an rpc.client.Client, needed for a witness.
     """
     def path(*parts):
         return os.path.join(root, *parts)
 
     data, config = path('var/lib/ringfleet/node'), _read(path('etc/ringfleet/node/cassandra.yaml'))
-    running = _runs(NODE_UNIT)
+    running, settings = _runs(NODE_UNIT), _read(path('etc/ringfleet/watcher.json'))
+    becomes_witness = wanted['witness'] and settings and '"docker_url": ""' not in settings
     return {
         'hostname': socket.gethostname(),
         'system': _system(path('etc/os-release')),
@@ -54,8 +57,8 @@ def gather(wanted, root='/'):
         'systemd': _numbers(r'^systemd (\d+)', _output('systemctl', '--version')) if os.path.isdir('/run/systemd/system') else None,
         'docker_command': shutil.which('docker') is not None,
         'docker_api': _numbers(r'^(\d+)\.(\d+)$', _output('docker', 'version', '--format', '{{.Server.APIVersion}}')),
-        'applications': _applications() if wanted['witness'] and '"docker_url": ""' not in _read(path('etc/ringfleet/watcher.json')) else '',
-        'missing_programs': [program for program in (*PROGRAMS, *(['keepalived'] if wanted['virtual_ip'] else []),
+        'applications': applications(watcher) if becomes_witness else '',
+        'missing_programs': [program for program in (*PROGRAMS, *(['keepalived'] if wanted['virtual_ip'] and not wanted['witness'] else []),
                                                      *(['wg'] if wanted['tunnel_encryption_port'] else [])) if not shutil.which(program)],
         # [(option of sshd, pattern)] of the rules that decide whether the user ringfleet may log in
         'ssh_rules': re.findall(r'^((?:allow|deny)(?:users|groups)) (\S+)', _output('sshd', '-T', '-C', 'user=ringfleet,host=,addr=') or '', re.M),
@@ -192,14 +195,14 @@ def _output(*argv):
     return done.stdout.strip() if done.returncode == 0 else None
 
 
-def _applications():
-    """What keeps this host from being a witness, or ''."""
-    if not shutil.which('docker'):
-        return ''
-    listed = _output('docker', 'ps', '-a', '--format', '{{.Names}}', '--filter', 'label=ringfleet.managed')
-    if listed is None:
-        return 'Docker does not answer, so nobody knows whether this host has some'
-    return 'this host has %s' % ', '.join(listed.split()) if listed else ''
+def applications(watcher):
+    """What keeps this host from being a witness, or ''. It asks the watcher: Docker may be uninstalled already, and does not know what the host owns."""
+    try:
+        found = watcher.call('workload.info')
+    except RingfleetError as exc:
+        return 'the fleet cannot tell whether this host has some (%s)' % exc.message
+    names = [each['name'] for each in found['workloads'] if found['observer'] in (each['owner'], each['move_to'])]
+    return 'this host has %s' % ', '.join(names) if names else ''
 
 
 def _numbers(pattern, text):

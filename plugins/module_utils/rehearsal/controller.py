@@ -12,11 +12,12 @@ from collections.abc import Iterator
 from typing import Any
 
 from ..cluster.host_states import DOWN, NORMAL
+from ..cluster.standby_copies import copies_of
 from ..errors import Conflict
 from ..lib.fingerprint import without_figures
 from ..migration.standby_data import folder_of
 from ..model import RUNNING, WorkloadRow
-from ..names import is_replica
+from ..names import WITNESS, is_replica
 from .check import Check, Specs
 from .refusals import Refusals
 
@@ -55,6 +56,8 @@ class Rehearsal:
     def run(self) -> None:
         """Check what is due, and publish the result if it has changed. Raises as the store does."""
         core = self._core
+        if not core.settings.docker_url:
+            return
         if self._result is None:
             # After a restart of the watcher, the last result holds until everything is checked.
             self._result = core.refusals.values.read(core.host)
@@ -104,12 +107,10 @@ class Rehearsal:
         """The rows of the workloads that this host checks."""
         core = self._core
         states = {each.host: each.state for each in core.members.hosts()}
-        known, able = core.refusals.all(), {host for host, state in states.items()
-                                            if state == NORMAL and host != core.host}
-        own = backups.get(core.host, ())
-        mine = [row.name for row in rows if row.owner == core.host and row.desired_state == RUNNING]
+        known, own = core.refusals.all(), backups.get(core.host, ())
+        mine = [row for row in rows if row.owner == core.host and row.desired_state == RUNNING]
         self._alone = sorted(
-            name for name in mine if able and able <= set(known.against(name, own)))
+            row.name for row in mine if self._is_alone(row, set(known.against(row.name, own))))
         for row in rows:
             if row.owner in ('', core.host) or row.desired_state != RUNNING or not row.spec_hash:
                 continue
@@ -117,6 +118,17 @@ class Rehearsal:
             if core.host in its_backups or row.name in copies or states.get(row.owner) == DOWN \
                     or known.refused_by_all(row.name, its_backups):
                 yield row
+
+    def _is_alone(self, row: WorkloadRow, refusing: set[str]) -> bool:
+        """Whether these are all the hosts that could take a workload of this one."""
+        if not refusing:
+            return False
+        core = self._core
+        able = {each.host for each in core.members.hosts()
+                if each.state == NORMAL and WITNESS not in each.facts} - {core.host}
+        if row.exclusive:
+            able = able.intersection(copies_of(core.store, row.name).hosts) or able
+        return bool(able) and able <= refusing
 
     def _publish(self, accepted: tuple[str, ...]) -> None:
         core, before = self._core, self._result or Refusals()

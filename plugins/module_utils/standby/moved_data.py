@@ -45,6 +45,8 @@ class MovedData:
         """Create and remove placeholders. Raises as store and engine do: while the ring is out of
         reach, they stay as they are.
         """
+        if not self._core.settings.docker_url:
+            return  # A witness keeps their record, in case it gets Docker again.
         core, placeholders = self._core, self._core.workloads.data.placeholders
         own = core.members.own()
         if own is not None and own.state == LEFT:

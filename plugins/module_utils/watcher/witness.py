@@ -44,9 +44,9 @@ class AbsentEngine:
         return iter(())
 
     def about(self) -> dict[str, Any]:
-        """As interface.Engine.about."""
+        """As interface.Engine.about. ``root`` is the default, as on most other hosts."""
         return {'architecture': platform.machine(), 'api_version': '', 'version': '',
-                'root': '/var/lib', 'images': '', 'devices': ()}
+                'root': '/var/lib/docker', 'images': '', 'devices': ()}
 
     def __getattr__(self, name: str) -> Any:
         """All other methods change something."""

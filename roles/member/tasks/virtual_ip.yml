@@ -1,4 +1,5 @@
 ---
+# A witness never has the address: programs that run on each host outside the fleet, such as a proxy, do not answer there.
 - name: Start keepalived for the virtual IP address
   ringfleet.core.host_state:
     files:
@@ -8,7 +9,7 @@
       - name: ringfleet-address.service
         content: "{{ lookup('ansible.builtin.template', 'ringfleet-address.service.j2') }}"
         config: "{{ member_keepalived_config }}"
-  when: member_virtual_ip != ''
+  when: member_virtual_ip != '' and not member_witness
   vars:
     member_keepalived_config: "{{ lookup('ansible.builtin.template', 'keepalived.conf.j2') }}"
 
@@ -16,4 +17,4 @@
   ringfleet.core.host_state:
     stopped: [ringfleet-address.service]
     absent: [/etc/systemd/system/ringfleet-address.service, /etc/ringfleet/keepalived.conf]
-  when: member_virtual_ip == ''
+  when: member_virtual_ip == '' or member_witness

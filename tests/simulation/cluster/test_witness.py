@@ -5,7 +5,10 @@
 
 from __future__ import annotations
 
+from unittest.mock import Mock
+
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.host_state import preflight
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.witness import AbsentEngine
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import RingfleetError
 from simulator.fake_images import image_of
@@ -84,3 +87,52 @@ def test_a_database_fails_over_and_back_and_its_older_data_is_kept(fleet: Fleet)
     power_off(h2)
     fleet.run_until(lambda: fleet.row("db").owner == "h1" and not fleet.row("db").move, 900)
     assert standby.read(h1) == "newest" and "only on h1" in h1.host_files.content.values()
+
+
+def make_witness(fleet: Fleet, name: str) -> None:
+    """As the manual says: drain the host, set the variable, and let it join."""
+    host = fleet[name]
+    fleet.run(20)
+    host.call("drain.start", host=name)
+    fleet.run_until(lambda: host.call("drain.status", host=name)["state"] == "drained")
+    fleet.run(60)
+    host.docker, host.settings["docker_url"] = AbsentEngine(), ""
+    host.boot()
+    fleet.run(3)
+    host.call("host.join")
+    fleet.run(20)
+
+
+def test_the_last_host_with_docker_cannot_be_drained(fleet: Fleet) -> None:
+    fleet["h3"].call("drain.start", host="h2")
+    with pytest.raises(RingfleetError, match="last host"):
+        fleet["h3"].call("drain.start", host="h1", partial=True)
+
+
+def test_the_witness_does_not_rehearse_what_the_other_host_refuses(fleet: Fleet) -> None:
+    fleet["h2"].engine.run("web", "web:1", {})
+    fleet.run(120)
+    (web,) = fleet["h1"].call("workload.info")["workloads"]
+    assert (list(web["refused"]), fleet["h1"].watcher.rehearsal.without_backup()) == (["h2"], ["web"])
+
+
+@pytest.mark.parametrize("name", ["h1", "h3"], ids=["owner", "backup"])
+def test_a_host_that_had_the_data_of_a_database_becomes_a_healthy_witness(name: str) -> None:
+    fleet = standby.fleet_with()
+    make_witness(fleet, name)
+    fleet["h2"].call("workload.set", name="db", state="released")
+    fleet.run(300)
+    assert [host.call("fleet.status")["problems"] for host in fleet.hosts.values()] == [[], [], []]
+
+
+def test_the_witness_names_the_folders_of_copies() -> None:
+    fleet = standby.fleet_with()
+    make_witness(fleet, "h3")
+    assert standby.copies(fleet)[0]["folder"].startswith("/var/lib/docker/ringfleet/")
+
+
+@pytest.mark.parametrize("name, is_answering, reason", [
+    ("h1", True, "this host has web"), ("h2", True, ""), ("h2", False, "the fleet cannot tell whether this host has some (No ring)")])
+def test_the_fleet_decides_whether_a_host_can_become_a_witness(fleet: Fleet, name: str, is_answering: bool, reason: str) -> None:
+    client = fleet[name] if is_answering else Mock(call=Mock(side_effect=RingfleetError("No ring")))
+    assert preflight.applications(client) == reason
