@@ -136,7 +136,7 @@ class MoveRefused(RingfleetError):
 
 
 class NotAdopted(MoveRefused):
-    """The workload was created again just now, and its row does not name the new containers yet."""
+    """The workload was created again or stopped just now, and its row does not show that yet."""
 
 
 class AdoptionRefused(RingfleetError):

@@ -43,9 +43,11 @@ def spec_of(workloads, key, workload, containers):
 
 
 def keep(store, key, name, spec):
-    """Store the Spec of the workload ``name``. :raises SpecTooLarge: it has more than 1 MiB."""
+    """Store the Spec of the workload ``name``, and return it sealed. :raises SpecTooLarge: it has more than 1 MiB."""
     images = {image: each.to_dict() for image, each in spec.images.items()}
-    store.put_spec(name, spec.digest, seal(key, name, spec.digest, {'request': spec.request, 'images': images}))
+    sealed = seal(key, name, spec.digest, {'request': spec.request, 'images': images})
+    store.put_spec(name, spec.digest, sealed)
+    return sealed
 
 
 def kept(store, key, name, digest):

@@ -73,6 +73,10 @@ class ClusterSnapshot:
         heartbeat = self._gossip.heartbeat_of(host)
         return heartbeat.load.cpu_capacity if heartbeat else 0
 
+    def in_maintenance(self):
+        """Names of the hosts in maintenance."""
+        return {row.host for row in self._membership.in_maintenance()}
+
     def need(self, name, source):
         """The Need of a workload by its owner's last report; zero without a report."""
         return need_of(self.reports(source).get(name), name, source)
@@ -103,7 +107,7 @@ class ClusterSnapshot:
 
     def _views(self, promised, names):
         """A HostView of every host, without route times."""
-        found, maintained = [], {row.host for row in self._membership.in_maintenance()}
+        found, maintained = [], self.in_maintenance()
         for row in self._membership.hosts():
             wrong = ['its state is %s' % row.state] if row.state != NORMAL else []
             wrong.extend(_STALLED[signal] for signal in self._gossip.stalled(row.host))

@@ -29,7 +29,7 @@ class Context:
     ``outcome`` is done, unhealthy, aborted or refused. ``gate``: leases.start_gate.StartGate, which starts exclusive workloads.
     ``decisions``: scheduler.decision_log.DecisionLog. ``mesh``: mesh.controller.Mesh. ``shared_networks``: shared_networks.controller.SharedNetworks.
     ``giving_away``: leases.giving_away.GivingAway. ``store``: store.recent_rows.RecentRows. ``last_run``: engine.last_run.LastRun.
-    ``prepared``: failover.prepared_containers.PreparedContainers.
+    ``prepared``: failover.prepared_containers.PreparedContainers. ``is_stopping(container)``: reconcile.controller.Reconciler.stopping.
     Locks: ``choosing`` is held while a target is chosen, ``pausing`` while a workload is paused for a standby copy.
     """
     host: str
@@ -56,6 +56,7 @@ class Context:
     giving_away: object
     last_run: object
     prepared: object
+    is_stopping: object
     choosing: object
     pausing: AbstractContextManager
 

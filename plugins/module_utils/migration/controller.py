@@ -89,6 +89,8 @@ class MigrationController:
         """Take note of an engine's event."""
         for ident in self._source.last_copies.note_start() if event.action == 'start' else ():
             self._checked.drop(ident)
+        for ident in self._open if event.action == 'stop' and self._parts.is_stopping(event.name) else ():
+            self._checked.drop(ident)
         if event.action == 'start' and LABEL_MOVE not in event.labels and self._target.arriving.is_waiting():
             self._jobs.start('start of ' + event.id, lambda: self._target.arriving.started(event.labels))
 
@@ -141,7 +143,7 @@ class MigrationController:
         self.requests = tuple(each for each in listed if is_request(each))
         self._subjects = {subject_of(ident): ident for ident in self._open}
         for each in (self._waiting, self._acted, self._seen, self._checked, self._hints, self._plans, self._target.settles_at, self._parts.store,
-                     self._source.stops):
+                     self._source.stops, self._source.changes.untouched):
             each.retain(self._open)
         self._turns_ended = self._source.turns.ended
         for ident in self._open:
@@ -223,8 +225,8 @@ class MigrationController:
                 self._target.decline(move, str(exc))
             return state_machine.Action(state_machine.WAIT, str(exc))
         if plan is None:
-            self._source.begin(move)
-            return state_machine.Action('begin')
+            waits = self._source.begin(move)
+            return state_machine.Action(state_machine.WAIT if waits else 'begin', waits)
         if is_replica(plan.name):
             return self.relocate(move, plan)
         self._plans.put(ident, plan)

@@ -30,6 +30,7 @@ from ..scheduler.placement_labels import problems
 from ..scheduler.select_host import plan as choose_target
 from ..workloads.data import bound_to_host, data_in, moved_with
 from . import state_machine
+from .aborts.late_changes import has_just_ended
 from .context import Recorder, awaits_start, idle_of
 from .data.project_folder import check_project
 from .request import failover_plan, open_move_of, plan_from, replacement_of
@@ -74,16 +75,20 @@ class Planner:
         cooldown_s = cools_s(row, parts.clock.wall()) if request.trigger == REBALANCE else 0.0
         if cooldown_s > 0:
             raise MoveRefused('Workload %s moved recently and stays for another %d s' % (name, round(cooldown_s)))
+        may_wait = parts.clock.wall() - made_at(move.id) < _ADOPTION_MS
         try:
             with parts.pausing:
                 workload, containers = parts.workloads.find(row.instance), parts.workloads.inspect(row.instance)
         except NoSuchContainer as exc:
             # After "docker compose up", it takes seconds until the row names the new containers.
-            is_new = parts.clock.wall() - made_at(move.id) < _ADOPTION_MS and any(each.name == name for each in parts.workloads.list())
+            is_new = may_wait and any(each.name == name for each in parts.workloads.list())
             raise (NotAdopted if is_new else MoveRefused)('Workload %s is missing on its owner %s' % (name, parts.host),
                                                           'Recreate it there under the same name.') from exc
         if workload.name != name:
             raise MoveRefused('Workload %s is called %s now' % (name, workload.name), 'Request the move again.')
+        if may_wait and any(has_just_ended(parts, each) or parts.is_stopping(name_of(each)) for each in containers):
+            # Only the owner can record a stop, and not during a move.
+            raise NotAdopted('A container of %s has just been stopped' % name)
         if workload.is_changing:
             raise MoveRefused('Compose is replacing containers of %s' % name, 'Request the move again when "docker compose up" has ended.')
         if workload.state == 'paused':
@@ -113,7 +118,7 @@ class Planner:
             plan = replace(plan, data_size=parts.workloads.data.size(moved_with(spec.request), containers))
         if version is not None:
             plan = replace(plan, replacement={**replacement_of(row, version), 'deployed': request.deployed})
-        keep(parts.store, parts.key, name, spec)
+        parts.store.remember_spec(plan, keep(parts.store, parts.key, name, spec))
         return self._claim(move, request, row, plan, need_of(parts.report(name), name, parts.host), began)
 
     def _plan_failover(self, move, request, began):

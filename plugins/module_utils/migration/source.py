@@ -15,6 +15,8 @@ from ..lib.turns import Turns
 from ..model import FAILOVER, RUNNING, START_FIRST, WorkloadRow, HostRow
 from ..old_data.seals import remove
 from . import state_machine
+from .aborts.deadlines import Deadlines
+from .aborts.late_changes import LateChanges
 from .context import Recorder, Watch
 from .copy_data import DataCopier
 from .data.last_copy import LastCopies, sealed_at
@@ -24,10 +26,6 @@ from .request import as_target, move_request, plan_of, send_next_best
 from .standby_data import keep_note
 from .unreported_stops import UnreportedStops, restart
 
-_ADMISSION_S, _CREATION_S, _COMMIT_S, _MARGIN_S = 20.0, 60.0, 30.0, 10.0
-_COPIED_PER_S = 10 << 20
-# The target may have to read its own checkout of the project, of up to 1 GiB.
-_CHECKOUT_S = 120.0
 # After an abort, retry for so long to restart the old copy.
 _RESTORE_S = 60.0
 # Data is copied while the workload runs until one round sends fewer bytes, but not more often than that.
@@ -41,7 +39,10 @@ REFUSED = 'refused'
 
 
 class Source:
-    """Advances the moves that leave this host, and the failovers that it coordinates. ``stops``: its UnreportedStops. ``turns``: its Turns."""
+    """Advances the moves that leave this host, and the failovers that it coordinates. ``stops``: its UnreportedStops. ``turns``: its Turns.
+
+    ``changes``: its LateChanges.
+    """
 
     def __init__(self, parts):
         self._parts = parts
@@ -52,8 +53,8 @@ class Source:
         self.last_copies = LastCopies(parts, self._copier)
         self.stops = UnreportedStops(parts.workloads, parts.records)
         self.turns = Turns(parts.clock, parts.snapshot.cores, parts.host)
-        # {id of a move: ((source step, target step), since when)}
-        self._progress = {}
+        self._deadlines = Deadlines(parts)
+        self.changes = LateChanges(parts)
         # {id of a move: when the first attempt to restart the old copy failed}
         self._restoring = {}
         self._act = {
@@ -62,15 +63,15 @@ class Source:
             state_machine.CLEAN: self._clean, state_machine.WITHDRAW: self._withdraw, state_machine.CLOSE: self._close}
 
     def begin(self, move):
-        """Turn a request into a plan, or end the move with the reason why that is not possible."""
+        """Turn a request into a plan, or end the move with the reason why that is not possible. Returns what it waits for, or ''."""
         request = None
         try:
             request = move_request(move)
-            self._planner.plan(move, request)
+            self.changes.untouched.put(move.id, self._planner.plan(move, request).mode != FAILOVER)
         except StoreError:
             raise
         except NotAdopted:
-            return  # The next pass tries again.
+            return 'this host to record the last change of the workload'
         except RingfleetError as exc:
             if plan_of(self._parts.store.move(move.id)) is None:
                 if request is not None:
@@ -80,6 +81,7 @@ class Source:
                 if request is not None:
                     self._parts.ended(request, REFUSED)
             # If there is a plan, only its claim failed, and the next pass withdraws the move.
+        return ''
 
     def advance(self, move, plan):
         """Take the next Action and return it."""
@@ -95,8 +97,9 @@ class Source:
         # If all workloads of a drained host stopped at once, each would be down until all of them have started elsewhere.
         if action.name == state_machine.STOP and not self.turns.take(plan.id, plan.target):
             # The target is ready: its deadline must not run meanwhile.
-            self._progress.pop(plan.id, None)
+            self._deadlines.forget(plan.id)
             return state_machine.Action(state_machine.WAIT_FOR_OTHER, ITS_TURN)
+        action = self.changes.checked(plan, row, action)
         act = self._act.get(action.name)
         waits = act(plan, row, move, copy, action.reason) if act is not None else ''
         return state_machine.Action(state_machine.WAIT, waits) if waits else action
@@ -112,22 +115,7 @@ class Source:
             return 'it has written data since the move began'
         if any(row.host == plan.target and row.state == DOWN for row in self._parts.hosts()):
             return '%s is down' % plan.target
-        now, settings = self._parts.clock.monotonic(), self._parts.settings
-        steps = (move.source_step, move.target_step)
-        before, since = self._progress.get(move.id, (None, now))
-        # While this host sends the data of a dead Docker, the target waits for it.
-        if before != steps or plan.source_lives and steps[1] == state_machine.CREATED and steps[0] != state_machine.STOPPED:
-            self._progress[move.id] = (steps, now)
-            return ''
-        what = state_machine.waiting_for(plan, move)
-        limit = {state_machine.TO_ADMIT: _ADMISSION_S + (_CHECKOUT_S if plan.source_digest else 0), state_machine.TO_GET_IMAGE: settings.transfer_s,
-                 state_machine.TO_CREATE: _CREATION_S + (plan.data_size / _COPIED_PER_S if plan.mode == FAILOVER else 0),
-                 state_machine.TO_START: settings.health_wait_s + plan.health_grace + settings.settle_s + _MARGIN_S,
-                 # The target searches all files for changes, which is faster than their last copy.
-                 state_machine.TO_COMMIT: _COMMIT_S + plan.stop_timeout + self.last_copies.took_s(move.id)}[what]
-        if now - since <= limit:
-            return ''
-        return '%s did not %s within %d s' % (plan.target, what, limit)
+        return self.changes.stop_of(plan, copy) or self._deadlines.missed(plan, move, self.last_copies.took_s(move.id))
 
     def _send_image(self, plan, row, move, copy, why):
         try:
@@ -258,9 +246,10 @@ class Source:
         self._leave(move, plan)
         return ''
 
-    @staticmethod
-    def _must_restart(plan, move, copy):
+    def _must_restart(self, plan, move, copy):
         """Whether the old copy is to be started again. An earlier attempt may have started only some of its containers."""
+        if self.changes.stop_of(plan, copy):
+            return False
         stopped = plan.mode != START_FIRST and state_machine.CREATED in move.target_times
         return copy.state != 'absent' and (copy.state != 'running' or stopped and not copy.complete)
 
@@ -312,7 +301,7 @@ class Source:
         """Remove the move from this host's open moves, unless this host is also the target, whose side ends later."""
         self.stops.drop(plan.id)
         self.last_copies.forget(plan.id)
-        for notes in (self._progress, self._restoring):
-            notes.pop(move.id, None)
+        self._deadlines.forget(move.id)
+        self._restoring.pop(move.id, None)
         if plan.target != self._parts.host:
             self._parts.store.unindex_move(self._parts.host, move.id)

@@ -96,6 +96,8 @@ class _Passes:
         self._rows_due = 0.0
         # When the pass for postponed events is due.
         self._postponed_until = math.inf
+        # Whether the reconciler's view lacks events that the other parts have received.
+        self.is_behind = False
 
     def period_s(self):
         """Seconds until the next pass."""
@@ -126,10 +128,12 @@ class _Passes:
             self._last_run.save()
         if now >= self._postponed_until:
             core.reconciler.dirty = True
+        self.is_behind = core.reconciler.dirty or self._postponed_until < math.inf
         if (core.reconciler.dirty or core.reconciler.pending() or now >= self._reread_due) and not core.replicas.are_starting():
             self._postponed_until = math.inf
             try:
                 core.reconciler.run()
+                self.is_behind = False
                 core.engine_watch.answered()
                 self._waiting.ring_answered()
             except StoreError:

@@ -68,7 +68,8 @@ class FailedStarts:
             if self._jobs.start('start ' + workload.id, lambda workload=workload, idents=idents: self._start(workload, idents)):
                 for ident in idents:
                     self._backoff.failed(ident)
-        self._last_run.update([ident for ident, (each, _workload) in containers.items() if each.state in UP], containers)
+        if not self._core.passes.is_behind:
+            self._last_run.update([ident for ident, (each, _workload) in containers.items() if each.state in UP], containers)
 
     def _should_run(self, container, workload):
         """Whether a container has stopped although it should run, and this task may start it."""

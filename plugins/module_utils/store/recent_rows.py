@@ -66,6 +66,10 @@ class RecentRows:
             self._specs.put(plan.id, (plan.spec_hash, sealed))
         return sealed
 
+    def remember_spec(self, plan: MovePlan, sealed: bytes) -> None:
+        """Use the specification that was just written for a move."""
+        self._specs.put(plan.id, (plan.spec_hash, sealed))
+
     def recent_move(self, ident: str) -> MoveRow | None:
         """The row of a move, or None."""
         now, known = self._clock.monotonic(), self._rows.get(ident)

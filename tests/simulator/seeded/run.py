@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from unittest import mock
 
 from ansible_collections.ringfleet.core.plugins.module_utils.failover import reschedule
-from ansible_collections.ringfleet.core.plugins.module_utils.migration import source
+from ansible_collections.ringfleet.core.plugins.module_utils.migration.aborts import deadlines
 
 from simulator.seeded import power_history
 from simulator.seeded.faults import Faults
@@ -45,7 +45,7 @@ def simulate(seed, verbose=False, about=()):
 
     :param about: see random_scenario.scenario_of; with 'replicas' or 'power', see replica_history.py and power_history.py.
     """
-    with mock.patch.multiple(source, **_SOURCE_WAITS), mock.patch.multiple(reschedule, _AGAIN_S=8.0):
+    with mock.patch.multiple(deadlines, **_SOURCE_WAITS), mock.patch.multiple(reschedule, _AGAIN_S=8.0):
         if 'replicas' in about:
             return _simulated(Scenario(seed, 3 + seed % 2, (), {}, (), 0.0), verbose, lambda fleet, faults, _scenario: ReplicaHistory(fleet, faults).run())
         if 'power' in about:

@@ -57,7 +57,7 @@ class Host:
             name, settings_of(name), RecentRows(self.store, self.clock), self.engine, self.workloads, self.host_files, self.clock, KEY, others.transfer,
             others.events, lambda: new_id(self.clock), lambda: ring.heartbeat_of(name).load, lambda: self.disk, lambda each: snapshot.report(each, name),
             ring.hosts, snapshot, others.ended, others.gate, others.decisions, others.mesh, others.shared_networks, others.giving_away,
-            LastRun(self.host_files, self.clock), others.prepared, threading.Lock(), threading.Lock())
+            LastRun(self.host_files, self.clock), others.prepared, lambda _name: False, threading.Lock(), threading.Lock())
         self.source, self.target = Source(self.parts), Target(self.parts)
 
     def watch_pauses(self):

@@ -175,6 +175,7 @@ def test_the_project_folder_is_not_sent_for_another_version_or_a_failover(shop, 
 
 def test_the_copy_of_a_project_folder_is_repeated_if_the_ring_is_out_of_reach(shop, h1):
     plan, h1.store.spec = shop.ask('shop').plan, Mock(side_effect=StoreUnavailable('out of reach'))
+    h1.parts.store.retain(())  # As after a restart of the watcher.
     with pytest.raises(StoreUnavailable):
         copy_project(h1.parts, plan)
 
