@@ -248,7 +248,7 @@ class Source:
 
     def _must_restart(self, plan, move, copy):
         """Whether the old copy is to be started again. An earlier attempt may have started only some of its containers."""
-        if self.changes.stop_of(plan, copy):
+        if self.changes.must_stay(plan, move, copy):
             return False
         stopped = plan.mode != START_FIRST and state_machine.CREATED in move.target_times
         return copy.state != 'absent' and (copy.state != 'running' or stopped and not copy.complete)

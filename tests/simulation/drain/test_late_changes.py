@@ -114,6 +114,24 @@ def test_a_new_restart_policy_moves_too():
     assert fleet[fleet.row(name).owner].engine.inspect(name)["HostConfig"]["RestartPolicy"] == ALWAYS
 
 
+def test_the_abort_does_not_start_what_has_ended_meanwhile():
+    fleet, name = queued()
+    fleet["h1"].replace_task("workloads", lambda: None)  # Docker's events wait.
+    fleet["h1"].engine.set_restart(name, ALWAYS)
+    fleet["h1"].engine.stop(name, 1)
+    fleet.run(8)
+    assert (fleet.row(name).move, running(fleet, name)) == ("", [])
+
+
+def test_the_abort_does_not_count_against_the_target():
+    fleet, name = queued()
+    target = fleet.row(name).move_to
+    fleet["h3" if target == "h2" else "h2"].call("maintenance.start")
+    fleet["h1"].engine.set_restart(name, ALWAYS)
+    fleet.run(45)
+    assert running(fleet, name) == [target]
+
+
 @pytest.mark.parametrize("change", [
     lambda target: target.call("maintenance.start"),
     lambda target: target.call("drain.start", host=target.name),

@@ -16,12 +16,14 @@ from typing import Any
 from ...cluster.host_states import LEAVING, NORMAL
 from ...engine.create_request import name_of
 from ...lib.notes import Notes
-from ...model import MovePlan, WorkloadRow
+from ...model import MovePlan, MoveRow, WorkloadRow
 from ...names import UP
 from ...scheduler.cooldown import ASKED, DRAIN
 from ..state_machine import ABORT, RECORD_STOPPED, STOP, WAIT, Action, Copy
 
-UNSETTLED = 'the confirmation that a container was stopped'
+# The reasons of these aborts begin with it.
+OUTDATED = 'its plan is outdated: '
+_UNSETTLED = 'the confirmation that a container was stopped'
 
 
 def has_just_ended(parts: Any, container: dict[str, Any]) -> bool:
@@ -43,7 +45,12 @@ class LateChanges:
         if not self.untouched.get(plan.id) or copy.complete:
             return ''
         names = ', '.join(sorted(filter(self._parts.is_stopping, plan.containers)))
-        return names and '%s was stopped during the move' % names
+        return names and OUTDATED + '%s was stopped during the move' % names
+
+    def must_stay(self, plan: MovePlan, move: MoveRow, copy: Copy) -> bool:
+        """Whether an aborted move must leave the containers as they are."""
+        is_outdated = self.untouched.get(plan.id) and move.source_note.startswith(OUTDATED)
+        return bool(is_outdated or self.stop_of(plan, copy))
 
     def checked(self, plan: MovePlan, row: WorkloadRow, action: Action) -> Action:
         """The source's next Action, or the one in its place. Raises as engine and store do."""
@@ -52,9 +59,9 @@ class LateChanges:
         containers = self._parts.workloads.inspect(plan.instance)
         reasons = [*self._of_hosts(plan), *self._of_containers(plan, row, containers)]
         if reasons:
-            return Action(ABORT, '; '.join(reasons))
+            return Action(ABORT, OUTDATED + '; '.join(reasons))
         if any(has_just_ended(self._parts, each) for each in containers):
-            return Action(WAIT, UNSETTLED)
+            return Action(WAIT, _UNSETTLED)
         self.untouched.drop(plan.id)
         return action
 
