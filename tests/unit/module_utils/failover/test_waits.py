@@ -141,7 +141,8 @@ def test_after_a_power_failure_of_all_hosts_a_copy_waits_for_ten_minutes(core):
     assert pending_after(core, 100) == {'db': COPIES_WAIT % 500 + remedy}
 
 
-@pytest.mark.parametrize('returns', [lambda core: core.store.change(HostRow, 'h1', coordinator=''), lambda core: core.store.change(HostRow, 'h1', coordinator='h4')])
+@pytest.mark.parametrize('returns', [lambda core: core.store.change(HostRow, 'h1', coordinator=''),
+                                     lambda core: core.store.change(HostRow, 'h1', coordinator='h4')])
 @pytest.mark.usefixtures('db')
 def test_the_wait_for_newer_data_begins_again_with_the_next_failure(core, returns):
     pending_after(core, 0)
