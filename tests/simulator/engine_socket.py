@@ -13,13 +13,14 @@ from ansible_collections.ringfleet.core.plugins.module_utils.names import UP
 
 class EngineSocket:
     """The fake engine as the watcher reaches it. ``is_silent``: whether dockerd does not answer.
+    ``is_shutting_down``: whether it still sends events meanwhile.
 
     Tests still see what containers do, because they ask the fake engine itself.
     """
 
     def __init__(self, engine: Any) -> None:
         self.engine = engine
-        self.is_silent = False
+        self.is_silent = self.is_shutting_down = False
 
     def __getattr__(self, name: str) -> Any:
         value = getattr(self.engine, name)

@@ -74,13 +74,19 @@ class FakeEvents:
     def __init__(self, host):
         self._host = host
         self._at = host.engine.position(host.clock.wall() // 1000 if host.events_since is None else host.events_since)
-        self._broken = False
+        self._broken = self._is_interrupted = False
+
+    def interrupt(self):
+        """The connection has ended, although the engine answers again."""
+        self._is_interrupted = True
 
     def take(self):
         """Like engine.events.Events."""
         queue = self._host.engine.queue
         found, self._at = queue[self._at:], len(queue)
-        broke, self._broken = self._host.docker.is_silent and not self._broken, self._host.docker.is_silent
+        is_gone = self._host.docker.is_silent and not self._host.docker.is_shutting_down
+        broke = self._is_interrupted or is_gone and not self._broken
+        self._broken, self._is_interrupted = is_gone, False
         return found + [None] * broke
 
     def settle(self):

@@ -88,11 +88,11 @@ class LastRun:
         """When this host booted, in wall-clock milliseconds."""
         return self._clock.wall() - round(self._clock.boottime() * 1000)
 
-    def stream_broke(self) -> None:
-        """Docker went away. It may have stopped containers for that."""
+    def stream_broke(self, shutdown_s: float = 0.0) -> None:
+        """Docker went away after a shutdown of so many seconds. It may have stopped containers."""
         now = self._clock.monotonic()
         self._seen.update({ident: seen for ident, (at, seen) in self._stopped.items()
-                           if now - at < _OWN_STOP_S})
+                           if now - at < shutdown_s + _OWN_STOP_S})
         self._stopped.clear()
 
     def update(self, running: Collection[str], present: Collection[str]) -> None:

@@ -72,10 +72,10 @@ class LeaseController:
         elif event.action == 'update':
             self._restart_disabled.discard(event.id)
 
-    def stream_broke(self):
-        """The engine went away. Containers that ended just before were interrupted by it."""
+    def stream_broke(self, shutdown_s=0.0):
+        """The engine went away, after a shutdown of so many seconds. Containers that ended during it or just before were interrupted by it."""
         now = self._clock.boottime()
-        self._ended = {ident: at for ident, at in self._ended.items() if now - at >= _ENDED_S}
+        self._ended = {ident: at for ident, at in self._ended.items() if now - at >= shutdown_s + _ENDED_S}
 
     def problems(self):
         """A list of what is wrong with exclusive workloads, the lease and the guard of this host."""

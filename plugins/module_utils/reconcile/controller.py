@@ -96,20 +96,19 @@ class Reconciler:
         self._pending_removals.broke()
         self.dirty = True
 
-    def run(self):
-        """One pass. Raises as store and engine do; the next pass then does the rest."""
+    def run(self, listing=None):
+        """One pass. Raises as store and engine do; the next pass then does the rest. :param listing: is called in place of Workloads.list."""
         self.dirty, began = False, self._clock.monotonic()
         self.time.begin()
         try:
-            self._reconcile()
+            self._reconcile((listing or self._workloads.list)())
             self.last_run_at = began
             self.dirty = self.dirty or self.time.is_cut
         except Exception:
             self.dirty = True
             raise
 
-    def _reconcile(self):
-        summaries = self._workloads.list()
+    def _reconcile(self, summaries):
         placements = self._placements()
         managed, problems = managed_of(summaries, placements)
         rows = {row.name: row for row in self._store.scan(WorkloadRow)}

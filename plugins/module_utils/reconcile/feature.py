@@ -98,6 +98,10 @@ class _Passes:
         self._postponed_until = math.inf
         # Whether the reconciler's view lacks events that the other parts have received.
         self.is_behind = False
+        # Events that were taken during the last pass.
+        self._events = []
+        # When the first pass began that Docker has not answered.
+        self._unanswered_since = math.inf
 
     def period_s(self):
         """Seconds until the next pass."""
@@ -106,23 +110,12 @@ class _Passes:
     def run(self):
         """One pass. Raises as store and engine do."""
         core, now = self._core, self._core.clock.monotonic()
-        for event in core.engine_events.take():
-            if event is not None and self._last_run.is_interruption(event):
-                # This stop must not count as a user's.
-                core.reconciler.dirty = True
-                continue
-            can_wait = event is not None and self._can_wait(workload_of(event.name, event.labels))
-            if can_wait:
-                self._postpone()
-            core.reconciler.stream_broke() if event is None else core.reconciler.event(event, can_wait)
-            for each in (core.leases, core.unhealthy, self._last_run):
-                each.stream_broke() if event is None else each.event(event)
-            if event is not None:
-                core.load.event(event)
-                core.workloads.data.event(event)
-                core.replicas.event(event)
-                core.migrations.event(event)
-                self._duplicates.event(event)
+        events, self._events = self._events + core.engine_events.take(), []
+        for event in events:
+            if event is None:
+                self._stream_broke(max(0.0, now - self._unanswered_since))
+            else:
+                self._pass_on(event)
         with contextlib.suppress(FilesError):
             # The task "failed starts" reports this error. It does not run while the ring is out of reach.
             self._last_run.save()
@@ -132,7 +125,7 @@ class _Passes:
         if (core.reconciler.dirty or core.reconciler.pending() or now >= self._reread_due) and not core.replicas.are_starting():
             self._postponed_until = math.inf
             try:
-                core.reconciler.run()
+                core.reconciler.run(self._list)
                 self.is_behind = False
                 core.engine_watch.answered()
                 self._waiting.ring_answered()
@@ -152,8 +145,40 @@ class _Passes:
             if now >= self._reread_due:
                 core.config.pause()
             self._reread_due = now + core.settings.reread_s
-        if core.reconciler.settled() and self._postponed_until == math.inf:
+        if core.reconciler.settled() and self._postponed_until == math.inf and not self._events:
             core.engine_events.settle()
+
+    def _pass_on(self, event):
+        core = self._core
+        if self._last_run.is_interruption(event):
+            # This stop must not count as a user's.
+            core.reconciler.dirty = True
+            return
+        can_wait = self._can_wait(workload_of(event.name, event.labels))
+        if can_wait:
+            self._postpone()
+        core.reconciler.event(event, can_wait)
+        for each in (core.leases, core.unhealthy, self._last_run, core.load, core.workloads.data, core.replicas, core.migrations, self._duplicates):
+            each.event(event)
+
+    def _stream_broke(self, shutdown_s):
+        self._core.reconciler.stream_broke()
+        self._core.unhealthy.stream_broke()
+        self._core.leases.stream_broke(shutdown_s)
+        self._last_run.stream_broke(shutdown_s)
+
+    def _list(self):
+        """The Workloads, as listed by the daemon that has sent the events. Its answer proves that it did not stop containers for its own shutdown.
+
+        dockerd stops listening, then stops the containers, and ends the event stream last. docker.socket keeps a request for the next daemon.
+        """
+        self._unanswered_since = min(self._unanswered_since, self._core.clock.monotonic())
+        listed = self._core.workloads.list()
+        self._events = self._core.engine_events.take()
+        if None in self._events:
+            raise EngineUnavailable('The Docker engine has just been restarted')
+        self._unanswered_since = math.inf
+        return listed
 
     def move_ended(self, drained):
         """Cause a pass. In a drain, one covers several moves. :param drained: the workload if a drain has moved it plainly, otherwise ''."""
