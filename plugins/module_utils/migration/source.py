@@ -251,7 +251,9 @@ class Source:
         if self.changes.must_stay(plan, move, copy):
             return False
         stopped = plan.mode != START_FIRST and state_machine.CREATED in move.target_times
-        return copy.state != 'absent' and (copy.state != 'running' or stopped and not copy.complete)
+        # It may run all the same: the stop has failed, or a person has started it.
+        lacks_policy = plan.id in self.stops.moves or move.source_step == state_machine.STOPPED
+        return copy.state != 'absent' and (copy.state != 'running' or lacks_policy or stopped and not copy.complete)
 
     def _restore(self, plan):
         """Restart the old copy with its own restart policy. Returns why that failed, or ''."""

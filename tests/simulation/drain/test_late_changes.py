@@ -5,7 +5,10 @@
 
 from __future__ import annotations
 
+from unittest.mock import Mock
+
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.source import ITS_TURN
 from simulator.fixtures.drain import MANAGED, drain, filled, wait_until_drained
 from simulator.fixtures.host_down import ALWAYS, die, fleet_of, recover
@@ -161,3 +164,31 @@ def test_applications_that_have_just_arrived_start_again_after_a_reboot(after_s)
     recover(fleet, target.name)
     fleet.run(200)
     assert [each for each in NAMES if not running(fleet, each)] == []
+
+
+def test_the_restart_policy_survives_a_stop_that_fails(monkeypatch):
+    fleet = fleet_of(3)
+    fleet["h1"].engine.run("app", "web:1", MANAGED, restart=ALWAYS)
+    fleet.run(20)
+    monkeypatch.setattr(fleet["h1"].engine, "stop", Mock(side_effect=EngineError("permission denied")))
+    fleet["h1"].call("move.ask", name="app", target="h2")
+    fleet.run_until(lambda: fleet["h1"].engine.stop.called)
+    fleet.run_until(lambda: not fleet.row("app").move)
+    fleet.run(5)
+    assert running(fleet, "app") == ["h1"] and fleet["h1"].engine.inspect("app")["HostConfig"]["RestartPolicy"] == ALWAYS
+
+
+def test_the_restart_policy_survives_a_start_by_hand_and_an_abort():
+    fleet = fleet_of(3)
+    fleet["h1"].engine.run("app", "web:1", MANAGED, restart=ALWAYS)
+    fleet.run(20)
+    until_created(fleet, "app").up = False
+    fleet.run_until(lambda: not running(fleet, "app"))
+    fleet["h1"].call("drain.cancel", host="h1")
+    poll = fleet["h1"].replace_task("moves", lambda: None)
+    die(fleet, fleet.row("app").move_to)
+    fleet["h1"].engine.start("app")
+    fleet.run(60)
+    fleet["h1"].replace_task("moves", poll)
+    fleet.run(10)
+    assert running(fleet, "app") == ["h1"] and fleet["h1"].engine.inspect("app")["HostConfig"]["RestartPolicy"] == ALWAYS
