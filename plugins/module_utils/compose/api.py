@@ -50,7 +50,8 @@ class ComposeApi:
         :param folder: the folder of the project on this host, '' if it is not known.
         :param host: that of the wanted replica, '' for the first one.
         :param for_update: whether the first one is that on which the next update begins.
-        :raises StateRefused: its host is down, or has another project of this name.
+        :raises StateRefused: its host is down, or has another project of this name, or the
+            project is new and this host is a witness.
         """
         core = self._core
         row = core.store.read(WorkloadRow, check_workload_name(name))
@@ -64,6 +65,9 @@ class ComposeApi:
             owner = core.host
         if owner != core.host:
             self._check(row, hosts[owner], folder)
+        elif not core.settings.docker_url:
+            raise StateRefused('No host has the project %s, and this one is a witness' % name,
+                               'Deploy it on a host that runs applications.')
         return {
             'host': owner,
             'row': hosts[owner].to_dict() if owner != core.host else None,

@@ -41,6 +41,12 @@ def test_all_is_well(fleet: Fleet) -> None:
         assert (status["problems"], status["tolerance"]["hosts"]) == ([], 1)
 
 
+def test_a_new_project_is_not_deployed_on_the_witness(fleet: Fleet) -> None:
+    assert fleet["h3"].call("compose.place", name="web")["host"] == "h1"
+    with pytest.raises(RingfleetError, match="this one is a witness"):
+        fleet["h3"].call("compose.place", name="shop")
+
+
 def test_nothing_moves_to_the_witness(fleet: Fleet) -> None:
     with pytest.raises(RingfleetError, match="Host h3 is a witness, which runs no applications"):
         fleet["h1"].call("move.ask", name="web", target="h3")
