@@ -14,7 +14,7 @@ from ..devices.shared import present
 from ..errors import EngineError, EngineUnavailable, NoSuchContainer, NoSuchImage, NoSuchNetwork, NoSuchVolume
 from ..lib.shared_call import SharedCall
 from ..names import LABEL_HELPER, LABEL_MOVE
-from .connection import DaemonInfo, check_not_stopped, connect, query, walked
+from .connection import DaemonInfo, Listener, connect, query, walked
 from .containerd import Containerd, disk_of
 from .create_request import HARMLESS_WARNINGS, with_endpoints
 from .interface import LIFE, STATE, Engine, Event, summary_of, without_helpers
@@ -75,6 +75,7 @@ class DockerEngine(Engine):
 
     def __init__(self, url):
         self._url = url
+        self._listener = Listener(url)
         self._api = self._loop_api = None
         self._listed = SharedCall(self._list)  # With containerd's image store, a listing takes 2 ms per container.
         self._daemon = DaemonInfo(lambda: (self._loop_client.version(), self._loop_client.info()))
@@ -82,12 +83,12 @@ class DockerEngine(Engine):
         self._pauses = Pauses(self._unpause, lambda ref: any(each.id == ref and each.state == 'paused' for each in self.containers()))
 
     def _open(self, timeout_s):
-        check_not_stopped(self._url)
+        self._listener.check()
         return connect(self._url, timeout_s)
 
     @property
     def _client(self):
-        check_not_stopped(self._url)
+        self._listener.check()
         if self._api is None:
             with _translated():
                 self._api = self._open(_TIMEOUT_S)
@@ -95,7 +96,7 @@ class DockerEngine(Engine):
 
     @property
     def _loop_client(self):
-        check_not_stopped(self._url)
+        self._listener.check()
         if self._loop_api is None:
             with _translated():
                 self._loop_api = self._open(_LOOP_TIMEOUT_S)
@@ -305,9 +306,8 @@ class DockerEngine(Engine):
     def events(self, since_s):
         with _translated(), self._daemon.same_process():
             # A separate client without a timeout: this connection blocks until an event arrives.
-            client = self._open(None)
-            stream = client.events(since=since_s, filters={'type': 'container', 'event': list(LIFE + STATE)}, decode=True)
-            for each in stream:
+            stream = self._open(None).events(since=since_s, filters={'type': 'container', 'event': list(LIFE + STATE)}, decode=True)
+            for each in self._listener.until_shutdown(stream):
                 attributes = (each.get('Actor') or {}).get('Attributes') or {}
                 action, _colon, health = each.get('Action', '').partition(': ')
                 yield Event(action, (each.get('Actor') or {}).get('ID', ''), attributes.get('name', ''), attributes, each.get('timeNano', 0) // 10**6, health)

@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.connection import (
     DaemonInfo,
+    Listener,
     check_not_stopped,
     connect,
 )
@@ -79,3 +80,40 @@ def test_docker_info_is_remembered_only_until_the_daemon_ends():
     assert [daemon.read()[0], daemon.read()[0]] == [1, 2]
     with daemon.same_process():
         assert daemon.read()[0] == 3
+
+
+def daemon(folder: Path) -> Path:
+    """The folder in /proc of a dockerd that listens on descriptor 4, and has a client on 9."""
+    process = Path(host(folder, UNIT, STARTED, ACTIVE, "proc/7/net/unix", "proc/7/fd/0"), "proc/7")
+    (folder / PID).write_text("7")
+    (process / "net/unix").write_text(
+        "Num RefCount Protocol Flags Type St Inode Path\n"
+        "00: 00000002 00000000 00010000 0001 01 400 /run/docker.sock\n"
+        "00: 00000002 00000000 00010000 0001 01 500 /run/docker/metrics.sock\n"
+        "00: 00000003 00000000 00000000 0001 03 600\n"
+        "00: 00000003 00000000 00000000 0001 03 900 /run/docker.sock\n")
+    for link, target in {"cwd": "/", "fd/4": "socket:[400]", "fd/5": "socket:[500]", "fd/9": "socket:[900]"}.items():
+        (process / link).symlink_to(target)
+    return process
+
+
+def test_a_daemon_that_shuts_down_gets_no_requests_and_its_stops_are_no_events(tmp_path: Path) -> None:
+    process, listener = daemon(tmp_path), Listener(SOCKET, str(tmp_path))
+    events = listener.until_shutdown(["start", "kill"])
+    assert next(events) == "start"
+    (process / "fd/4").unlink()
+    for call in (listener.check, events.__next__):
+        with pytest.raises(EngineUnavailable, match="shutting down"):
+            call()
+    (process / "cwd").unlink()
+    assert listener.check() is None
+
+
+@pytest.mark.parametrize("url, pid", [("unix:///run/other.sock", "7"), (SOCKET, "8"), (SOCKET, "")])
+def test_the_shutdown_of_another_daemon_does_not_count(tmp_path: Path, url: str, pid: str) -> None:
+    process = daemon(tmp_path)
+    (tmp_path / PID).write_text(pid)
+    events = Listener(url, str(tmp_path)).until_shutdown(["start", "kill"])
+    next(events)
+    (process / "fd/4").unlink()
+    assert list(events) == ["kill"]
