@@ -21,6 +21,21 @@ options:
     description: The host that is about to restart. Its own maintenance is no problem.
     type: str
     default: ''
+  replicas:
+    description: Also wait for so many healthy replicas of these applications, or for all that an application has if those are fewer.
+    type: list
+    elements: dict
+    default: []
+    version_added: 1.4.0
+    suboptions:
+      name:
+        description: The application.
+        type: str
+        required: true
+      healthy:
+        description: The number of replicas.
+        type: int
+        required: true
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.durations
@@ -72,13 +87,21 @@ def problems(hosts, fleet, host=''):
     return found or ([] if tolerance['hosts'] else ['no other host may fail: %s' % '; '.join(tolerance['reasons'])])
 
 
-def wait(client, timeout, host=''):
+def missing_replicas(client, wanted):
+    """Texts about the applications with too few healthy replicas. :param wanted: the option ``replicas``."""
+    for each in wanted:
+        found = client.call('replicas.info', name=each['name'])
+        if found['healthy'] < min(each['healthy'], len(found['replicas'])):
+            yield '%(name)s: %(message)s' % found
+
+
+def wait(client, timeout, host='', replicas=()):
     """Return the module's result once the fleet is healthy. :raises StateRefused: it is not healthy in time."""
     deadline = time.monotonic() + timeout
     while True:
         try:
             fleet = client.call('fleet.info')
-            found = problems(client.call('host.info'), fleet, host)
+            found = problems(client.call('host.info'), fleet, host) or list(missing_replicas(client, replicas))
         except (WatcherUnavailable, StoreUnavailable) as exc:
             found = [str(exc)]
         if not found:
@@ -89,8 +112,11 @@ def wait(client, timeout, host=''):
 
 
 def main():
-    module = with_durations(AnsibleModule)(argument_spec(timeout={'type': 'int', 'default': 0}, host={'type': 'str', 'default': ''}), supports_check_mode=True)
-    run(module, lambda client: wait(client, module.params['timeout'], module.params['host']))
+    replicas = {'type': 'list', 'elements': 'dict', 'default': [],
+                'options': {'name': {'type': 'str', 'required': True}, 'healthy': {'type': 'int', 'required': True}}}
+    module = with_durations(AnsibleModule)(argument_spec(timeout={'type': 'int', 'default': 0}, host={'type': 'str', 'default': ''}, replicas=replicas),
+                                           supports_check_mode=True)
+    run(module, lambda client: wait(client, module.params['timeout'], module.params['host'], module.params['replicas']))
 
 
 if __name__ == '__main__':

@@ -15,6 +15,11 @@
 - name: Reboot
   when: not ansible_check_mode
   block:
+    - name: Remember how many replicas are healthy
+      ringfleet.core.workload_info:
+      register: maintenance_workloads
+      delegate_to: "{{ maintenance_witness }}"
+
     - name: Drain the host
       ringfleet.core.drain:
         host: "{{ inventory_hostname }}"
@@ -74,4 +79,7 @@
     - name: Wait until the fleet is healthy
       ringfleet.core.fleet_health:
         timeout: "{{ maintenance_reboot_timeout }}"
+        replicas: >-
+          {{ (maintenance_workloads.replicas | default({})).values() | list | items2dict(key_name='name', value_name='healthy')
+             | dict2items(key_name='name', value_name='healthy') }}
       delegate_to: "{{ maintenance_witness }}"

@@ -8,7 +8,9 @@ from __future__ import annotations
 import types
 
 import pytest
+from simulator.fixtures import replicas
 from simulator.fixtures.adoption import MANAGED
+from simulator.fixtures.exclusive import power_off, power_on
 from simulator.fixtures.host_down import die, fleet_of
 
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import StateRefused
@@ -62,3 +64,24 @@ def test_a_fleet_with_a_dead_host_is_not_healthy(fleet):
     fleet.run(30)
     with pytest.raises(StateRefused, match="h2 is not alive"):
         fleet_health.wait(Client(fleet["h1"]), 0)
+
+
+def test_after_a_reboot_the_fleet_is_healthy_only_with_its_replicas():
+    fleet = replicas.fleet_with_replicas(label="all")
+
+    def is_healthy():
+        try:
+            return bool(fleet_health.wait(Client(fleet["h1"]), 0, replicas=[{"name": "shop", "healthy": 3}]))
+        except StateRefused:
+            return False
+
+    fleet["h2"].engine.health_s = 45
+    fleet["h2"].call("maintenance.start")
+    power_off(fleet["h2"])
+    fleet.run(60)
+    power_on(fleet["h2"])
+    fleet.run_until(is_healthy)
+    assert len(replicas.healthy(fleet)) == 3
+    fleet["h1"].call("replicas.scale", name="shop", replicas="2")
+    replicas.settle(fleet)
+    assert is_healthy()

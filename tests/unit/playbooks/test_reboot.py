@@ -13,6 +13,7 @@ import sys
 import pytest
 from simulator.fixtures.adoption import MANAGED, fleet_of_three
 from simulator.fixtures.host_down import die, recover
+from simulator.fixtures.replicas import fleet_with_replicas
 from simulator.live_fleet import FLEET, LiveFleet, playbook_text
 from simulator.fleet import Fleet
 
@@ -41,8 +42,8 @@ RESTART = """
 class Rebooting(LiveFleet):
     """Restarts a host when a file requests it. ``seen`` has one entry per restart: (host, other hosts that were down, whether it ran web)."""
 
-    def __init__(self, folder: pathlib.Path) -> None:
-        fleet = fleet_of_three()
+    def __init__(self, folder: pathlib.Path, fleet: Fleet | None = None) -> None:
+        fleet = fleet or fleet_of_three()
         fleet["h1"].engine.run("web", "web:1", MANAGED)
         fleet.run(30)
         self.seen = []
@@ -171,3 +172,22 @@ def test_maintenance_ends_if_the_restart_fails(rebooting: Rebooting) -> None:
     assert code != 0
     assert "h1 was not rebooted, and its maintenance has ended: no such command. The remaining hosts are not rebooted" in output
     assert [each["maintenance_until"] for each in rebooting.fleet["h2"].call("host.info")["hosts"]] == [0, 0, 0]
+
+
+def test_the_run_ends_if_a_replica_does_not_become_healthy_again(tmp_path: pathlib.Path) -> None:
+    class WithBrokenReplica(Rebooting):
+        def ticked(self) -> None:
+            if (self.folder / "restart-h1").exists():
+                engine = self.fleet["h1"].engine
+                engine.health_s = 10 ** 6
+                engine.halt()
+                engine.come_up()
+            super().ticked()
+
+    rebooting = WithBrokenReplica(tmp_path, fleet_with_replicas())
+    try:
+        code, output = rebooting.reboot("-e", "ringfleet_reboot_timeout=10")
+    finally:
+        rebooting.close()
+    assert (code != 0, [each[0] for each in rebooting.seen]) == (True, ["h1"]), output
+    assert "shop: 2 of 3 replicas are healthy" in output
