@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from ..cluster.host_states import DOWN, NORMAL
+from ..cluster.host_states import DOWN, DRAINED, NORMAL
 from ..cluster.standby_copies import copies_of
 from ..errors import Conflict
 from ..lib.fingerprint import without_figures
@@ -121,14 +121,18 @@ class Rehearsal:
 
     def _is_alone(self, row: WorkloadRow, refusing: set[str]) -> bool:
         """Whether these are all the hosts that could take a workload of this one."""
+        core = self._core
+        others = [each for each in core.members.hosts()
+                  if each.host != core.host and WITNESS not in each.facts]
+        able = {each.host for each in others if each.state == NORMAL}
+        if not able:
+            # Hosts that are down have their own alert.
+            return any(each.state == DRAINED for each in others)
         if not refusing:
             return False
-        core = self._core
-        able = {each.host for each in core.members.hosts()
-                if each.state == NORMAL and WITNESS not in each.facts} - {core.host}
         if row.exclusive:
             able = able.intersection(copies_of(core.store, row.name).hosts) or able
-        return bool(able) and able <= refusing
+        return able <= refusing
 
     def _publish(self, accepted: tuple[str, ...]) -> None:
         core, before = self._core, self._result or Refusals()

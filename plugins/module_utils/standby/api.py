@@ -12,6 +12,7 @@ from ..cluster.lookups import row_of
 from ..cluster.standby_copies import ANY_AGE_S, all_copies, change_copies, copies_of
 from ..errors import MoveRefused
 from ..migration.standby_data import folder_of
+from ..names import WITNESS
 from ..rpc.registry import method, query
 
 
@@ -29,11 +30,12 @@ class StandbyApi:
         """All complete copies of data on other hosts. ``age_s``: how old the data is. ``usable``: whether a failover would start it."""
         found, now, rows, known = [], self._core.clock.wall(), self._core.reconciler.view.rows, all_copies(self._core.store)
         root = folder_of(self._core.engine) if known else ''
+        witnesses = self._witnesses()
         for name, copies in sorted(known.items()):
             owner = rows[name].owner if name in rows else ''
             found.extend({'name': name, 'host': host, 'age_s': max(0, now - each.taken_at) // 1000, 'size': each.size, 'pause_ms': each.pause_ms,
                           'folder': posixpath.join(root, name, str(each.slot)),
-                          'usable': now - each.taken_at <= copies.max_age_s * 1000 and not copies.flaw(each)}
+                          'usable': now - each.taken_at <= copies.max_age_s * 1000 and not copies.flaw(each) and host not in witnesses}
                          for host, each in sorted(copies.hosts.items()) if owner not in ('', host))
         return {'observer': self._core.host, 'copies': found, 'problems': sorted(self._core.standby.problems().values())}
 
@@ -50,5 +52,11 @@ class StandbyApi:
         copies = copies_of(self._core.store, name)
         if not copies.hosts:
             raise MoveRefused('There is no copy of the data of workload %s' % name, 'It continues when %s returns.' % row.owner)
+        if self._witnesses().issuperset(copies.hosts):
+            raise MoveRefused('Only a witness has a copy of the data of workload %s' % name,
+                              'Remove ringfleet_witness for %s, and run the playbook join.' % min(copies.hosts))
         change_copies(self._core.store, name, lambda found: replace(found, max_age_s=ANY_AGE_S))
         return {'name': name, 'host': row.owner}
+
+    def _witnesses(self):
+        return {each.host for each in self._core.members.hosts() if WITNESS in each.facts}

@@ -151,6 +151,7 @@ def delete_at(settings: Any, known: dict[str, Any]) -> int:
 
     :param known: an entry of workloads.aside.Aside.listed.
     """
-    if not known.get('sealed') or known.get('layers'):
+    # A witness cannot see whether a container uses the data.
+    if not known.get('sealed') or known.get('layers') or not settings.docker_url:
         return 0
     return int(known['at']) + round(settings.data_grace_s * 1000)

@@ -95,7 +95,7 @@ def _build_core(settings, secrets, log, wake, make_store):
         if not disks:
             about = engine.about()
             disks.extend(each for each in (about['root'], about['images']) if os.path.exists(each))
-        return min(shutil.disk_usage(each).free for each in disks)
+        return min((shutil.disk_usage(each).free for each in disks), default=0)
 
     def on_bug(exc):
         report_bug(log, exc)

@@ -142,3 +142,29 @@ def test_the_witness_names_the_folders_of_copies() -> None:
 def test_the_fleet_decides_whether_a_host_can_become_a_witness(fleet: Fleet, name: str, is_answering: bool, reason: str) -> None:
     client = fleet[name] if is_answering else Mock(call=Mock(side_effect=RingfleetError("No ring")))
     assert preflight.applications(client) == reason
+
+
+def test_nothing_has_a_backup_while_the_other_host_is_drained(fleet: Fleet) -> None:
+    fleet["h3"].call("drain.start", host="h2")
+    fleet.run(60)
+    assert fleet["h1"].watcher.rehearsal.without_backup() == ["web"]
+    fleet["h3"].call("drain.cancel", host="h2")
+    fleet.run(60)
+    assert fleet["h1"].watcher.rehearsal.without_backup() == []
+
+
+def test_a_witness_keeps_old_data_because_it_cannot_see_who_uses_it() -> None:
+    fleet = standby.fleet_with()
+    make_witness(fleet, "h1")
+    assert [each["delete_at"] for each in fleet["h1"].call("data.info")["data"] if each.get("instance")] == [0]
+
+
+def test_a_copy_on_a_witness_is_not_usable() -> None:
+    fleet = standby.fleet_with()
+    make_witness(fleet, "h3")
+    assert {each["host"]: each["usable"] for each in standby.copies(fleet)} == {"h2": True, "h3": False}
+    power_off(fleet["h1"])
+    fleet["h2"].call("data.delete", copy="standby/db")
+    fleet.run(60)
+    with pytest.raises(RingfleetError, match="Only a witness has a copy"):
+        fleet["h2"].call("standby.use", name="db")
