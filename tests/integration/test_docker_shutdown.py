@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A person stops or restarts Docker while docker.socket listens, and one container delays the shutdown."""
+"""Docker stops, restarts or crashes while docker.socket listens, and one container delays the shutdown."""
 
 from __future__ import annotations
 
@@ -14,7 +14,8 @@ pytestmark = pytest.mark.extended
     (1, "systemctl restart docker"),
     (2, "systemctl stop docker && sleep 5 && ! systemctl is-active docker && systemctl start docker"),
     (3, "systemctl restart docker & sleep 5; systemctl kill -s KILL ringfleet-watcher; wait"),
-], ids=["restart", "stop", "with the watcher"])
+    (1, "kill -9 $(cat /run/docker.pid); sleep 5; docker ps"),
+], ids=["restart", "stop", "with the watcher", "crash"])
 def test_everything_starts_again(fleet, name, number, command):
     host, names = fleet[number], (name, f"{name}-db", f"{name}-slow")
     try:

@@ -14,9 +14,10 @@ from ..devices.shared import present
 from ..errors import EngineError, EngineUnavailable, NoSuchContainer, NoSuchImage, NoSuchNetwork, NoSuchVolume
 from ..lib.shared_call import SharedCall
 from ..names import LABEL_HELPER, LABEL_MOVE
-from .connection import DaemonInfo, Listener, connect, query, walked
+from .connection import DaemonInfo, connect, query, walked
 from .containerd import Containerd, disk_of
 from .create_request import HARMLESS_WARNINGS, with_endpoints
+from .daemon import shutdown, startup
 from .interface import LIFE, STATE, Engine, Event, summary_of, without_helpers
 from .layer import folder_of, ns_of, own_changes, timed_on_disk
 from .pauses import Pauses
@@ -74,8 +75,7 @@ class DockerEngine(Engine):
     """The engine at ``url``. The API version is negotiated with it."""
 
     def __init__(self, url):
-        self._url = url
-        self._listener = Listener(url)
+        self._url, self._listener = url, shutdown.Listener(url)
         self._api = self._loop_api = None
         self._listed = SharedCall(self._list)  # With containerd's image store, a listing takes 2 ms per container.
         self._daemon = DaemonInfo(lambda: (self._loop_client.version(), self._loop_client.info()))
@@ -307,7 +307,7 @@ class DockerEngine(Engine):
         with _translated(), self._daemon.same_process():
             # A separate client without a timeout: this connection blocks until an event arrives.
             stream = self._open(None).events(since=since_s, filters={'type': 'container', 'event': list(LIFE + STATE)}, decode=True)
-            for each in self._listener.until_shutdown(stream):
+            for each in startup.without_cleanup(self._listener.until_shutdown(stream)):
                 attributes = (each.get('Actor') or {}).get('Attributes') or {}
                 action, _colon, health = each.get('Action', '').partition(': ')
                 yield Event(action, (each.get('Actor') or {}).get('ID', ''), attributes.get('name', ''), attributes, each.get('timeNano', 0) // 10**6, health)

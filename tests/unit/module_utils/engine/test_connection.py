@@ -8,12 +8,8 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.engine.connection import (
-    DaemonInfo,
-    Listener,
-    check_not_stopped,
-    connect,
-)
+from ansible_collections.ringfleet.core.plugins.module_utils.engine.connection import DaemonInfo, connect
+from ansible_collections.ringfleet.core.plugins.module_utils.engine.daemon.shutdown import Listener, check_not_stopped
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineUnavailable
 from simulator.docker_api import DockerApi
 
