@@ -12,6 +12,8 @@ from integration.fleet import sh
 
 pytestmark = pytest.mark.extended
 
+EXCLUSIVE = 'it-waits-for-its-host'
+
 
 def is_alive(seen):
     """Whether a host is alive and not in maintenance."""
@@ -33,6 +35,8 @@ def first_down(fleet):
     """The first host as the second one saw it before it was shut down. It starts again after the last test."""
     first = fleet[1].name
     before = info(fleet, 2, first)
+    fleet[1].run(EXCLUSIVE, '--label', 'ringfleet.exclusive=true')
+    fleet.wait_for_adoption(EXCLUSIVE)
     sh('docker', 'stop', '--time', '180', first)
     try:
         fleet.until(lambda: [each['host'] for each in fleet[2].call('host.info')['hosts'] if not is_alive(each)] == [first], '%s to be seen down' % first)
@@ -40,6 +44,7 @@ def first_down(fleet):
     finally:
         # Does nothing if the last test has started it.
         start_again(fleet, first)
+        fleet.remove(EXCLUSIVE)
 
 
 def start_again(fleet, host):
@@ -53,6 +58,12 @@ def test_a_host_that_shuts_down_is_in_maintenance_and_not_marked_down(fleet, fir
                        'the first host to be in maintenance')[0]
     assert seen['maintenance_s'] > 0
     assert (seen['state'], seen['generation']) == ('normal', first_down['generation'])
+
+
+def test_an_exclusive_application_waits_for_it(fleet, first_down):
+    fleet.until(lambda: info(fleet, 2, first_down['host'])['lease']['age_s'] > 45, 'its lease to be overdue')
+    (row,) = fleet[2].call('workload.info', name=EXCLUSIVE)['workloads']
+    assert (row['owner'], row['move']) == (first_down['host'], '')
 
 
 @pytest.mark.on_demand

@@ -52,15 +52,25 @@ class ExpiryWatch:
             if not lease_rules.has_lease(row) or row.lease_expired:
                 continue
             known = self._note(row, now)
+            if self._is_excused(row, now):
+                continue
             if lease_rules.age_s(known, now) < row.lease_ttl_s * _AGED or now < self._due.get(row.host, 0.0) or not self._time.take():
                 continue
             # The members are read every 5 s and may be outdated. Decide by a serial read of the row.
             row = core.store.read(HostRow, row.host)
-            if row is None or not lease_rules.has_lease(row) or row.lease_expired:
+            if row is None or not lease_rules.has_lease(row) or row.lease_expired or self._is_excused(row, now):
                 continue
             # Count a renewal from the end of the read. A slow read may have begun before the renewal, which would then seem older than it is.
             if not self.runs_out_s(row, self._note(row, core.clock.monotonic())):
                 self._expire(row, now)
+
+    def _is_excused(self, row, now):
+        """Whether a host is in maintenance. It will return with its newest data, and in a shutdown its containers outlive its guard."""
+        if not self._core.members.maintenance_left_s(row):
+            return False
+        # Its watcher may end the maintenance before it renews the lease.
+        self._due[row.host] = now + row.lease_ttl_s
+        return True
 
     def _note(self, row, now):
         with self._lock:

@@ -18,7 +18,7 @@ class Observer:
     def __init__(self, host):
         self.host, self.done = host, []
         self.backups, self.gone, self.not_armed, self.suspended = ('h1', 'h3'), set(), '', ''
-        host.members = SimpleNamespace(hosts=lambda: self.rows, refresh=self.change)
+        host.members = SimpleNamespace(hosts=lambda: self.rows, refresh=self.change, maintenance_left_s=lambda _row: 0.0)
         host.events = SimpleNamespace(send=lambda kind, detail: self.done.append((kind, detail)))
         host.detector = SimpleNamespace(detector_suspended=lambda: self.suspended, backups=lambda: {'h2': self.backups})
         host.failover = SimpleNamespace(not_armed_reason=lambda: self.not_armed, gone=lambda: self.gone,

@@ -26,7 +26,8 @@ class Observer:
         self.watch = ExpiryWatch(SimpleNamespace(
             clock=SimpleNamespace(monotonic=lambda: self.now), store=self,
             settings=SimpleNamespace(host='h3', lease_ttl_s=TTL_S, lease_margin_s=MARGIN_S),
-            members=SimpleNamespace(hosts=lambda: [LEASED], refresh=list), events=SimpleNamespace(send=lambda *_args, **_more: None),
+            members=SimpleNamespace(hosts=lambda: [LEASED], refresh=list, maintenance_left_s=lambda _row: 0.0),
+            events=SimpleNamespace(send=lambda *_args, **_more: None),
             detector=SimpleNamespace(detector_suspended=lambda: '', backups=lambda: {'h1': ('h2', 'h3')}),
             failover=SimpleNamespace(not_armed_reason=lambda: '', gone=set, take_over_moves=lambda *_args: None)))
 

@@ -24,7 +24,7 @@ class Member:
         host.store.change(HostRow, 'h2', state='normal', renewals=7, lease_ttl_s=30.0)
         host.store.change(HostRow, 'h3', state='normal')
         host.store.change(HostRow, 'h4', state='left')
-        host.members = SimpleNamespace(hosts=lambda: host.store.scan(HostRow))
+        host.members = SimpleNamespace(maintenance_left_s=lambda _row: 0.0, hosts=lambda: host.store.scan(HostRow))
         self.watch = ExpiryWatch(host)
         self.watch.run()
         routes = SimpleNamespace(ask=lambda row: self.asked.append(row.host), answers_of=self.answers.__getitem__)

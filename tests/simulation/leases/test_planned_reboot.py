@@ -1,0 +1,45 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Exclusive applications wait for a host that is in maintenance."""
+
+from __future__ import annotations
+
+from simulator.fixtures import standby
+from simulator.fixtures.exclusive import adopted, power_off, power_on
+
+
+def test_a_long_reboot_loses_no_data():
+    fleet = standby.fleet_with()
+    fleet.run(700)
+    standby.write(fleet["h1"], "row 2")
+    fleet["h1"].call("maintenance.start")
+    power_off(fleet["h1"])
+    fleet.run(300)
+    power_on(fleet["h1"])
+    fleet.run(60)
+    owner = fleet[fleet.row("db").owner]
+    assert (owner.name, standby.state(owner), standby.read(owner)) == ("h1", "running", "row 2")
+
+
+def test_a_host_has_time_to_renew_its_lease_after_its_return(monkeypatch):
+    fleet = adopted()
+    fleet["h1"].call("maintenance.start")
+    power_off(fleet["h1"])
+    fleet.run(100)
+    power_on(fleet["h1"])
+    monkeypatch.setattr(fleet["h1"].watcher.lease, "run", lambda: None)
+    fleet.run(15)
+    assert not fleet.lease("h1").maintenance_until
+    monkeypatch.undo()
+    fleet.run(30)
+    assert fleet.settled("h1")
+
+
+def test_they_fail_over_if_the_host_stays_away():
+    fleet = adopted()
+    fleet["h1"].call("maintenance.start", for_s=120)
+    power_off(fleet["h1"])
+    fleet.run(115)
+    assert fleet.running() == []
+    fleet.run_until(fleet.settled, 50)
