@@ -1,5 +1,6 @@
 ---
 minor_changes:
+  - The command ``ringfleet back HOST`` ends the maintenance of a host that will not return.
   - fleet_health - the option ``replicas`` waits for healthy replicas.
 bugfixes:
   - Exclusive applications wait for a host in maintenance, once all hosts are upgraded. A long planned reboot started a database with an older copy.

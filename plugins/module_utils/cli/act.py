@@ -114,9 +114,9 @@ def away(client, arguments):
         answer['host'], tables.clock(answer['maintenance_until'])), True
 
 
-def back(client, _arguments):
-    """End the maintenance of this host."""
-    answer = client.call('maintenance.end')
+def back(client, arguments):
+    """End the maintenance of this host, or of another one. If that host is silent, its applications then fail over."""
+    answer = client.call('maintenance.end', **({'host': arguments.host} if arguments.host else {}))
     return answer, '%s is no longer in maintenance' % answer['host'], True
 
 

@@ -88,7 +88,7 @@ COMMANDS = {
     'take-back': (act.take_back, [_COPY]),
     'away': (act.away, [_option('--for', dest='seconds', type=seconds, metavar='TIME',
                                 help="duration, such as 10m or 2h; default: the watcher's setting maintenance_s")]),
-    'back': (act.back, []),
+    'back': (act.back, [_option('host', nargs='?', default='', metavar='HOST')]),
     'join': (act.join, []),
 }
 # {former name: command}

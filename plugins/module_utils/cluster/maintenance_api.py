@@ -4,9 +4,16 @@
 """The socket methods for planned maintenance of this host, such as a reboot. Until its end the host is not marked down."""
 from __future__ import annotations
 
-from ..errors import ConfigError
+from ..errors import ConfigError, StateRefused
 from ..rpc.registry import method
+from .host_states import DOWN
+from .lookups import hosts_of
 from .membership import LONGEST_AWAY_S
+
+
+def remedy_if_away(core, row):
+    """What to do if the maintenance of a host keeps it from being marked down, or ''. :param row: its HostRow."""
+    return 'It is in maintenance. If it will not return, run "ringfleet back %s".' % row.host if core.members.maintenance_left_s(row) else ''
 
 
 class MaintenanceApi:
@@ -33,9 +40,11 @@ class MaintenanceApi:
         return self._answer(self._core.members.set_maintenance(lambda before: now + for_s * 1000 if for_s else max(before, usual)))
 
     @method('maintenance.end')
-    def host_back(self):
-        """End the maintenance of this host."""
-        return self._answer(self._core.members.set_maintenance(lambda _before: 0))
+    def host_back(self, host: str = ''):
+        """End the maintenance of a host, by default of this one. :raises UnknownHost: it is no member. :raises StateRefused: it is down."""
+        if host and hosts_of(self._core, host)[0].state == DOWN:
+            raise StateRefused('Host %s is marked down already' % host, '"ringfleet status" shows what its applications wait for.')
+        return self._answer(self._core.members.set_maintenance(lambda _before: 0, host))
 
     def _answer(self, row):
         # Of two hosts that start their maintenance at the same time, at least one sees the other one then.

@@ -119,25 +119,25 @@ class Membership:
         self._events.send(JOINED, detail='drain of %s cancelled, generation %d' % (host, before.generation))
         return True
 
-    def set_maintenance(self, until_of):
-        """Start, extend or end the maintenance of this host, and send an event.
+    def set_maintenance(self, until_of, host=''):
+        """Start, extend or end the maintenance of a host, by default of this one, and send an event.
 
         :param until_of: function from the present end of the maintenance to the new one, in wall-clock milliseconds of this host; 0 means none.
         :return: the new row.
-        :raises UnknownHost: this host is not a member. :raises Conflict: other hosts kept changing the row.
+        :raises UnknownHost: it is not a member. :raises Conflict: other hosts kept changing the row.
         """
-        return tried(lambda: self._set_maintenance(until_of))
+        return tried(lambda: self._set_maintenance(until_of, host or self._me.host))
 
-    def _set_maintenance(self, until_of):
-        before = self._store.read(HostRow, self._me.host)
+    def _set_maintenance(self, until_of, host):
+        before = self._store.read(HostRow, host)
         if before is None or before.state not in MEMBERS:
-            raise UnknownHost('Host %s is not a member of the fleet' % self._me.host, 'See its state with host_info.')
+            raise UnknownHost('Host %s is not a member of the fleet' % host, 'See its state with host_info.')
         until = until_of(before.maintenance_until)
         if until == before.maintenance_until:
             return before
         for_s = min(LONGEST_AWAY_S, max(0, until - self._clock.wall()) // 1000)
         after = self._store.swap(before, replace(before, maintenance_until=until, maintenance_for_s=for_s))
-        self._events.send(AWAY if until else BACK, detail='until %s' % time_of(until) if until else '')
+        self._events.send(AWAY if until else BACK, detail='until %s' % time_of(until) if until else '' if host == self._me.host else host)
         return after
 
     @property

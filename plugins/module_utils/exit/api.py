@@ -15,6 +15,7 @@ from ..cluster.host_states import DRAINED, LEFT, DOWN, PERSON, describe, moved
 from ..cluster.lookups import hosts_of
 from ..detector.fault_tolerance import no_quorum
 from ..detector.loss_vote import LEAST_HOSTS
+from ..cluster.maintenance_api import remedy_if_away
 from ..errors import ExitRefused
 from ..locks.lock import released
 from ..migration.request import readable_plan
@@ -104,7 +105,8 @@ class ExitApi:
         if not dead:
             raise ExitRefused('Host %s is %s' % (row.host, describe(row)), 'Start it again. If it will never return, set ringfleet_dead.')
         if row.state != DOWN:
-            raise ExitRefused('Host %s is %s, not down' % (row.host, describe(row)), 'Run this again without ringfleet_dead: the host is then drained first.')
+            raise ExitRefused('Host %s is %s, not down' % (row.host, describe(row)),
+                              remedy_if_away(self._core, row) or 'Run this again without ringfleet_dead: the host is then drained first.')
         reasons = {each['name']: each['reason'] for each in self._core.pending.known() if not each['under_way']}
         unfinished = sorted({name for name in owned if name not in reasons} | self._unfinished(row.host, rows))
         unfinished += ['%s (%s)' % (name, reasons[name]) for name in owned if name not in unfinished and self._core.pending.is_temporary(reasons[name])]

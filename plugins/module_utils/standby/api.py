@@ -9,6 +9,7 @@ from dataclasses import replace
 
 from ..cluster.host_states import DOWN
 from ..cluster.lookups import row_of
+from ..cluster.maintenance_api import remedy_if_away
 from ..cluster.standby_copies import ANY_AGE_S, all_copies, change_copies, copies_of
 from ..errors import MoveRefused
 from ..migration.standby_data import folder_of
@@ -48,7 +49,8 @@ class StandbyApi:
         row = row_of(self._core, name)
         host = next((each for each in self._core.members.hosts() if each.host == row.owner), None)
         if host is not None and host.state != DOWN and not host.lease_expired:
-            raise MoveRefused('Host %s, which runs workload %s, is not down' % (row.owner, name), 'To open a copy beside the workload, see docs/standby.md.')
+            raise MoveRefused('Host %s, which runs workload %s, is not down' % (row.owner, name),
+                              remedy_if_away(self._core, host) or 'To open a copy beside the workload, see docs/standby.md.')
         copies = copies_of(self._core.store, name)
         if not copies.hosts:
             raise MoveRefused('There is no copy of the data of workload %s' % name, 'It continues when %s returns.' % row.owner)

@@ -269,6 +269,8 @@ def test_maintenance_is_started_and_ended_by_command(fleet, ask):
     code, text = ask('hosts')
     assert (code, 'alive, in maintenance for 600 s more' in text) == (0, True)
     assert ask('back') == (0, 'h1 is no longer in maintenance\n')
+    fleet['h2'].call('maintenance.start')
+    assert ask('back', 'h2') == (0, 'h2 is no longer in maintenance\n')
     assert 'in maintenance' not in ask('hosts')[1]
     assert ask('away')[0] == 0
     assert 599 <= fleet['h1'].call('host.info', name='h1')['hosts'][0]['maintenance_s'] <= 600

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import RingfleetError
 from simulator.fixtures import standby
 from simulator.fixtures.exclusive import adopted, power_off, power_on
 
@@ -43,3 +45,18 @@ def test_they_fail_over_if_the_host_stays_away():
     fleet.run(115)
     assert fleet.running() == []
     fleet.run_until(fleet.settled, 50)
+
+
+def test_a_person_ends_the_wait_for_a_host_that_will_not_return():
+    fleet = standby.fleet_with()
+    fleet.run(700)
+    fleet["h1"].call("maintenance.start", for_s=7200)
+    power_off(fleet["h1"])
+    fleet.run(100)
+    for method, parameters in (("standby.use", {"name": "db"}), ("exit.leave", {"host": "h1", "dead": True, "disarm": True})):
+        with pytest.raises(RingfleetError, match="ringfleet back h1"):
+            fleet["h2"].call(method, **parameters)
+    assert fleet["h2"].call("maintenance.end", host="h1")["host"] == "h1"
+    fleet.run(180)
+    owner = fleet[fleet.row("db").owner]
+    assert (owner.alive, standby.state(owner)) == (True, "running")
