@@ -20,12 +20,14 @@ from ..names import LABEL_RESTART, UP
 from ..cluster.workload_status import COPY, OURS, LEFTOVER, REPLACES
 from ..cluster.events import RELEASED
 from ..observability.hooks import FENCED
+from ..workloads import start_order
 
 # When the engine shuts down, its containers end first. An end that is this recent may have been caused by the engine.
 _ENDED_S = 10.0
 _BACKOFF_S, _LONGEST_S = 1.0, 60.0
 # A container that ran for this long has started successfully, so its back-off begins again.
 _STEADY_S = 10.0
+_IN_ORDER = 'depends_on makes it wait for '
 
 
 class LeaseController:
@@ -180,26 +182,38 @@ class LeaseController:
     def _restart(self, workload, row):
         """Restart the containers that should run, as soon as they may."""
         leaves = row.move and row.move_to != self._core.host
+        due = {}
         for each in workload.containers:
             stays = each.name in row.stopped or each.state not in ('created', 'exited') or self._core.reconciler.stopping(each.name)
             # A move starts its new containers itself, or blocks them if that fails.
             stays = stays or bool(row.move) and each.state == 'created'
             if row.desired_state != RUNNING or leaves or stays:
                 self._waiting.drop(each.name)
-            else:
-                self._restart_container(workload, each, row)
+            elif self._is_due(workload, each, row):
+                due[each.id] = each.name
+        if due and not (self.dependents().issuperset(due.values()) and self._may_be_stopping(workload)):
+            self._jobs.start('resume ' + workload.id, lambda: self._start(workload, due))
 
-    def _restart_container(self, workload, container, row):
+    def dependents(self):
+        """Names of the containers that only wait for others of their project."""
+        return {name for name, reason in self._waiting.all().items() if reason.startswith(_IN_ORDER)}
+
+    def _may_be_stopping(self, workload):
+        """Whether a person may be stopping a project. Docker reports that only for running containers, and only after their end."""
+        recently = self._clock.boottime() - _BACKOFF_S
+        return any(self._core.reconciler.stopping(each.name) or self._ended.get(each.id, recently) > recently for each in workload.containers)
+
+    def _is_due(self, workload, container, row):
+        """Whether to restart a container now. Records the end of one that stays stopped."""
         now, ended = self._clock.boottime(), self._ended.get(container.id)
         # If no watcher saw the end, the container counts as interrupted, for example by a reboot.
         if ended is not None and not self._interrupted(container.id):
             if self._stays_stopped(container, len(workload.containers) > 1):
                 if now - ended >= _ENDED_S:
                     self._record_end(workload, row, container)
-                return
-            if not self._backoff.ready(container.id):
-                return
-        self._jobs.start('resume ' + container.id, lambda: self._start(workload, container))
+                return False
+            return self._backoff.ready(container.id)
+        return True
 
     def _interrupted(self, ident):
         """Whether the guard ended the last run of a container."""
@@ -223,17 +237,37 @@ class LeaseController:
             self._core.log.info('container %s ended by itself and is not restarted, as its label ringfleet.restart says', container.name)
             self._core.reconciler.record_stop(workload, container.name)
 
-    def _start(self, workload, container):
+    def _start(self, workload, due):
+        """:param due: {id: name} of the containers to start."""
         try:
             reason = self._core.workloads.data.refusal(workload.name, workload.id) or self._gate.start(
-                workload.name, workload.id, lambda _allowed: self._engine.start(container.id) or '')
+                workload.name, workload.id, lambda allowed: self._start_in_order(workload, due, allowed))
         except RingfleetError as exc:
             reason = str(exc)
-        if reason:
-            self._waiting.put(container.name, reason)
+        for name in due.values() if reason else ():
+            self._waiting.put(name, reason)
+
+    def _start_in_order(self, workload, due, allowed):
+        for container, waits in start_order.in_turn(lambda: self._core.workloads.inspect(workload.id), due):
+            name = due[container['Id']]
+            if waits:
+                self._waiting.put(name, _IN_ORDER + waits)
+            elif allowed():
+                self._start_container(container['Id'], name)
+            else:
+                return 'the lease ended while its project was starting'
+        return ''
+
+    def _start_container(self, ident, name):
+        try:
+            self._engine.start(ident)
+        except EngineUnavailable:
+            raise
+        except EngineError as exc:
+            self._waiting.put(name, str(exc))
             return
-        self._waiting.drop(container.name)
-        self._core.log.info('container %s restarted', container.name)
+        self._waiting.drop(name)
+        self._core.log.info('container %s restarted', name)
         self._core.reconciler.dirty = True
 
     # -- the event "fenced" -----------------------------------------------------------------------------------------

@@ -42,6 +42,7 @@ class Condition:
 
     ``well_since``: None while it is not well. ``troubled_since``: None without a trouble.
     ``crashes``: when it crashed after a steady run. ``exit_code``: of its last crash.
+    ``has_run``: False while it has been down since the first look, as after a reboot.
     """
     state: str
     restarts: int
@@ -50,6 +51,7 @@ class Condition:
     troubled_since: float | None = None
     crashes: tuple[float, ...] = ()
     exit_code: int = 0
+    has_run: bool = False
 
     def shown_state(self, now: float) -> str:
         """The state for people. A container in a crash loop runs now and then."""
@@ -81,11 +83,13 @@ def next_condition(before: Condition | None, health: Health, now: float, exclusi
     """
     state = state_of(health, interrupted)
     again = before is not None and health.started != before.started
-    crashed = before is not None and (health.restarts > before.restarts or exclusive and again)
+    crashed = before is not None and (health.restarts > before.restarts
+                                      or exclusive and again and before.has_run)
     if before is None or again and not crashed:
-        # A person has started it. What was before does not count any more.
+        # A person has started it, or this is its first start. Earlier troubles do not count.
         before = Condition(state, health.restarts, health.started)
     found = replace(before, state=state, restarts=health.restarts, started=health.started,
+                    has_run=before.has_run or again or health.status != EXITED,
                     crashes=tuple(at for at in before.crashes if now - at < _HOUR_S))
     if state in _WELL and not crashed:
         return _well(found, now)

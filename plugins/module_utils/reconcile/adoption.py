@@ -186,10 +186,11 @@ class DesiredState:
         self._adoption = adoption
         self._host = host
 
-    def write(self, rows, workload, stopped=()):
+    def write(self, rows, workload, stopped=(), waiting=frozenset()):
         """Write the desired state of a Workload and its containers, by their present states. Returns False if the next pass must try again.
 
         :param rows: {workload: WorkloadRow}, updated with the new row. :param stopped: names of containers that their user has stopped.
+        :param waiting: names of containers that are down only because they wait for others of their project.
         """
         row = self._store.read(WorkloadRow, workload.name)
         if row is None or (row.owner, row.instance) != (self._host, workload.id):
@@ -197,7 +198,7 @@ class DesiredState:
         known = {*row.stopped, *stopped} if len(workload.containers) > 1 else set()
         down = tuple(each.name for each in workload.containers if each.name in known and each.state not in UP)
         # The guard stops all containers of an exclusive project if the lease runs out. That is not the wish of its user.
-        fenced = row.exclusive and known and {each.name for each in workload.containers} - known
+        fenced = row.exclusive and known and {each.name for each in workload.containers} - known - waiting
         desired_state = RUNNING if workload.state in UP or fenced else STOPPED
         if (row.desired_state, row.stopped) == (desired_state, down):
             return True

@@ -65,6 +65,7 @@ class Reconciler:
         self.view = Snapshot()
         # () to {workload: problem}, from other parts of this feature.
         self.more_problems = dict
+        self.dependents = frozenset  # As in leases.controller.LeaseController.
 
     def event(self, event, can_wait=False):
         """Take note of an engine's event. :param can_wait: the caller causes a pass later."""
@@ -279,7 +280,7 @@ class Reconciler:
             if not self.time.take():
                 break
             workload, container = there.get(name, (None, None))
-            if container is None or container.id != ident or container.state in UP or self._desired_state.write(rows, workload, (name,)):
+            if container is None or container.id != ident or container.state in UP or self._desired_state.write(rows, workload, (name,), self.dependents()):
                 self._pending_removals.drop_stop(name)
 
     def _confirm_removals(self, rows, names):

@@ -73,6 +73,7 @@ def install(core):
     core.loop.after('workloads', 'missing workloads', missing.run)
     core.loop.after('workloads', 'failed starts', failed.run)
     core.reconciler.more_problems = lambda: {**failed.problems(), **duplicates.problems()}
+    core.reconciler.dependents = core.leases.dependents
     core.applications.explained = lambda: set(core.reconciler.more_problems())
     core.applications.missing_reasons, core.applications.ran = missing.reasons, last_run.ran
     core.loop.status(lambda: _status(core.reconciler, missing.reasons))

@@ -75,7 +75,10 @@ class FailedStarts:
         """Whether a container has stopped although it should run, and this task may start it."""
         view = self._reconciler.view
         row = view.rows.get(workload.name)
-        if container.state not in ('created', 'exited') or view.statuses.get(workload.name) != OURS or self._reconciler.stopping(container.name):
+        if container.state not in ('created', 'exited') or view.statuses.get(workload.name) != OURS:
+            return False
+        # "docker compose stop" causes no event for a container that still waits for its turn.
+        if any(self._reconciler.stopping(each.name) for each in workload.containers):
             return False
         return not row.exclusive and row.desired_state == RUNNING and container.name not in row.stopped and not row.move
 
@@ -88,9 +91,8 @@ class FailedStarts:
             if not wanted or not self._is_ours(workload):
                 return
             reason = self.refusal(workload, containers)
-            for level in () if reason else start_order.levels(containers):
-                for ident in [each['Id'] for each in level if each['Id'] in wanted]:
-                    self._start_one(workload, ident, wanted)
+            for container, waits in () if reason else start_order.in_turn(lambda: self._workloads.inspect(workload.id), wanted):
+                self._start_one(container, waits, wanted)
         except (NoSuchContainer, StoreError, Conflict):
             # None of these errors explains why the containers do not start: keep the last reasons and try again later.
             return
@@ -120,11 +122,9 @@ class FailedStarts:
             return '%s does not exist any more. Restore it, or check whether its disk is mounted' % ', '.join(sorted(gone))
         return self._workloads.data.refusal(workload.name, workload.id)
 
-    def _start_one(self, workload, ident, wanted):
-        # Inspect again: containers that were started just now may have to become healthy first.
-        containers = [each for each in self._workloads.inspect(workload.id) if each['State']['Status'] in UP or each['Id'] in wanted]
-        container = next(each for each in containers if each['Id'] == ident)
-        if start_order.waits_for(container, containers):
+    def _start_one(self, container, waits, wanted):
+        ident = container['Id']
+        if waits:
             self._waiting.add(ident)
             return
         self._waiting.discard(ident)

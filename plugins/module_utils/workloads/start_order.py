@@ -68,3 +68,22 @@ def waits_for(inspected, containers):
         if wanted[service] == _COMPLETED and health.status in UP:
             return 'container %s to end' % name
     return ''
+
+
+def in_turn(inspect, idents):
+    """Yield (inspected container, what it waits for or '') for stopped containers of a project, in their order.
+
+    The caller starts each one that does not wait before it takes the next. A container whose start has failed keeps no other down.
+
+    :param inspect: returns all inspected containers of the project. :param idents: ids of those that are to start.
+    """
+    waiting = {}
+    for level in levels(inspect()):
+        due = [each for each in level if each['Id'] in idents]
+        # Inspect again: containers that were started just now may have to become healthy first.
+        running = [each for each in inspect() if each['State']['Status'] in UP] if any(map(conditions, due)) else []
+        for each in due:
+            waits = next((waiting[service] for service in conditions(each) if service in waiting), '') or waits_for(each, running)
+            if waits:
+                waiting[labels_of(each).get(LABEL_SERVICE)] = waits
+            yield each, waits

@@ -45,7 +45,7 @@ def test_events_of_unmanaged_containers_cause_no_pass(fleet):
     fleet.run(10)
     looks = []
     look = fleet['h1'].watcher.reconciler.run
-    fleet['h1'].watcher.reconciler.run = lambda listing: looks.append(1) or look()
+    fleet['h1'].watcher.reconciler.run = lambda listing: looks.append(1) or look(listing)
     for number in range(5):
         fleet['h1'].engine.run('job%d' % number, 'web:1')
         fleet.run(1)

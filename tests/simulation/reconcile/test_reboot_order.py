@@ -1,0 +1,65 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""After a reboot, the services of a project start in the order of depends_on."""
+
+from __future__ import annotations
+
+import pytest
+from simulator.fixtures.exclusive import power_on
+from simulator.fixtures.project import fleet_with_project, states
+
+
+@pytest.fixture(name="fleet", params=["true", "false"], ids=["exclusive", "plain"])
+def rebooted_fleet(request):
+    """web depends on api, and api on a healthy db, which takes a minute to recover."""
+    fleet = fleet_with_project(labels={"db": {"ringfleet.exclusive": request.param}})
+    host = fleet["h1"]
+    for name in states(host):
+        host.engine.set_restart(name, {"Name": "no", "MaximumRetryCount": 0})
+    fleet.run(30)
+    host.call("maintenance.start")
+    host.alive = False
+    host.engine.halt()
+    host.engine.health_s = 60
+    fleet.run(5)
+    host.engine.come_up()
+    power_on(host)
+    return fleet
+
+
+def running(fleet):
+    return {name.split("-")[1] for name, state in states(fleet["h1"]).items() if state == "running"}
+
+
+def test_services_wait_for_a_database_that_recovers(fleet):
+    fleet.run(50)
+    assert running(fleet) == {"db"}
+    fleet.run(30)
+    assert running(fleet) == {"db", "api", "web"}
+    assert [each for each in fleet["h1"].call("fleet.status")["problems"] if "container" in each or "depends_on" in each] == []
+
+
+def test_they_start_although_the_watcher_restarts_meanwhile(fleet):
+    fleet.run(30)
+    fleet["h1"].boot()
+    fleet.run(20)
+    assert running(fleet) == {"db"}
+    fleet.run(30)
+    assert running(fleet) == {"db", "api", "web"}
+
+
+def test_a_service_that_cannot_start_does_not_keep_the_others_down(fleet):
+    fleet["h1"].engine.refuses_start.add("shop-db-1")
+    fleet.run(30)
+    assert running(fleet) == {"api", "web"}
+
+
+def test_a_person_can_stop_the_database_while_the_others_wait(fleet):
+    fleet.run(30)
+    fleet["h1"].engine.stop("shop-db-1", 1)
+    fleet.run(120)
+    assert running(fleet) == set()
+    fleet["h1"].engine.start("shop-db-1")
+    fleet.run(90)
+    assert running(fleet) == {"db", "api", "web"}
