@@ -90,6 +90,15 @@ def _failover_problems(fleet):
     return found
 
 
+def _waiting_for_maintenance(hosts, workloads):
+    """Texts about applications that may be down with a host in maintenance."""
+    for host in (each['host'] for each in hosts['hosts'] if each['liveness']['status'] == 'in maintenance' and each['heartbeat']['silent']):
+        names = [each['name'] for each in workloads['workloads'] if each['owner'] == host and each['desired_state'] == 'running']
+        if names:
+            yield '%s is in maintenance and does not report. No failover until that ends: %s. If it will not return, run "ringfleet back %s".' % (
+                host, texts.listed(names), host)
+
+
 def _headline(hosts, workloads, fleet, problems):
     """What a person wants to know first: what is down, and what is done about it."""
     down = [each['host'] for each in hosts['hosts'] if each['liveness']['status'] == 'down' and each['state'] != 'left']
@@ -105,6 +114,7 @@ def _headline(hosts, workloads, fleet, problems):
         troubled = [each['name'] for each in workloads['workloads'] if each['state'] in TROUBLED]
         found.append('Soon starting on other hosts: %s.' % texts.listed(left) if left else 'Other hosts run its applications. These have a problem: %s.'
                      % texts.listed(troubled) if troubled else 'All applications run on the other hosts.')
+    found.extend(_waiting_for_maintenance(hosts, workloads))
     leaving = [each['host'] for each in hosts['hosts'] if each['state'] == 'leaving' and each['host'] not in down]
     if leaving:
         found.append('%s %s being drained.' % (texts.listed(leaving), 'is' if len(leaving) == 1 else 'are'))

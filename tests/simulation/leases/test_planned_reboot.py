@@ -60,3 +60,14 @@ def test_a_person_ends_the_wait_for_a_host_that_will_not_return():
     fleet.run(180)
     owner = fleet[fleet.row("db").owner]
     assert (owner.alive, standby.state(owner)) == (True, "running")
+
+
+def test_the_status_names_the_applications_that_wait():
+    fleet = standby.fleet_with()
+    fleet["h1"].call("maintenance.start")
+    fleet.run(30)
+    assert "db" not in fleet["h2"].call("fleet.status")["headline"]
+    power_off(fleet["h1"])
+    fleet.run(60)
+    assert fleet["h2"].call("fleet.status")["headline"] == (
+        'h1 is in maintenance and does not report. No failover until that ends: db. If it will not return, run "ringfleet back h1".')
