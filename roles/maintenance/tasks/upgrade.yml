@@ -29,7 +29,18 @@
     - name: End the maintenance
       ansible.builtin.command:
         cmd: "{{ maintenance_command }} back"
+      register: maintenance_ended
       changed_when: false
+      failed_when: false
+
+    # Without a watcher, the guard stops the exclusive applications, so they must fail over.
+    - name: End the maintenance through another host
+      ansible.builtin.command:
+        cmd: "{{ maintenance_command }} back {{ inventory_hostname | quote }}"
+      delegate_to: "{{ maintenance_witness }}"
+      when: maintenance_ended.rc | default(1) != 0
+      changed_when: false
+      # An older version rejects the argument, but it does not keep the lease either.
       failed_when: false
 
 - name: Wait until the fleet is healthy

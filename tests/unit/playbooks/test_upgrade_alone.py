@@ -82,3 +82,11 @@ def test_no_maintenance_is_left_after_a_failed_upgrade(upgrading: LiveFleet) -> 
     code, output = upgrade(upgrading, fails=True)
     assert (code != 0, "no space left" in output) == (True, True), output
     assert away(upgrading) == []
+
+
+def test_another_host_ends_the_maintenance_if_the_new_watcher_does_not_start(upgrading: LiveFleet) -> None:
+    script = upgrading.folder / "command.sh"
+    script.write_text(f'[ "$2" = back ] && [ -z "$3" ] && exit 1\nexec {COMMAND} --socket "$@"\n', encoding="utf-8")
+    code, output = upgrade(upgrading, f"sh {script}", fails=True, maintenance_witness="h2")
+    assert (code != 0, "no space left" in output) == (True, True), output
+    assert away(upgrading) == []
