@@ -8,6 +8,7 @@ from dataclasses import dataclass, field, replace
 
 from ..from_dict import FromDict
 from ..model import FleetRow
+from ..names import WITNESS
 from ..store.retry import tried
 from ..store.values import change_value, value_at, value_in
 from .host_states import DOWN, LEFT
@@ -104,7 +105,7 @@ class StandbyCopies(FromDict):
 
         :param rows: the HostRows of the fleet. :param report: the last LoadReport of the workload, or None.
         """
-        up = {row.host for row in rows if row.state not in (DOWN, LEFT)}
+        up = {row.host for row in rows if row.state not in (DOWN, LEFT) and WITNESS not in row.facts}
         return {host: each for host, each in sorted(self.hosts.items(), key=lambda item: (item[1].is_changed, -item[1].number))
                 if host in up and _age_s(each, report) <= self.max_age_s and not self.flaw(each)}
 
@@ -122,7 +123,8 @@ class StandbyCopies(FromDict):
         if flaw:
             return 'the newest copy of its data does not count: %s (to start it anyway: ringfleet use-copy)' % flaw
         if _age_s(newest, report) <= self.max_age_s:
-            return 'the hosts with copies of its data are down: %s' % ', '.join(sorted(self.hosts))
+            has_witness = any(row.host in self.hosts and WITNESS in row.facts for row in rows)
+            return 'the hosts with copies of its data are down%s: %s' % (' or witnesses' if has_witness else '', ', '.join(sorted(self.hosts)))
         return 'the newest copy of its data is %d min old, and ringfleet.standby.max_age allows %d min (to start it anyway: ringfleet use-copy)' % (
             _age_s(newest, report) // 60, self.max_age_s // 60)
 

@@ -166,5 +166,6 @@ def test_a_copy_on_a_witness_is_not_usable() -> None:
     power_off(fleet["h1"])
     fleet["h2"].call("data.delete", copy="standby/db")
     fleet.run(60)
+    assert "are down or witnesses: h3" in fleet["h2"].call("fleet.status")["headline"]
     with pytest.raises(RingfleetError, match="Only a witness has a copy"):
         fleet["h2"].call("standby.use", name="db")
