@@ -13,7 +13,7 @@ from .membership import LONGEST_AWAY_S
 
 def remedy_if_away(core, row):
     """What to do if the maintenance of a host keeps it from being marked down, or ''. :param row: its HostRow."""
-    return 'It is in maintenance. If it will not return, run "ringfleet back %s".' % row.host if core.members.maintenance_left_s(row) else ''
+    return 'It is in maintenance. If it is off and will not return, run "ringfleet back %s".' % row.host if core.members.maintenance_left_s(row) else ''
 
 
 class MaintenanceApi:

@@ -48,6 +48,8 @@ class FailureDetector:
         self._docker_silent = {}
         # {(host, generation): the monotonic second at which this host first saw it marked down}
         self._down_since = {}
+        # {host: (when its last heartbeat came, seconds for which it has given no sign of life in maintenance since)}
+        self._absences = {}
         self._in_doubt = self._observed = frozenset()
         self._suspects = ()
         self._backups_due = 0.0
@@ -74,7 +76,11 @@ class FailureDetector:
         self._docker_silent = {host: self._docker_silent.get(host, now) for host in silent}
         others = self._others()
         self._in_doubt = {row.host for row in others if liveness.in_doubt(self._signs(row), self._heartbeats.reads, now, self._suspect_after_s)}
-        self._suspects = tuple(sorted(row.host for row in others if self.judgement(row).status == liveness.DOWN))
+        judged = {row.host: self.judgement(row) for row in others}
+        self._suspects = tuple(sorted(host for host, each in judged.items() if each.status == liveness.DOWN))
+        for host, each in judged.items():
+            if each.status == liveness.IN_MAINTENANCE and {liveness.HEARTBEAT, liveness.PROBE} <= set(each.silent):
+                self._absences[host] = (self._heartbeats.signals_of(host).heartbeat.advanced, max(each.since_s, self._absent_s(host)))
         return [row for row in others if row.host in self._in_doubt or row.host in self._observed]
 
     def alert(self):
@@ -110,10 +116,17 @@ class FailureDetector:
         return None if answered is None else max(0.0, self._clock.monotonic() - answered)
 
     def silent_s(self, host):
-        """Seconds from the last heartbeat of a host until it was marked down; 0 if this host has not seen that."""
+        """Seconds from the last heartbeat of a host until it was marked down; 0 if this host has not seen that.
+
+        Maintenance does not count while the guard is silent too: without failsafe mode, exclusive workloads have stopped writing.
+        """
         since = max((at for (name, _generation), at in self._down_since.items() if name == host), default=None)
         age = self._heartbeats.ages_of(host)[0]
-        return max(0.0, since - (self._clock.monotonic() - age)) if since is not None and age is not None else 0.0
+        return max(0.0, since - (self._clock.monotonic() - age) - self._absent_s(host)) if since is not None and age is not None else 0.0
+
+    def _absent_s(self, host):
+        heartbeat, seconds = self._absences.get(host, (None, 0.0))
+        return seconds if heartbeat == self._heartbeats.signals_of(host).heartbeat.advanced else 0.0
 
     def awaited_s(self, host):
         """Seconds since the end of the last outage of most hosts. Infinity if a host has been alive since."""

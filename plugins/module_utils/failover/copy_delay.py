@@ -9,6 +9,7 @@ import math
 from collections.abc import Container
 from typing import Any
 
+from ..cluster.host_states import DOWN
 from ..cluster.standby_copies import ANY_AGE_S, StandbyCopies
 from ..detector import outage
 from ..model import WorkloadRow
@@ -16,6 +17,7 @@ from .pending import ITS_HOST, NEWER_DATA, Wait
 
 # After its own boot, this host waits so many times longer, also for a host that it has seen since.
 _OUTAGES = 5
+_AWAY = 'it waits for %s, which is in maintenance and has newer data'
 _REMEDY = ', because it may be booting after an outage. If it is not, run "ringfleet use-copy %s"'
 
 
@@ -36,6 +38,12 @@ class CopyDelay:
         if not copies.hosts:
             return None
         core = self._core
+        host = core.members.of(row.owner)
+        is_away = host is not None and host.state != DOWN and core.members.maintenance_left_s(host)
+        if is_away and copies.max_age_s != ANY_AGE_S:
+            # Its lease expired before the maintenance. The usual wait begins again after it.
+            self._ends.pop((row.owner, row.name), None)
+            return Wait(row.owner, _AWAY % row.owner, ITS_HOST)
         now, delay_s = core.clock.monotonic(), core.settings.standby_delay_s
         usual, longer = self._ends.get((row.owner, row.name), (now + delay_s, -math.inf))
         # It never shrinks: a host that returns sends heartbeats before it has its lease again.

@@ -95,7 +95,7 @@ def _waiting_for_maintenance(hosts, workloads):
     for host in (each['host'] for each in hosts['hosts'] if each['liveness']['status'] == 'in maintenance' and each['heartbeat']['silent']):
         names = [each['name'] for each in workloads['workloads'] if each['owner'] == host and each['desired_state'] == 'running']
         if names:
-            yield '%s is in maintenance and does not report. No failover until that ends: %s. If it will not return, run "ringfleet back %s".' % (
+            yield '%s is in maintenance and does not report. No failover until that ends: %s. If it is off and will not return, run "ringfleet back %s".' % (
                 host, texts.listed(names), host)
 
 

@@ -5,10 +5,12 @@
 
 from __future__ import annotations
 
+from unittest.mock import Mock
+
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import RingfleetError
 from simulator.fixtures import standby
-from simulator.fixtures.exclusive import adopted, power_off, power_on
+from simulator.fixtures.exclusive import adopted, cut_off, power_off, power_on
 
 
 def test_a_long_reboot_loses_no_data():
@@ -70,4 +72,45 @@ def test_the_status_names_the_applications_that_wait():
     power_off(fleet["h1"])
     fleet.run(60)
     assert fleet["h2"].call("fleet.status")["headline"] == (
-        'h1 is in maintenance and does not report. No failover until that ends: db. If it will not return, run "ringfleet back h1".')
+        'h1 is in maintenance and does not report. No failover until that ends: db. If it is off and will not return, run "ringfleet back h1".')
+
+
+def test_copies_do_not_age_while_their_host_is_off_for_maintenance():
+    fleet = standby.fleet_with(**{"ringfleet.standby": "1m"})
+    fleet.run(700)
+    fleet["h1"].call("maintenance.start")
+    power_off(fleet["h1"])
+    fleet.run(800)
+    owner = fleet[fleet.row("db").owner]
+    assert (owner.alive, standby.state(owner)) == (True, "running")
+
+
+def test_copies_age_in_maintenance_while_the_application_runs_without_the_ring():
+    fleet = standby.fleet_with(**{"ringfleet.standby": "1m"})
+    fleet.run(700)
+    fleet["h1"].call("maintenance.start")
+    cut_off(fleet["h1"], alone=False)
+    fleet.run(400)
+    assert standby.state(fleet["h1"]) == "running"
+    power_off(fleet["h1"])
+    fleet.run(400)
+    assert fleet.row("db").owner == "h1"
+    assert "max_age" in fleet["h2"].call("fleet.status")["headline"]
+
+
+def test_a_database_waits_for_maintenance_that_began_after_its_lease_expired(monkeypatch):
+    fleet = standby.fleet_with()
+    fleet.run(700)
+    host = fleet["h1"]
+    standby.write(host, "row 2")
+    monkeypatch.setattr(host.guard.files, "give", Mock(side_effect=OSError("No space left on device")))
+    fleet.run(60)
+    assert fleet["h2"].watcher.members.of("h1").lease_expired
+    host.call("maintenance.start")
+    power_off(host)
+    fleet.run(300)
+    monkeypatch.undo()
+    power_on(host)
+    fleet.run(60)
+    owner = fleet[fleet.row("db").owner]
+    assert (owner.name, standby.state(owner), standby.read(owner)) == ("h1", "running", "row 2")
