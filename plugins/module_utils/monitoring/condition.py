@@ -83,8 +83,8 @@ def next_condition(before: Condition | None, health: Health, now: float, exclusi
     """
     state = state_of(health, interrupted)
     again = before is not None and health.started != before.started
-    crashed = before is not None and (health.restarts > before.restarts
-                                      or exclusive and again and before.has_run)
+    crashed = before is not None and (
+        health.restarts > before.restarts or exclusive and again and before.has_run)
     if before is None or again and not crashed:
         # A person has started it, or this is its first start. Earlier troubles do not count.
         before = Condition(state, health.restarts, health.started)
