@@ -11,23 +11,21 @@ starts it either.
 from __future__ import annotations
 
 from ..engine.labels import NO, ON_FAILURE, is_exclusive, restart_of
-from ..errors import EngineError, EngineUnavailable, LabelError, NoSuchContainer, RingfleetError
+from ..errors import EngineError, EngineUnavailable, LabelError, NoSuchContainer
 from ..lib.backoff import Backoff
-from ..lib.notes import Notes
 from ..lib.time_slice import TimeSlice
 from ..model import RUNNING, WorkloadRow
 from ..names import LABEL_RESTART, UP
 from ..cluster.workload_status import COPY, OURS, LEFTOVER, REPLACES
 from ..cluster.events import RELEASED
 from ..observability.hooks import FENCED
-from ..workloads import start_order
+from .ordered_starts import OrderedStarts
 
 # When the engine shuts down, its containers end first. An end that is this recent may have been caused by the engine.
 _ENDED_S = 10.0
 _BACKOFF_S, _LONGEST_S = 1.0, 60.0
 # A container that ran for this long has started successfully, so its back-off begins again.
 _STEADY_S = 10.0
-_IN_ORDER = 'depends_on makes it wait for '
 
 
 class LeaseController:
@@ -44,14 +42,13 @@ class LeaseController:
         self._lease = core.lease
         self._gate = core.start_gate
         self._fencing = fencing
-        self._jobs = jobs
+        self._starts = OrderedStarts(core, jobs)
         # Ids of the containers whose restart policy in Docker is known to be "no".
         self._restart_disabled = set()
         # By container id: when it last ended and started, in seconds of CLOCK_BOOTTIME, as in the guard's receipts.
         self._ended = {}
         self._started = {}
         self._backoff = Backoff(core.clock.boottime, _BACKOFF_S, _LONGEST_S)
-        self._waiting = Notes()
         self._refused = {}
         # By container id: the fencings that were reported, None before the first pass, and since when each one lasts.
         self._reported = None
@@ -59,6 +56,7 @@ class LeaseController:
 
     def event(self, event):
         """Take note of an engine's event."""
+        self._starts.event(event)
         now = self._clock.boottime()
         if event.action == 'die' and self._gate.stopped(event.id):
             # This host stopped it for a move. If the move is aborted, the container is restarted like an interrupted one.
@@ -81,7 +79,7 @@ class LeaseController:
 
     def problems(self):
         """A list of what is wrong with exclusive workloads, the lease and the guard of this host."""
-        found = ['%s does not run: %s' % item for item in sorted(self._waiting.all().items())]
+        found = ['%s does not run: %s' % item for item in sorted(self._starts.reasons.all().items())]
         return found + sorted(self._refused.values()) + [each for each in (self._lease.problem, self._fencing.problem()) if each]
 
     def message(self):
@@ -108,7 +106,7 @@ class LeaseController:
         for workload in exclusive:
             if view.statuses.get(workload.name) == RELEASED:
                 self._try(workload, self.release)
-        self._waiting.retain([each.name for workload in mine.values() for each in workload.containers])
+        self._starts.retain([each.name for workload in mine.values() for each in workload.containers])
         for workload in mine.values():
             self._try(workload, self._manage)
         if self._time.is_cut:
@@ -188,20 +186,15 @@ class LeaseController:
             # A move starts its new containers itself, or blocks them if that fails.
             stays = stays or bool(row.move) and each.state == 'created'
             if row.desired_state != RUNNING or leaves or stays:
-                self._waiting.drop(each.name)
+                self._starts.drop(each.name)
             elif self._is_due(workload, each, row):
                 due[each.id] = each.name
-        if due and not (self.dependents().issuperset(due.values()) and self._may_be_stopping(workload)):
-            self._jobs.start('resume ' + workload.id, lambda: self._start(workload, due))
+        if due:
+            self._starts.start(workload, due, {ident for ident in due if ident in self._ended and not self._interrupted(ident)})
 
     def dependents(self):
-        """Names of the containers that only wait for others of their project."""
-        return {name for name, reason in self._waiting.all().items() if reason.startswith(_IN_ORDER)}
-
-    def _may_be_stopping(self, workload):
-        """Whether a person may be stopping a project. Docker reports that only for running containers, and only after their end."""
-        recently = self._clock.boottime() - _BACKOFF_S
-        return any(self._core.reconciler.stopping(each.name) or self._ended.get(each.id, recently) > recently for each in workload.containers)
+        """Names of the containers that wait for others of their project."""
+        return set(self._starts.dependents.all())
 
     def _is_due(self, workload, container, row):
         """Whether to restart a container now. Records the end of one that stays stopped."""
@@ -236,39 +229,6 @@ class LeaseController:
         if now is not None and now.owner == self._core.host and now.instance == row.instance and not now.move:
             self._core.log.info('container %s ended by itself and is not restarted, as its label ringfleet.restart says', container.name)
             self._core.reconciler.record_stop(workload, container.name)
-
-    def _start(self, workload, due):
-        """:param due: {id: name} of the containers to start."""
-        try:
-            reason = self._core.workloads.data.refusal(workload.name, workload.id) or self._gate.start(
-                workload.name, workload.id, lambda allowed: self._start_in_order(workload, due, allowed))
-        except RingfleetError as exc:
-            reason = str(exc)
-        for name in due.values() if reason else ():
-            self._waiting.put(name, reason)
-
-    def _start_in_order(self, workload, due, allowed):
-        for container, waits in start_order.in_turn(lambda: self._core.workloads.inspect(workload.id), due):
-            name = due[container['Id']]
-            if waits:
-                self._waiting.put(name, _IN_ORDER + waits)
-            elif allowed():
-                self._start_container(container['Id'], name)
-            else:
-                return 'the lease ended while its project was starting'
-        return ''
-
-    def _start_container(self, ident, name):
-        try:
-            self._engine.start(ident)
-        except EngineUnavailable:
-            raise
-        except EngineError as exc:
-            self._waiting.put(name, str(exc))
-            return
-        self._waiting.drop(name)
-        self._core.log.info('container %s restarted', name)
-        self._core.reconciler.dirty = True
 
     # -- the event "fenced" -----------------------------------------------------------------------------------------
 

@@ -74,7 +74,7 @@ def install(core):
     core.loop.after('workloads', 'failed starts', failed.run)
     core.reconciler.more_problems = lambda: {**failed.problems(), **duplicates.problems()}
     core.reconciler.dependents = core.leases.dependents
-    core.applications.explained = lambda: set(core.reconciler.more_problems())
+    core.applications.explained = lambda: set(core.reconciler.more_problems()) | core.leases.dependents()
     core.applications.missing_reasons, core.applications.ran = missing.reasons, last_run.ran
     core.loop.status(lambda: _status(core.reconciler, missing.reasons))
     core.metrics.watch(lambda: _gauges(core.reconciler.view))

@@ -70,20 +70,23 @@ def waits_for(inspected, containers):
     return ''
 
 
-def in_turn(inspect, idents):
+def in_turn(inspect, idents, crashed=()):
     """Yield (inspected container, what it waits for or '') for stopped containers of a project, in their order.
 
     The caller starts each one that does not wait before it takes the next. A container whose start has failed keeps no other down.
 
     :param inspect: returns all inspected containers of the project. :param idents: ids of those that are to start.
+    :param crashed: ids of those that ended by themselves. They do not wait, and none waits for them: a crash loop would never end the wait.
     """
     waiting = {}
     for level in levels(inspect()):
         due = [each for each in level if each['Id'] in idents]
         # Inspect again: containers that were started just now may have to become healthy first.
-        running = [each for each in inspect() if each['State']['Status'] in UP] if any(map(conditions, due)) else []
+        running = [each for each in inspect() if each['State']['Status'] in UP and each['Id'] not in crashed] if any(map(conditions, due)) else []
         for each in due:
             waits = next((waiting[service] for service in conditions(each) if service in waiting), '') or waits_for(each, running)
+            if each['Id'] in crashed:
+                waits = ''
             if waits:
                 waiting[labels_of(each).get(LABEL_SERVICE)] = waits
             yield each, waits

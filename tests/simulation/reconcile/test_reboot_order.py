@@ -6,8 +6,11 @@
 from __future__ import annotations
 
 import pytest
-from simulator.fixtures.exclusive import power_on
+from simulator.fake_guard import exit_process
+from simulator.fixtures.exclusive import cut_off, power_on, reconnect
 from simulator.fixtures.project import fleet_with_project, states
+
+EXCLUSIVE = pytest.mark.parametrize("fleet", ["true"], indirect=True)
 
 
 @pytest.fixture(name="fleet", params=["true", "false"], ids=["exclusive", "plain"])
@@ -63,3 +66,44 @@ def test_a_person_can_stop_the_database_while_the_others_wait(fleet):
     fleet["h1"].engine.start("shop-db-1")
     fleet.run(90)
     assert running(fleet) == {"db", "api", "web"}
+
+
+def crash(fleet, service):
+    engine = fleet["h1"].engine
+    exit_process(engine, engine.inspect(f"shop-{service}-1")["Id"], 1)
+
+
+def test_a_database_that_crashes_while_it_recovers_ends_the_wait(fleet):
+    fleet.run(30)
+    crash(fleet, "db")
+    fleet.run(10)
+    assert running(fleet) >= {"api", "web"}
+
+
+@EXCLUSIVE
+def test_a_service_that_has_crashed_does_not_wait(fleet):
+    fleet.run(100)
+    for service in ("db", "api"):
+        crash(fleet, service)
+        fleet.run(5)
+    assert running(fleet) == {"db", "api", "web"}
+
+
+@EXCLUSIVE
+def test_a_stop_during_an_outage_of_the_ring_counts_for_those_that_wait(fleet):
+    fleet.run(30)
+    cut_off(fleet["h1"], alone=False)
+    fleet.run(6)
+    fleet["h1"].engine.stop("shop-db-1", 1)
+    fleet.run(3)
+    reconnect(fleet["h1"])
+    fleet.run(90)
+    assert running(fleet) == set()
+
+
+@EXCLUSIVE
+def test_the_status_explains_a_long_wait(fleet):
+    fleet["h1"].engine.health_s = 900
+    fleet.run(150)
+    assert [each for each in fleet["h2"].call("fleet.status")["problems"] if "shop-api-1" in each] == [
+        "host h1: shop-api-1 does not run: it waits for container shop-db-1 to become healthy (depends_on)"]
