@@ -9,6 +9,30 @@ import pytest
 
 pytestmark = pytest.mark.extended
 
+# db recovers for 8 s after each start. Each service notes when it is ready.
+PROJECT = """
+x-service: &service
+  image: rflab-web:1
+  volumes: ["log:/data"]
+services:
+  db:
+    <<: *service
+    labels: {ringfleet.managed: "true", ringfleet.exclusive: "%s"}
+    command: sh -c 'sleep 8; echo db >> /data/log; exec web'
+    healthcheck: {test: "wget -qO- 127.0.0.1", interval: 1s, start_period: 1m}
+  api:
+    <<: *service
+    command: sh -c 'echo api >> /data/log; exec web'
+    healthcheck: {test: "wget -qO- 127.0.0.1", interval: 1s, start_period: 1m}
+    depends_on: {db: {condition: service_healthy}}
+  web:
+    <<: *service
+    command: sh -c 'echo web >> /data/log; exec web'
+    depends_on: {api: {condition: service_healthy}}
+volumes:
+  log:
+"""
+
 
 @pytest.mark.parametrize("number, command", [
     (1, "systemctl restart docker"),
@@ -28,3 +52,23 @@ def test_everything_starts_again(fleet, name, number, command):
         assert {(fleet.row(each)["owner"], fleet.row(each)["desired_state"]) for each in names} == {(host.name, "running")}
     finally:
         fleet.remove(*names)
+
+
+@pytest.mark.parametrize("exclusive", ["true", "false"])
+def test_a_project_starts_again_in_its_order(fleet, name, exclusive):
+    host = fleet[1]
+
+    def compose(*arguments):
+        host.sh("docker", "compose", "-p", name, "-f", "-", *arguments, text=PROJECT % exclusive)
+
+    def log():
+        return host.docker("exec", f"{name}-db-1", "cat", "/data/log").split()
+
+    try:
+        compose("up", "-d")
+        fleet.wait_for_adoption(name)
+        host.sh("systemctl", "restart", "docker")
+        fleet.until(lambda: len(log()) >= 6, "all services to run again")
+        assert log() == ["db", "api", "web"] * 2
+    finally:
+        compose("down", "-v")
