@@ -49,7 +49,8 @@ simulate: bootstrap ## run the simulator on all cores (SEEDS=10000 FIRST=1; SEED
 lab: bootstrap ## start the lab (HOSTS=3)
 	@$(PY) -m lab up --hosts $(HOSTS)
 
-demo: bootstrap ## show ringfleet on this machine: a shop with a database moves, and survives the power failure of its host
+demo: ## show ringfleet on this machine: a shop with a database moves, and survives the power failure of its host
+	@PYTHONPATH= $(ROOT)/tests/gates/bootstrap.sh demo
 	@$(PY) -m demo
 
 molecule: bootstrap ## run all Molecule scenarios, from create to destroy

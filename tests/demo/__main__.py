@@ -85,7 +85,7 @@ def main() -> int:
 def _tell() -> None:
     say("Start three hosts, each with its own systemd, sshd and Docker, and a power switch for them")
     engine.ensure()
-    names = hosts.up(3)
+    names = hosts.up(3, mixed=False)
     power.connect(names)
     say("Make them a fleet:")
     listed = str(inventory.write(names))

@@ -5,6 +5,7 @@
 #
 # Prepares a bare Debian: installs missing system packages, creates the virtual environment, links the collection into
 # Ansible's path and unpacks the vendored collections. If nothing is missing, it ends after a tenth of a second.
+# With the argument "demo", it leaves out the packages that only tests need, and builds the image of the hosts meanwhile.
 set -eu
 cd "$(dirname "$0")/../.."
 mkdir -p .cache
@@ -35,10 +36,12 @@ find_python() {
     done
 }
 
+purpose=${1:-tests}
+programs="git:git rsync:rsync mmdebstrap:mmdebstrap ssh-keygen:openssh-client java:openjdk-17-jdk-headless mvn:maven"
+[ "$purpose" = demo ] || programs="$programs chromium-headless-shell:chromium-headless-shell mkfs.xfs:xfsprogs fence_dummy:fence-agents
+    nft:nftables conntrack:conntrack wg:wireguard-tools wireguard-go:wireguard-go"
 missing=""
-for pair in git:git rsync:rsync mmdebstrap:mmdebstrap ssh-keygen:openssh-client java:openjdk-17-jdk-headless mvn:maven \
-    chromium-headless-shell:chromium-headless-shell mkfs.xfs:xfsprogs fence_dummy:fence-agents \
-    nft:nftables conntrack:conntrack wg:wireguard-tools wireguard-go:wireguard-go; do
+for pair in $programs; do
     command -v "${pair%%:*}" > /dev/null || missing="$missing ${pair#*:}"
 done
 python=$(find_python)
@@ -48,6 +51,11 @@ python=$(find_python)
 python=$(find_python)
 [ -n "$python" ] || { say "Python 3.11 or newer was not found. Set PYTHON to its path."; exit 1; }
 "$python" -c 'import ensurepip, venv' 2> /dev/null || apt_install python3-venv
+
+if [ "$purpose" = demo ]; then
+    # The demo waits for the lock of the image, and builds it again if this has failed.
+    PYTHONPATH=tests env --default-signal=INT "$python" -m lab image > /dev/null 9>&- &
+fi
 
 want=$({ "$python" --version; cat tests/requirements.txt tests/constraints.txt; } | sha256sum | cut -c1-16)
 if [ "$(cat .cache/venv/made-from 2> /dev/null)" != "$want" ]; then

@@ -63,22 +63,33 @@ def existing() -> list[str]:
     return sorted((n for n in names if re.fullmatch(rf"{PREFIX}\d+", n)), key=lambda n: int(n[len(PREFIX):]))
 
 
-def up(count: int, web_on: str = "all") -> list[str]:
-    """Start the hosts 1 to ``count`` and return their names. Running hosts stay as they are.
+def up(count: int, web_on: str = "all", mixed: bool = True) -> list[str]:
+    """Start the hosts 1 to ``count`` and return their names. Running hosts stay as they are, unless one has another image: then all are replaced.
 
-    :param web_on: which hosts get the test image: "all", "none", or one name, so that a move has to copy the image."""
+    :param web_on: which hosts get the test image: "all", "none", or one name, so that a move has to copy the image.
+    :param mixed: False gives a new lab Debian 12 on all hosts, which saves building two images."""
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        # The inventory needs the archive. Download it while the image is built.
-        archive = pool.submit(jars.archive)
-        names = _up(count, web_on)
-        archive.result()
+        # Download while the image is built. The inventory needs the archive.
+        downloads = [pool.submit(jars.archive), pool.submit(compose.plugin)]
+        names = _up(count, web_on, mixed or len(set(_images().values())) > 1)
+        for each in downloads:
+            each.result()
     return names
 
 
-def _up(count: int, web_on: str) -> list[str]:
+def _images() -> dict[str, str]:
+    """{host: its image}."""
+    return {host: run("docker", "inspect", "-f", "{{.Config.Image}}", host).strip() for host in existing()}
+
+
+def _up(count: int, web_on: str, mixed: bool) -> list[str]:
     numbers = range(1, count + 1)
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        bases = list(pool.map(_base, numbers))
+        bases = list(pool.map(_base, numbers)) if mixed else [image.ensure()] * count
+    images = _images()
+    if any(images.get(name(number), base) != base for number, base in zip(numbers, bases, strict=True)):
+        # Replacing only some hosts would leave a ring without a quorum.
+        down()
     web_image = web.ensure()
     _network()
     for number, base in zip(numbers, bases, strict=True):
@@ -139,13 +150,11 @@ def _network() -> None:
 
 
 def _start(number: int, base: str) -> None:
-    """Start a host. Creates it if it is missing or was made from another image."""
+    """Start a host. Creates it if it is missing."""
     host = name(number)
     if succeeds("docker", "container", "inspect", host):
-        if run("docker", "inspect", "-f", "{{.Config.Image}}", host).strip() == base:
-            run("docker", "start", host)
-            return
-        run("docker", "rm", "-f", "-v", host)
+        run("docker", "start", host)
+        return
     say(f"starting {host} at {address(number)}")
     run("docker", "run", "-d", "--name", host, "--hostname", host, "--network", NETWORK, "--ip", address(number),
         "--ip6", address6(number), "--sysctl", "net.ipv6.conf.all.forwarding=1",
