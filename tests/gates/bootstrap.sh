@@ -54,7 +54,7 @@ python=$(find_python)
 
 if [ "$purpose" = demo ]; then
     # The demo waits for the lock of the image, and builds it again if this has failed.
-    PYTHONPATH=tests env --default-signal=INT "$python" -m lab image > /dev/null 9>&- &
+    PYTHONPATH=tests env --default-signal=INT "$python" -m lab image 9>&- &
 fi
 
 want=$({ "$python" --version; cat tests/requirements.txt tests/constraints.txt; } | sha256sum | cut -c1-16)
