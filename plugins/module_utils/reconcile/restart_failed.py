@@ -41,7 +41,8 @@ class FailedStarts:
         self._last_run = last_run
         self._jobs = jobs
         self._backoff = Backoff(core.clock.monotonic, _FIRST_S, _LONGEST_S)
-        self._known = set()
+        # By id: since when a container has been stopped, in monotonic seconds.
+        self._known = {}
         # Ids of the containers that only wait for others of their project.
         self._waiting = set()
         self._reasons = Notes()
@@ -56,15 +57,21 @@ class FailedStarts:
         containers = {each.id: (each, workload) for workload in view.managed for each in workload.containers}
         stopped = {ident: found for ident, found in containers.items() if self._should_run(*found)}
         self._backoff.retain(stopped.__contains__)
-        for ident in set(stopped) - self._known:
+        for ident in stopped.keys() - self._known.keys():
             self._backoff.begin(ident)
-        self._known = set(stopped)
+        now = self._core.clock.monotonic()
+        self._known = {ident: self._known.get(ident, now) for ident in stopped}
         self._reasons.retain({container.name for container, _workload in stopped.values()})
         due = {}
         for ident, (_container, workload) in stopped.items():
             if ident in self._waiting or self._backoff.ready(ident):
                 due.setdefault(workload.id, (workload, set()))[1].add(ident)
         for workload, idents in due.values() if self._core.members.registered else ():
+            # Each container has its own pause, so one may be due before those that it depends on.
+            interrupted = {each.id for each in workload.containers if each.id in stopped and self._last_run.ran(each.id)} - idents
+            if any(now - self._known[ident] < _FIRST_S for ident in interrupted):
+                continue
+            idents |= interrupted
             if self._jobs.start('start ' + workload.id, lambda workload=workload, idents=idents: self._start(workload, idents)):
                 for ident in idents:
                     self._backoff.failed(ident)

@@ -8,6 +8,7 @@ from __future__ import annotations
 import pytest
 from simulator.fake_guard import exit_process
 from simulator.fixtures.exclusive import cut_off, power_on, reconnect
+from simulator.engine_socket import start_docker, stop_docker
 from simulator.fixtures.project import fleet_with_project, states
 
 EXCLUSIVE = pytest.mark.parametrize("fleet", ["true"], indirect=True)
@@ -107,3 +108,14 @@ def test_the_status_explains_a_long_wait(fleet):
     fleet.run(150)
     assert [each for each in fleet["h2"].call("fleet.status")["problems"] if "shop-api-1" in each] == [
         "host h1: shop-api-1 does not run: it waits for container shop-db-1 to become healthy (depends_on)"]
+
+
+def test_a_restart_of_docker_during_the_wait_keeps_the_order(fleet):
+    fleet.run(30)
+    stop_docker(fleet["h1"])
+    fleet.run(3)
+    start_docker(fleet["h1"])
+    fleet.run(40)
+    assert running(fleet) == {"db"}
+    fleet.run(60)
+    assert running(fleet) == {"db", "api", "web"}
