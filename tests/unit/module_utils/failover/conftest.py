@@ -60,7 +60,8 @@ class Core:
         self.settings = SimpleNamespace(host='h2', standby_delay_s=120.0, docker_wait_s=300.0)
         self.losses, self.silent, self.suspects, self.targets, self.refused, self.reports, self.versions = {}, {}, [], ['h3', 'h4'], {}, {}, {}
         self.hurried, self.jobs, self.decided, self.sent, self.told = [], [], [], [], []
-        self.members = SimpleNamespace(hosts=lambda: self.store.scan(HostRow), refresh=lambda: self.store.scan(HostRow), maintenance_left_s=lambda _row: 0)
+        self.members = SimpleNamespace(hosts=lambda: self.store.scan(HostRow), refresh=lambda: self.store.scan(HostRow), maintenance_left_s=lambda _row: 0,
+                                       of=lambda host: self.store.read(HostRow, host))
         self.detector = SimpleNamespace(losses=lambda: self.losses, judgement=self._judgement, suspects=lambda: self.suspects, backups=dict,
                                         silent_s=lambda _host: 0.0, may_claim=lambda _row: True, awaited_s=lambda _host: self.clock.boottime())
         self.heartbeats = SimpleNamespace(heartbeat_of=lambda host: SimpleNamespace(version=self.versions.get(host, '9.0.0')))
