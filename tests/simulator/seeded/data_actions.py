@@ -96,8 +96,8 @@ class DataUsers(Users):
         self._delete(host, f"/var/lib/docker/volumes/{volume}", volume)
 
     def _delete(self, host, folder, volume):
-        """A placeholder has no data, so its removal excuses no loss."""
-        if host.host_files.children(folder):
+        """A placeholder has no data, so its removal excuses no loss. That of a volume does, even while its disk is not mounted."""
+        if host.host_files.children(folder) or host.host_files.children("/unmounted" + folder):
             self._fleet.safety.deleted.add((host.name, volume))
         self._fleet.safety.forget_rows(host, folder)
         host.host_files.delete(folder)
