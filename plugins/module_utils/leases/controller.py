@@ -190,7 +190,7 @@ class LeaseController:
             elif self._is_due(workload, each, row):
                 due[each.id] = each.name
         if due:
-            self._starts.start(workload, due, {ident for ident in due if ident in self._ended and not self._interrupted(ident)})
+            self._starts.start(workload, due, set(filter(self._ended_by_itself, due)))
 
     def dependents(self):
         """Names of the containers that wait for others of their project."""
@@ -198,15 +198,18 @@ class LeaseController:
 
     def _is_due(self, workload, container, row):
         """Whether to restart a container now. Records the end of one that stays stopped."""
-        now, ended = self._clock.boottime(), self._ended.get(container.id)
-        # If no watcher saw the end, the container counts as interrupted, for example by a reboot.
-        if ended is not None and not self._interrupted(container.id):
-            if self._stays_stopped(container, len(workload.containers) > 1):
-                if now - ended >= _ENDED_S:
-                    self._record_end(workload, row, container)
-                return False
+        now = self._clock.boottime()
+        if not self._ended_by_itself(container.id):
+            return True
+        if not self._stays_stopped(container, len(workload.containers) > 1):
             return self._backoff.ready(container.id)
-        return True
+        if now - self._ended[container.id] >= _ENDED_S:
+            self._record_end(workload, row, container)
+        return False
+
+    def _ended_by_itself(self, ident):
+        # If no watcher saw the end, the container counts as interrupted, for example by a reboot.
+        return ident in self._ended and not self._interrupted(ident)
 
     def _interrupted(self, ident):
         """Whether the guard ended the last run of a container."""

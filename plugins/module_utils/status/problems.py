@@ -90,10 +90,15 @@ def _failover_problems(fleet):
     return found
 
 
+def _wanted_on(owners, workloads):
+    """Names of the workloads that should run on these hosts."""
+    return [each['name'] for each in workloads['workloads'] if each['owner'] in owners and each['desired_state'] == 'running']
+
+
 def _waiting_for_maintenance(hosts, workloads):
     """Texts about applications that may be down with a host in maintenance."""
     for host in (each['host'] for each in hosts['hosts'] if each['liveness']['status'] == 'in maintenance' and each['heartbeat']['silent']):
-        names = [each['name'] for each in workloads['workloads'] if each['owner'] == host and each['desired_state'] == 'running']
+        names = _wanted_on([host], workloads)
         if names:
             yield '%s is in maintenance and does not report. No failover until that ends: %s. If it is off and will not return, run "ringfleet back %s".' % (
                 host, texts.listed(names), host)
@@ -110,7 +115,7 @@ def _headline(hosts, workloads, fleet, problems):
     if waiting:
         found.append('Still down: %s (%s).' % (texts.listed([each['name'] for each in waiting]), waiting[0]['reason']))
     if down and not pending:
-        left = [each['name'] for each in workloads['workloads'] if each['owner'] in down and each['desired_state'] == 'running']
+        left = _wanted_on(down, workloads)
         troubled = [each['name'] for each in workloads['workloads'] if each['state'] in TROUBLED]
         found.append('Soon starting on other hosts: %s.' % texts.listed(left) if left else 'Other hosts run its applications. These have a problem: %s.'
                      % texts.listed(troubled) if troubled else 'All applications run on the other hosts.')
