@@ -3,5 +3,6 @@ bugfixes:
   - Moves - an application whose data was gone or replaced, for example because its disk was not mounted, could move and start empty on the target.
     The move is now refused.
   - Data - a missing folder was forgotten if the application had other data too, so the application could start with an empty one.
+  - Data - after a reboot, an application could start in an empty local folder because its network storage was not mounted yet. It now waits.
   - Data - a clock that was wrong for a moment could end the week for which a host keeps the data that a move left behind.
   - Failover - the coordinator of an earlier failover could act for a living host that hands an application over, and start it elsewhere too early.

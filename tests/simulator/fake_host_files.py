@@ -41,6 +41,8 @@ class FakeHostFiles:
         self._watched, self._written = {}, set()
         # Processes that have started before a disk was mounted over their folders.
         self.covered = set()
+        # {path: the network storage that is mounted there}, and paths that are mounted on first use
+        self.storage, self.automounts = {}, set()
 
     def write(self, path, text):
         """A container writes a file if it can, otherwise a user does."""
@@ -100,10 +102,14 @@ class FakeHostFiles:
     def real(path):
         return path
 
-    @staticmethod
-    def network_storage(_path):
-        """All files are on the host itself."""
-        return ''
+    def network_storage(self, path):
+        return self.storage.get(path, '')
+
+    def is_automount(self, path):
+        return path in self.automounts
+
+    def has_local_folder(self, pid, _mounted_at):
+        return pid in self.covered
 
     @staticmethod
     def is_in_memory(path):

@@ -14,6 +14,7 @@ _MOUNT_ID = re.compile(r'^mnt_id:\s*(\d+)$', re.MULTILINE)
 _SHARED = ('beegfs', 'ceph', 'fuse.ceph-fuse', 'fuse.s3fs', 'gfs2', 'ocfs2')
 # Their source may have any text, and mergerfs separates its folders by colons.
 _LOCAL = ('fuse.bindfs', 'fuse.mergerfs', 'fuse.unionfs', 'overlay', 'tmpfs', 'zfs')
+AUTOMOUNT = 'autofs'
 
 
 @dataclass(frozen=True)
@@ -62,6 +63,11 @@ def network_storage(path: str) -> str:
     """
     mount = _mount_at(path)
     return '%s, %s' % (mount.kind, mount.source) if mount.is_network_storage else ''
+
+
+def is_automount(path: str) -> bool:
+    """Whether a path is not mounted yet, and the kernel mounts it on first use."""
+    return _mount_at(path).kind == AUTOMOUNT
 
 
 def is_in_memory(path: str) -> bool:

@@ -51,7 +51,7 @@ class StartAlone:
                 'There is no workload %s on %s' % (name, core.host),
                 'Deploy it here. "docker ps --all" shows what there is.',
             )
-        gone = core.workloads.data.places.damaged(name, found.id)
+        gone = core.workloads.data.missing(name, found.id)
         if gone:
             raise MoveRefused(
                 'Workload %s would start without its data: %s' % (name, '; '.join(gone)),

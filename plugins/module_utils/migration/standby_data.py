@@ -203,7 +203,12 @@ def replaced(store, workloads, name, instance, containers):
     :param instance: its id. :param containers: its inspected containers.
     """
     data = workloads.data
-    if not (data.sort(containers).data or data.places.paths_of(name) or data.restores.found(name)):
+    mounts = data.sort(containers)
+    data.storage.record(name, instance, mounts.of_the_host)
+    if mounts.bypassed:
+        return ('it uses a local folder instead of the network storage at %s. Mount the storage, and restart it. '
+                'If the local folder is right: ringfleet accept-data %s' % (', '.join(mounts.bypassed), name))
+    if not (mounts.data or data.places.paths_of(name) or data.restores.found(name)):
         return ''
     row = store.read(WorkloadRow, name)
     is_moved = row is not None and row.instance == instance and bool(row.moved_for)

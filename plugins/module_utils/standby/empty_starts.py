@@ -46,6 +46,7 @@ class EmptyStarts:
                                      'data in %s', workload.name, ', '.join(paths))
                     core.last_run.interrupt(up)
                     core.workloads.stop(workload.id)
+                    core.inspector.forget(workload.id)
             except NoSuchContainer:
                 core.log.info('workload %s was removed during its check', workload.name)
             self._unchecked -= up
@@ -54,6 +55,10 @@ class EmptyStarts:
     def _wrong_folders(self, workload: Any) -> list[str]:
         """The paths at which a workload uses an empty folder instead of its data."""
         core, data = self._core, self._core.workloads.data
+        if data.storage.paths_of(workload.id):
+            bypassed = data.sort(core.workloads.inspect(workload.id)).bypassed
+            if bypassed:
+                return list(bypassed)
         if not data.places.lineage_of(workload.name, workload.id):
             return []
         replaced = [each for each in data.places.replaced(workload.name)

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import contextlib
 import posixpath
-import re
 import threading
 
 from ..engine.layer import NEVER, ns_of
@@ -21,7 +20,8 @@ from .tracking.contents import Contents
 from .data import LOG, VOLUME
 from .file_versions import is_below
 from .host_files import FILE, FOLDER, MISSING
-from .mounts import WIDE, sort_mounts
+from .mounts import WIDE, real_path, sort_mounts
+from .tracking.network_storage import NetworkStorage
 from .tracking.places import Places
 from .tracking.written import Written
 
@@ -32,13 +32,12 @@ _REMEMBERED = 1000
 _LEFT = 'left'
 # Name of the record of large project folders: {path: {move: the one that brings it here, at_ns: when its content was last that of another host}}.
 _PROJECTS = 'projects'
-_VOLUME = re.compile('/volumes/([^/]+)/_data')
 
 
 class LocalData:
     """The data on one host. ``aside``: data that workloads left behind, workloads.aside.Aside. ``places``: where the data of workloads is,
     workloads.tracking.places.Places. ``written``: where containers write, workloads.tracking.written.Written.
-    ``contents``: workloads.tracking.contents.Contents.
+    ``contents``: workloads.tracking.contents.Contents. ``storage``: workloads.tracking.network_storage.NetworkStorage.
     ``placeholders``: what stands in the place of data that has left, old_data.placeholders.Placeholders. ``ancestry``: old_data.ancestry.Ancestry.
     ``restores``: old_data.restores.Restores.
 
@@ -52,6 +51,7 @@ class LocalData:
         self._host = host
         self.aside = Aside(host_files, clock, lock)
         self.places = Places(host_files)
+        self.storage = NetworkStorage(host_files)
         self.written = Written(host_files, clock)
         self.contents = Contents(host_files)
         self.placeholders = Placeholders(engine, host_files)
@@ -67,7 +67,7 @@ class LocalData:
 
     def sort(self, containers):
         """The workloads.mounts.Mounts of inspected containers."""
-        return sort_mounts(containers, self._files, self._engine.volume, self.written.is_data)
+        return sort_mounts(containers, self._files, self._engine.volume, self.written.is_data, self.storage.paths_in(containers))
 
     def blocking_reasons(self, data, containers, others):
         """Why Data cannot be copied to another host: a volume that is more than a folder of Docker, or containers that stay and use it too.
@@ -172,6 +172,7 @@ class LocalData:
 
     def accept(self, name, instance, containers, copied):
         """Take the present data of a workload of this host as the right one. :param containers: () if it has none. :param copied: as for Places.settle."""
+        self.storage.forget(name)
         data = self.sort(containers).data
         self.places.record(name, instance, self._places_of(data, containers), copied or instance)
         self.contents.accept(name)
@@ -205,9 +206,13 @@ class LocalData:
         found = self._engine.volume(volume)
         return found['Driver'] == 'local' and not found['DriverOpts']
 
+    def missing(self, name, instance):
+        """Texts about the data and the network storage that the containers of a workload would not get at their start."""
+        return self.places.damaged(name, instance) + self.storage.unmounted(self.storage.paths_of(instance))
+
     def refusal(self, name, instance):
         """Why the containers of a workload must not start by themselves, or ''. Docker would create an empty folder in place of a missing one."""
-        found = '; '.join(self.places.damaged(name, instance))
+        found = '; '.join(self.missing(name, instance))
         return found and '%s. Bring the data back. If what is there is right: ringfleet accept-data %s' % (found, name)
 
     def check_places(self, name, instance):
@@ -303,15 +308,7 @@ class LocalData:
         return any(overlap(path, self._real(each)) for each in summary.mounts if each not in WIDE)
 
     def _real(self, path):
-        """A path without symbolic links. A volume may be a mount of another folder."""
-        name = _VOLUME.search(path)
-        if name is not None:
-            try:
-                device = self._engine.volume(name.group(1))['DriverOpts'].get('device', '')
-            except NoSuchVolume:
-                device = ''
-            path = device if device.startswith('/') else path
-        return self._files.real(path)
+        return real_path(path, self._files, self._engine.volume)
 
 
 def overlap(path, other):

@@ -9,6 +9,7 @@ import re
 from dataclasses import dataclass, field
 
 from ..engine.create_request import labels_of, name_of
+from ..errors import NoSuchVolume
 from ..notation import ALL, replica_count, word
 from ..names import LABEL_DOCKER, LABEL_REPLICAS, LABEL_VOLUMES
 from .data import VOLUME, Data
@@ -26,6 +27,7 @@ _ENGINE_SOCKET = 'docker.sock'
 _COMPOSE = 'com.docker.compose.project.'
 # Docker names anonymous volumes so.
 ANONYMOUS = re.compile('[0-9a-f]{64}')
+_VOLUME_FOLDER = re.compile('/volumes/([^/]+)/_data')
 EMPTY = 'empty'
 # A reverse proxy works with the engine of any host. Other programs, such as Ofelia, act on containers of their host also with a read-only socket.
 _ANY = 'any'
@@ -39,7 +41,8 @@ _NETWORK = ('nfs', 'nfs4', 'cifs')
 class Mounts:
     """``files``: paths of the configuration. ``data``: the Data. ``of_the_host``: {path that the new host must have: network storage that is mounted there,
     or ''}. ``shared``: network storage to which the workload writes, for people. ``reasons``: why the workload cannot leave its host.
-    ``project``: Data for what the project's folder holds if that is too large for configuration.
+    ``project``: Data for what the project's folder holds if that is too large for configuration. ``bypassed``: paths of network storage at which a
+    running container has a local folder.
     """
     files: tuple = ()
     data: tuple = ()
@@ -47,20 +50,25 @@ class Mounts:
     shared: tuple = ()
     reasons: tuple = ()
     project: tuple = ()
+    bypassed: tuple = ()
 
 
-def sort_mounts(containers, host_files, volume, may_be_data):
+def sort_mounts(containers, host_files, volume, may_be_data, recorded):
     """The Mounts of a workload.
 
     :param containers: its inspected containers. :param host_files: workloads.host_files.HostFiles. :param volume: as engine.interface.Engine.volume.
-    :param may_be_data: as workloads.tracking.written.Written.is_data.
+    :param may_be_data: as workloads.tracking.written.Written.is_data. :param recorded: {path: network storage that belongs there}.
     """
-    files, of_the_host, shared, data, reasons = set(), {}, set(), {}, []
+    files, of_the_host, shared, data, reasons, bypassed = set(), {}, set(), {}, [], set()
     is_agent = any(replica_count(labels_of(each).get(LABEL_REPLICAS, '')) == ALL for each in containers)
     for each in containers:
         for mount in each.get('Mounts') or ():
             mount, storage = _resolved(mount, volume, host_files)
             path = mount.get('Source') or ''
+            storage = storage or recorded.get(path)
+            if storage and _is_bypassed(each, mount, host_files):
+                bypassed.add(path)
+                reasons.append('it uses a local folder instead of %s (%s): mount the storage, and restart it' % (path, storage))
             if storage:
                 # Docker mounts a volume on network storage by itself on each host.
                 of_the_host.update({path: storage} if mount['Type'] == 'bind' else {})
@@ -85,7 +93,13 @@ def sort_mounts(containers, host_files, volume, may_be_data):
     files = {found for path in files | set(small) for found in without(path, folders, host_files)}
     found = [each for each in data.values() if each is not None and not (each.kind != VOLUME and is_below(each.path, folders - {each.path}))]
     return Mounts(tuple(sorted(files)), tuple(sorted(found, key=str)), of_the_host, tuple(sorted(shared)),
-                  tuple(dict.fromkeys(reasons)), tuple(Data(host_files.kind(each), each, read_only=True) for each in project))
+                  tuple(dict.fromkeys(reasons)), tuple(Data(host_files.kind(each), each, read_only=True) for each in project), tuple(sorted(bypassed)))
+
+
+def _is_bypassed(container, mount, host_files):
+    """Whether a container has started while the network storage of a mount was missing."""
+    pid = container.get('State', {}).get('Pid')
+    return mount['Type'] == 'bind' and bool(pid) and host_files.has_local_folder(pid, mount['Destination'])
 
 
 def _belongs_to_host(mount, is_agent, host_files):
@@ -106,6 +120,18 @@ def _resolved(mount, volume, host_files):
     if kind == 'none' and 'bind' in options.get('o', ''):
         mount = dict(mount, Type='bind', Source=device)
     return mount, host_files.network_storage(mount['Source']) if mount.get('Type') == 'bind' else ''
+
+
+def real_path(path, host_files, volume):
+    """A path without symbolic links. A volume may be a mount of another folder. Arguments as for ``sort_mounts``."""
+    name = _VOLUME_FOLDER.search(path)
+    if name is not None:
+        try:
+            device = volume(name.group(1))['DriverOpts'].get('device', '')
+        except NoSuchVolume:
+            device = ''
+        path = device if device.startswith('/') else path
+    return host_files.real(path)
 
 
 def is_wide(path):

@@ -141,6 +141,11 @@ class ArrivingData:
 
     def check_places(self, plan: MovePlan, action: Action, copy: Copy) -> None:
         """:raises EngineError: an Action would use data that is gone, replaced or changed."""
+        storage = self._parts.workloads.data.storage
+        if action.name == START or action.name == COMMIT and not copy.ran:
+            unmounted = storage.unmounted(storage.paths_of(copy.id))
+            if unmounted:
+                raise EngineError('%s on %s' % ('; '.join(unmounted), self._parts.host))
         if action.name not in (COMMIT, START) or not plan.data or copy.ran:
             return
         found = self._parts.workloads.data.places.damaged(plan.name, copy.id)

@@ -41,7 +41,7 @@ def host_with(sizes):
 
 def sort(files, *containers, options=None, is_written=False):
     """:param options: those of the driver of the volume db."""
-    return sort_mounts(containers, files, {'db': {'DriverOpts': options or {}}}.__getitem__, lambda *_mount: is_written)
+    return sort_mounts(containers, files, {'db': {'DriverOpts': options or {}}}.__getitem__, lambda *_mount: is_written, {})
 
 
 @pytest.mark.parametrize('size, writable, is_written, data', [
