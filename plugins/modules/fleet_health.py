@@ -22,7 +22,7 @@ options:
     type: str
     default: ''
   replicas:
-    description: Also wait for so many healthy replicas of these applications, or for all that an application has if those are fewer.
+    description: Also wait for so many healthy replicas of these applications, or for all that an application should have if those are fewer.
     type: list
     elements: dict
     default: []
@@ -91,7 +91,9 @@ def missing_replicas(client, wanted):
     """Texts about the applications with too few healthy replicas. :param wanted: the option ``replicas``."""
     for each in wanted:
         found = client.call('replicas.info', name=each['name'])
-        if found['healthy'] < min(each['healthy'], len(found['replicas'])):
+        # After a drain, the replica of the returning host may not be placed yet.
+        most = int(found['wanted']) if found['replicas'] and found['wanted'] != 'all' else len(found['replicas'])
+        if found['healthy'] < min(each['healthy'], most):
             yield '%(name)s: %(message)s' % found
 
 

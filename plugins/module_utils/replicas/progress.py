@@ -59,8 +59,10 @@ def describe(name: str, found: ReplicaSet, hosts: Hosts) -> dict[str, Any]:
     failed = failure(name, found) if is_calm else ''
     is_done = found.wanted != 1 and updated == len(replicas) and not any(
         each['leaves'] for each in replicas)
-    texts = ['%d of %d replicas are healthy' % (
-        healthy, len(replicas) if found.wanted == ALL else found.wanted)]
+    wanted = len(replicas) if found.wanted == ALL else found.wanted
+    texts = ['%d of %d replicas are healthy' % (min(healthy, wanted), wanted)]
+    if len(replicas) > wanted:
+        texts.append('to be removed: %d' % (len(replicas) - wanted))
     if updated < len(replicas):
         texts.append('updated: %d of %d' % (updated, len(replicas)))
     if found.is_stopped:
