@@ -45,6 +45,9 @@ class StartAlone:
                 'The ring answers, so the fleet starts %s by itself' % name,
                 '"ringfleet why %s" shows what it waits for.' % name,
             )
+        if not core.settings.docker_url:
+            raise UnknownWorkload('Host %s is a witness, which runs no applications' % core.host,
+                                  'Run this on the host that has %s.' % name)
         found = next((each for each in core.workloads.list() if each.name == name), None)
         if found is None:
             raise UnknownWorkload(

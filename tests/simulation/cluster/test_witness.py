@@ -13,7 +13,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.watcher.witness imp
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import RingfleetError
 from simulator.fake_images import image_of
 from simulator.fixtures import standby
-from simulator.fixtures.exclusive import power_off, power_on
+from simulator.fixtures.exclusive import cut_off, power_off, power_on
 from simulator.fleet import Fleet
 
 
@@ -169,3 +169,9 @@ def test_a_copy_on_a_witness_is_not_usable() -> None:
     assert "are down or witnesses: h3" in fleet["h2"].call("fleet.status")["headline"]
     with pytest.raises(RingfleetError, match="Only a witness has a copy"):
         fleet["h2"].call("standby.use", name="db")
+
+
+def test_a_start_without_the_ring_is_not_advised_on_the_witness(fleet: Fleet) -> None:
+    cut_off(fleet["h3"])
+    with pytest.raises(RingfleetError, match="h3 is a witness"):
+        fleet["h3"].call("workload.start_alone", name="web")
