@@ -308,7 +308,7 @@ class LocalData:
         return any(overlap(path, self._real(each)) for each in summary.mounts if each not in WIDE)
 
     def _real(self, path):
-        return real_path(path, self._files, self._engine.volume)
+        return real_path(path, self._files, self._engine)
 
 
 def overlap(path, other):

@@ -122,12 +122,12 @@ def _resolved(mount, volume, host_files):
     return mount, host_files.network_storage(mount['Source']) if mount.get('Type') == 'bind' else ''
 
 
-def real_path(path, host_files, volume):
-    """A path without symbolic links. A volume may be a mount of another folder. Arguments as for ``sort_mounts``."""
+def real_path(path, host_files, engine):
+    """A path without symbolic links. A volume may be a mount of another folder."""
     name = _VOLUME_FOLDER.search(path)
     if name is not None:
         try:
-            device = volume(name.group(1))['DriverOpts'].get('device', '')
+            device = engine.volume(name.group(1))['DriverOpts'].get('device', '')
         except NoSuchVolume:
             device = ''
         path = device if device.startswith('/') else path
