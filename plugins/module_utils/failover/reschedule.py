@@ -105,7 +105,8 @@ class Rescheduler:
             return StandbyCopies()
         if self._copies is None:
             self._copies = all_copies(self._core.store)
-        return self._copies.get(row.name, StandbyCopies()).aged(self._core.detector.silent_s(row.owner))
+        unreported_s = max(self._core.detector.silent_s(row.owner), self._core.failsafe_time.of(self._core.members.of(row.owner)))
+        return self._copies.get(row.name, StandbyCopies()).aged(unreported_s)
 
     def standing(self, row):
         """The Wait of a workload after its last try, or None when it is time for the next one."""

@@ -48,9 +48,10 @@ class Failsafe:
 
     :param lease: leases.lease.Lease. :param watch: leases.expiry_watch.ExpiryWatch.
     :param routes: detector.probes.Routes, for the notices of the others. :param post: as guard.orders.Post. :param jobs: as lib.workers.Workers.
+    :param count: as leases.failsafe_time.FailsafeTime.add.
     """
 
-    def __init__(self, settings, clock, key, membership, lease, watch, routes, post, jobs):
+    def __init__(self, settings, clock, key, membership, lease, watch, routes, post, jobs, count):
         self._settings = settings
         self._clock = clock
         self._key = key
@@ -60,6 +61,7 @@ class Failsafe:
         self._routes = routes
         self._post = post
         self._jobs = jobs
+        self._count = count
         # By host: boot id and turn of the last claim that got a promise, and the monotonic second of the promise.
         self._promised = {}
         self._published = {}
@@ -121,8 +123,10 @@ class Failsafe:
         """Count the lease of a host as renewed if its notice has a new claim."""
         answers = self._routes.answers_of(row.host)
         claim = verified(self._key, row.host, answers.notice)
-        boot_id, turn, _at = self._promised.get(row.host, ('', 0, 0.0))
+        boot_id, turn, at = self._promised.get(row.host, ('', 0, now))
         # Without its watcher, a guard keeps publishing the last claim. It must not count again.
         fresh = 'turn' in claim and (answers.boot_id != boot_id or claim['turn'] > turn)
         if fresh and self._watch.renewed(row, claim['renewals']):
             self._promised[row.host] = (answers.boot_id, claim['turn'], now)
+            # After a longer gap the last promise had run out.
+            self._count(row.host, claim['renewals'], now - at if now - at < row.lease_ttl_s else 0.0)

@@ -11,6 +11,7 @@ from ..observability.prometheus import Gauge
 from .controller import LeaseController
 from .expiry_watch import ExpiryWatch
 from .failsafe import Failsafe
+from .failsafe_time import FailsafeTime
 from .fencing import Fencing
 from .giving_away import GivingAway
 from .lease import Lease
@@ -24,7 +25,7 @@ _POLL_S = 0.25
 
 
 def install(core):
-    """Adds ``lease``, ``lease_watch``, ``start_gate``, ``leases``, ``without_docker`` and ``giving_away``."""
+    """Adds ``lease``, ``lease_watch``, ``start_gate``, ``leases``, ``failsafe_time``, ``without_docker`` and ``giving_away``."""
     fencing = Fencing(core.post, core.me.boot_id, core.clock)
 
     def few():
@@ -42,7 +43,9 @@ def install(core):
     core.leases = LeaseController(core, fencing, core.pool('exclusive', 8))
     core.without_docker = WithoutDocker(core, fencing)
     core.giving_away = GivingAway(core, core.without_docker)
-    failsafe = Failsafe(core.settings, core.clock, core.key, core.members, core.lease, core.lease_watch, core.routes, core.post, core.pool('failsafe', 4))
+    jobs = core.pool('failsafe', 4)
+    core.failsafe_time = FailsafeTime(core.records, jobs, core.log)
+    failsafe = Failsafe(core.settings, core.clock, core.key, core.members, core.lease, core.lease_watch, core.routes, core.post, jobs, core.failsafe_time.add)
 
     def renew():
         core.lease.run()

@@ -64,6 +64,7 @@ class Core:
                                        of=lambda host: self.store.read(HostRow, host))
         self.detector = SimpleNamespace(losses=lambda: self.losses, judgement=self._judgement, suspects=lambda: self.suspects, backups=dict,
                                         silent_s=lambda _host: 0.0, may_claim=lambda _row: True, awaited_s=lambda _host: self.clock.boottime())
+        self.failsafe_time = SimpleNamespace(of=lambda _row: 0.0)
         self.heartbeats = SimpleNamespace(heartbeat_of=lambda host: SimpleNamespace(version=self.versions.get(host, '9.0.0')))
         self.scheduler = SimpleNamespace(weights=Weights, moving=lambda *_args: 'moving', views=self._views, reports=lambda _host: self.reports)
         self.refusals = SimpleNamespace(all=lambda: SimpleNamespace(against=lambda _name, _backups: dict(self.refused)))

@@ -28,7 +28,7 @@ class Member:
         self.watch = ExpiryWatch(host)
         self.watch.run()
         routes = SimpleNamespace(ask=lambda row: self.asked.append(row.host), answers_of=self.answers.__getitem__)
-        self.failsafe = Failsafe(host.settings, host.clock, KEY, host.members, host.lease, self.watch, routes, host.files, InlineJobs())
+        self.failsafe = Failsafe(host.settings, host.clock, KEY, host.members, host.lease, self.watch, routes, host.files, InlineJobs(), lambda *_time: None)
 
     def hear(self, name, boot_id='boot', **content):
         self.answers[name] = Answers(boot_id=boot_id, notice=signed(KEY, name, content))
