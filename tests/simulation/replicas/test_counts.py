@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from ansible_collections.ringfleet.core.plugins.modules.fleet_health import missing_replicas
-from simulator.fixtures.replicas import fleet_with_replicas, scale
+from simulator.fixtures.replicas import fleet_with_replicas, settle
 
 
 def test_the_progress_names_surplus_replicas():
@@ -21,5 +21,6 @@ def test_a_reboot_waits_for_a_replica_that_is_not_placed_yet():
     fleet.run_until(lambda: len(fleet["h1"].call("replicas.info", name="shop")["replicas"]) == 2)
     assert "2 of 3 replicas" in "".join(missing_replicas(fleet["h1"], before))
     for number in (2, 1):
-        scale(fleet, number)
+        fleet["h1"].call("replicas.scale", name="shop", replicas=str(number))
+        settle(fleet)
         assert list(missing_replicas(fleet["h1"], before)) == []
