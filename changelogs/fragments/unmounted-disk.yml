@@ -4,5 +4,8 @@ bugfixes:
     The move is now refused.
   - Data - a missing folder was forgotten if the application had other data too, so the application could start with an empty one.
   - Data - after a reboot, an application could start in an empty local folder because its network storage was not mounted yet. It now waits.
+  - Network storage - a move or failover could write old files over network storage in a project folder, and damage a database there.
+  - Network storage - a symbolic link to it counted as a local folder, which a move could rename. Such a path gets no standby copies any more.
+  - Network storage - an application stays on its host if the storage is mounted inside one of its bind mounts. A move copied the whole storage.
   - Data - a clock that was wrong for a moment could end the week for which a host keeps the data that a move left behind.
   - Failover - the coordinator of an earlier failover could act for a living host that hands an application over, and start it elsewhere too early.

@@ -103,7 +103,10 @@ class FakeHostFiles:
         return path
 
     def network_storage(self, path):
-        return self.storage.get(path, '')
+        return next((each for point, each in self.storage.items() if is_below(path, (point,))), '')
+
+    def storage_below(self, path):
+        return sorted(each for each in self.storage if each.startswith(path + '/'))
 
     def is_automount(self, path):
         return path in self.automounts

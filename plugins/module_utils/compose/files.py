@@ -185,11 +185,14 @@ class ProjectFiles:
     def _mounted_data(self, ident: str) -> Iterable[str]:
         workloads = self._core.workloads
         try:
-            mounts = workloads.mounts(workloads.inspect(ident))
+            containers = workloads.inspect(ident)
+            mounts = workloads.mounts(containers)
         except NoSuchContainer:
             # A person removed it just now.
             return ()
-        return [each.path for each in mounts.data if each.kind != VOLUME and not each.read_only]
+        local = [each.path for each in mounts.data if each.kind != VOLUME and not each.read_only]
+        return local + [mount['Source'] for each in containers for mount in each.get('Mounts') or ()
+                        if mount.get('RW') and mounts.of_the_host.get(mount.get('Source'))]
 
 
 def _refusal(name: str, host: str, paths: tuple[str, ...]) -> FilesError:

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 from dataclasses import dataclass
 
@@ -15,6 +16,8 @@ _SHARED = ('beegfs', 'ceph', 'fuse.ceph-fuse', 'fuse.s3fs', 'gfs2', 'ocfs2')
 # Their source may have any text, and mergerfs separates its folders by colons.
 _LOCAL = ('fuse.bindfs', 'fuse.mergerfs', 'fuse.unionfs', 'overlay', 'tmpfs', 'zfs')
 AUTOMOUNT = 'autofs'
+# As in the kernel.
+_MOST_LINKS = 40
 
 
 @dataclass(frozen=True)
@@ -59,10 +62,18 @@ def network_storage(path: str) -> str:
     """Type and source of the network storage that has a path, such as ``nfs4, nas:/films``; ''
     if the path is local.
 
-    Does not look at the path itself, because that blocks while the storage is out of reach.
+    Follows symbolic links, but not on the storage: that blocks while it is out of reach.
     """
     mount = _mount_at(path)
     return '%s, %s' % (mount.kind, mount.source) if mount.is_network_storage else ''
+
+
+def storage_below(path: str) -> list[str]:
+    """The paths inside a folder at which network storage is mounted."""
+    table = mounts()
+    real = _followed(path, table).rstrip('/')
+    return sorted({path.rstrip('/') + each.point[len(real):] for each in table
+                   if each.is_network_storage and each.point.startswith(real + '/')})
 
 
 def is_automount(path: str) -> bool:
@@ -76,8 +87,37 @@ def is_in_memory(path: str) -> bool:
 
 
 def _mount_at(path: str) -> Mount:
+    table = mounts()
+    return _nearest(_followed(path, table), table)
+
+
+def _followed(path: str, table: list[Mount]) -> str:
+    """Like os.path.realpath, but without touching network storage and automounts."""
+    done, left, links = '/', path.split('/'), 0
+    while left:
+        step = os.path.normpath(os.path.join(done, left.pop(0)))
+        mount = _nearest(step, table)
+        may_block = mount.is_network_storage or mount.kind == AUTOMOUNT
+        target = '' if may_block or links >= _MOST_LINKS else _link_at(step)
+        if target:
+            done = '/' if target.startswith('/') else done
+            left, links = target.split('/') + left, links + 1
+        else:
+            done = step
+    return done
+
+
+def _link_at(path: str) -> str:
+    try:
+        return os.readlink(path)
+    except OSError:
+        # It is no link, or does not exist.
+        return ''
+
+
+def _nearest(path: str, table: list[Mount]) -> Mount:
     best = Mount(0, '', '', '')
-    for each in mounts():
+    for each in table:
         is_above = (path + '/').startswith(each.point.rstrip('/') + '/')
         if is_above and len(each.point) >= len(best.point):
             best = each

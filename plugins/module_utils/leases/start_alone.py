@@ -54,7 +54,8 @@ class StartAlone:
                 'There is no workload %s on %s' % (name, core.host),
                 'Deploy it here. "docker ps --all" shows what there is.',
             )
-        gone = core.workloads.data.missing(name, found.id)
+        data = core.workloads.data
+        gone = data.places.damaged(name, found.id) + data.storage.unmounted(name)
         if gone:
             raise MoveRefused(
                 'Workload %s would start without its data: %s' % (name, '; '.join(gone)),

@@ -91,7 +91,7 @@ class DataCopier:
         :raises EngineError: the copy failed, or the data is not in its place.
         """
         # An unmounted disk looks like data without any change, and the target would start with that.
-        self._parts.workloads.data.check_places(plan.name, plan.instance)
+        self._parts.workloads.data.check_places(plan.name, plan.instance, to_move=True)
         parts, done, began = self._parts, 0, self._parts.clock.monotonic()
         target, containers = parts.host_row(plan.target), parts.workloads.inspect(plan.instance)
         sent, noted = 0, began
@@ -115,5 +115,5 @@ class DataCopier:
 
             sent += parts.transfer.copy(target, plan.id, number, path, since_ns, progress, is_last=is_last and same_clock)
             done += latest
-        self._parts.workloads.data.check_places(plan.name, plan.instance)
+        self._parts.workloads.data.check_places(plan.name, plan.instance, to_move=True)
         return sent

@@ -204,7 +204,7 @@ def replaced(store, workloads, name, instance, containers):
     """
     data = workloads.data
     mounts = data.sort(containers)
-    data.storage.record(name, instance, mounts.of_the_host)
+    data.storage.record(name, [each['Id'] for each in containers], mounts.of_the_host)
     if mounts.bypassed:
         return ('it uses a local folder instead of the network storage at %s. Mount the storage, and restart it. '
                 'If the local folder is right: ringfleet accept-data %s' % (', '.join(mounts.bypassed), name))
@@ -222,7 +222,7 @@ def refusal(parts, name, instance, containers=()):
     :param containers: its inspected containers.
     """
     data = parts.workloads.data
-    damaged = data.refusal(name, instance)
+    damaged = data.refusal(name, instance, to_move=True)
     if damaged:
         return damaged
     # A running workload was checked when it started.

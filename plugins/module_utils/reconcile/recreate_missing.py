@@ -86,7 +86,7 @@ class MissingWorkloads:
         spec = kept(self._store, self._core.key, name, row.spec_hash)
         if row.exclusive != is_exclusive(spec.labels):
             return 'its row and its spec differ in whether it is exclusive'
-        unmounted = self._workloads.data.storage.unmounted(spec.request['host_paths'])
+        unmounted = self._workloads.data.storage.unmounted(name)
         if unmounted:
             return '; '.join(unmounted)
         lost = self._workloads.data.lost(name, data_in(spec.request))

@@ -15,7 +15,7 @@ from ..engine.health import failed_start
 from ..errors import Conflict, NoSuchContainer, RingfleetError, StoreError
 from ..lib.backoff import Backoff
 from ..lib.notes import Notes
-from ..model import RUNNING, WorkloadRow
+from ..model import RELEASED, RUNNING, WorkloadRow
 from ..names import UP
 from ..cluster.workload_status import OURS
 from ..workloads import start_order
@@ -54,7 +54,7 @@ class FailedStarts:
     def run(self):
         """Start the tries that are due."""
         view = self._reconciler.view
-        containers = {each.id: (each, workload) for workload in view.managed for each in workload.containers}
+        containers = {each.id: (each, workload) for workload in view.managed if view.statuses.get(workload.name) != RELEASED for each in workload.containers}
         stopped = {ident: found for ident, found in containers.items() if self._should_run(*found)}
         self._backoff.retain(stopped.__contains__)
         for ident in stopped.keys() - self._known.keys():

@@ -107,6 +107,10 @@ class StandbyCopier:
         parts, period_s = self._parts, standby_s(workload.labels)
         request, last = kept(parts.store, parts.key, row.name, row.spec_hash).request, copies_of(parts.store, row.name).hosts.get(backup.host)
         if not data_in(request):
+            if request['shared'] and copies_of(parts.store, row.name).hosts:
+                # Its data is on network storage now. A failover must not return to the copies.
+                deployment = _deployment(parts.key, kept(parts.store, parts.key, row.name, row.spec_hash))
+                change_copies(parts.store, row.name, lambda copies: replace(copies, deployment=deployment))
             return period_s
         other = replaced(parts.store, parts.workloads, row.name, row.instance, parts.workloads.inspect(workload.id))
         if other:

@@ -55,7 +55,7 @@ class EmptyStarts:
     def _wrong_folders(self, workload: Any) -> list[str]:
         """The paths at which a workload uses an empty folder instead of its data."""
         core, data = self._core, self._core.workloads.data
-        if data.storage.paths_of(workload.id):
+        if data.storage.paths_of(each.id for each in workload.containers):
             bypassed = data.sort(core.workloads.inspect(workload.id)).bypassed
             if bypassed:
                 return list(bypassed)

@@ -17,15 +17,13 @@ from fnmatch import fnmatch
 
 from ..errors import FilesError
 from ..names import NOT_DATA
-from ..files import archive as archives
+from ..files import archive as archives, container_view, mount_table
 from ..files.archive import digest_of
 from ..files.changes import has_changes
-from ..files.container_view import has_local_folder, has_other_folder
 from ..files.databases import has_database
 from ..files.data_files import DataFiles
 from ..files.disk import room
 from ..files.identity import identity
-from ..files.mount_table import is_automount, network_storage
 from .file_versions import PERSONAL, after_unpacking, counted, hidden, is_below, is_settings, repository_of
 from .snapshot import snapshot
 
@@ -242,11 +240,12 @@ class HostFiles(DataFiles):
 
     snapshot = staticmethod(snapshot)
     identity = staticmethod(identity)
-    has_other_folder = staticmethod(has_other_folder)
-    has_local_folder = staticmethod(has_local_folder)
-    is_automount = staticmethod(is_automount)
+    has_other_folder = staticmethod(container_view.has_other_folder)
+    has_local_folder = staticmethod(container_view.has_local_folder)
     room = staticmethod(room)
-    network_storage = staticmethod(network_storage)
+    network_storage = staticmethod(mount_table.network_storage)
+    storage_below = staticmethod(mount_table.storage_below)
+    is_automount = staticmethod(mount_table.is_automount)
 
     @staticmethod
     def is_mount_point(path):

@@ -67,7 +67,7 @@ class LocalData:
 
     def sort(self, containers):
         """The workloads.mounts.Mounts of inspected containers."""
-        return sort_mounts(containers, self._files, self._engine.volume, self.written.is_data, self.storage.paths_in(containers))
+        return sort_mounts(containers, self._files, self._engine.volume, self.written.is_data, self.storage.paths_of(each['Id'] for each in containers))
 
     def blocking_reasons(self, data, containers, others):
         """Why Data cannot be copied to another host: a volume that is more than a folder of Docker, or containers that stay and use it too.
@@ -97,6 +97,9 @@ class LocalData:
         a container has written there since, on another host.
         """
         for each in data:
+            if each.kind != VOLUME and self.storage.overlaps(each.path):
+                yield '%s has network storage on %s, which a copy would overwrite: mount the same on all hosts' % (each, self._host)
+                continue
             is_there = each.kind != VOLUME and (self._files.children(each.path) or self._files.kind(each.path) == FILE)
             if is_there and not self.placeholders.is_file(each.path) and not self._may_be_replaced(each):
                 yield '%s exists on %s already: rename or remove it there' % (each, self._host)
@@ -206,18 +209,14 @@ class LocalData:
         found = self._engine.volume(volume)
         return found['Driver'] == 'local' and not found['DriverOpts']
 
-    def missing(self, name, instance):
-        """Texts about the data and the network storage that the containers of a workload would not get at their start."""
-        return self.places.damaged(name, instance) + self.storage.unmounted(self.storage.paths_of(instance))
-
-    def refusal(self, name, instance):
-        """Why the containers of a workload must not start by themselves, or ''. Docker would create an empty folder in place of a missing one."""
-        found = '; '.join(self.missing(name, instance))
+    def refusal(self, name, instance, to_move=False):
+        """Why the containers of a workload must not start by themselves, or move; or ''. Docker would create an empty folder in place of a missing one."""
+        found = '; '.join(self.places.damaged(name, instance) + ([] if to_move else self.storage.unmounted(name)))
         return found and '%s. Bring the data back. If what is there is right: ringfleet accept-data %s' % (found, name)
 
-    def check_places(self, name, instance):
+    def check_places(self, name, instance, to_move=False):
         """:raises EngineError: there is a ``refusal``."""
-        reason = self.refusal(name, instance)
+        reason = self.refusal(name, instance, to_move)
         if reason:
             raise EngineError(reason)
 

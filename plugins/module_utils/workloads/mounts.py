@@ -82,14 +82,15 @@ def sort_mounts(containers, host_files, volume, may_be_data, recorded):
                 of_the_host[path] = ''
             elif mount.get('Type') == 'bind':
                 reason = _reason_against(path, host_files)
-                reasons.extend([reason] if reason else ())
+                reasons.extend([reason] if reason else ('bind mount %s contains the network storage at %s' % (path, point)
+                                                        for point in host_files.storage_below(path)))
                 if not reason and (host_files.size(path) > LIMIT or mount.get('RW') and may_be_data(each, mount)):
                     is_written = mount.get('RW') or path in data and not data[path].read_only
                     data[path] = Data(FILE if host_files.kind(path) == FILE else FOLDER, path, read_only=not is_written)
                 elif not reason:
                     files.add(path)
     folders = {each.path for each in data.values() if each is not None and each.kind != VOLUME}
-    small, project = project_files(containers, host_files, folders)
+    small, project = _local_project_files(containers, host_files, folders | {path for path, storage in of_the_host.items() if storage})
     files = {found for path in files | set(small) for found in without(path, folders, host_files)}
     found = [each for each in data.values() if each is not None and not (each.kind != VOLUME and is_below(each.path, folders - {each.path}))]
     return Mounts(tuple(sorted(files)), tuple(sorted(found, key=str)), of_the_host, tuple(sorted(shared)),
@@ -189,6 +190,16 @@ def _named_files(containers, *keys):
 def _project_labels(containers):
     """The labels of the first container that names the folder of its project, or {}."""
     return next((labels_of(each) for each in containers if labels_of(each).get(_COMPOSE + 'working_dir')), {})
+
+
+def _local_project_files(containers, host_files, data):
+    """As ``project_files``, without network storage: another host would write an old version over the live files."""
+    folder = working_dir(containers)
+    if not folder or host_files.network_storage(folder):
+        return [], []
+    found = project_files(containers, host_files, data.union(host_files.storage_below(folder)))
+    # Packing follows these paths if they are links.
+    return [[each for each in paths if not host_files.network_storage(each)] for paths in found]
 
 
 def project_files(containers, host_files, data):

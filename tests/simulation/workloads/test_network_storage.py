@@ -135,3 +135,31 @@ def test_a_start_without_the_ring_needs_the_storage(host):
     host.fleet.run(10)
     with pytest.raises(MoveRefused, match="is not mounted"):
         host.call("workload.start_alone", name="db")
+
+
+def test_it_can_move_to_a_host_with_the_storage(host):
+    reboot(host)
+    host.fleet.run(40)
+    host.call("move.ask", name="db", target="h2")
+    assert state(fail_over(host.fleet)) == "running"
+
+
+@pytest.mark.parametrize("host", ["always"], indirect=True)
+def test_a_released_application_is_left_alone(host):
+    host.call("workload.set", name="db", state="released")
+    host.fleet.run(10)
+    reboot(host)
+    host.fleet.run(30)
+    assert state(host) == "running"
+
+
+@EXCLUSIVE
+def test_lost_containers_are_not_recreated_unasked(host):
+    reboot(host)
+    host.engine.boxes.clear()
+    host.boot()
+    host.fleet.run(120)
+    assert (host.engine.containers(), UNMOUNTED in problems(host)) == ([], True)
+    host.call("data.accept", name="db")
+    host.fleet.run(30)
+    assert state(host) == "running"

@@ -141,9 +141,8 @@ class ArrivingData:
 
     def check_places(self, plan: MovePlan, action: Action, copy: Copy) -> None:
         """:raises EngineError: an Action would use data that is gone, replaced or changed."""
-        storage = self._parts.workloads.data.storage
         if action.name == START or action.name == COMMIT and not copy.ran:
-            unmounted = storage.unmounted(storage.paths_of(copy.id))
+            unmounted = self._parts.workloads.data.storage.unmounted(plan.name)
             if unmounted:
                 raise EngineError('%s on %s' % ('; '.join(unmounted), self._parts.host))
         if action.name not in (COMMIT, START) or not plan.data or copy.ran:

@@ -36,7 +36,7 @@ def create_copy(parts: Any, arriving: ArrivingData, plan: MovePlan, row: Workloa
             arriving.folders.check_unfilled(plan.id, request)
         arriving.folders.reserve(plan.id, request)
     instance: str = workloads.create(request, plan.id)
-    local.storage.record(plan.name, instance, request['host_paths'])
+    local.storage.record(plan.name, [instance], request['host_paths'])
     expect_project(parts, plan.id, project)
     if is_committed:
         return instance

@@ -58,6 +58,8 @@ def replaceable_project(parts: Any, request: dict[str, Any]) -> list[str]:
     records, known = parts.records, parts.workloads.data.projects.entries()
 
     def is_replaceable(path: str) -> bool:
+        if parts.workloads.data.storage.overlaps(path):
+            return False
         if records.kind(path) == MISSING or records.is_remembered(path):
             return True
         return path in known and not records.changed_since(path, known[path]['at_ns'])

@@ -4,14 +4,14 @@
 """Remembers which bind mounts of a workload are on network storage.
 
 If a host boots before its NAS, the path is an ordinary folder. A database would start empty there,
-and other hosts would get that folder in place of the storage. Only the mount table is read, because
-the path itself blocks while the storage is out of reach.
+and other hosts would get that folder in place of the storage. The storage itself is never touched,
+because that blocks while it is out of reach.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Any, Protocol
+from typing import Protocol
 
 from ...files.record import Record, RecordFiles
 
@@ -24,22 +24,25 @@ class Files(RecordFiles, Protocol):
     def network_storage(self, path: str) -> str:
         """Type and source of the storage that is mounted at a path, or ''."""
 
+    def storage_below(self, path: str) -> list[str]:
+        """Its mount points inside a folder."""
+
     def is_automount(self, path: str) -> bool:
         """Whether the first use of a path mounts it."""
 
 
 class NetworkStorage:
-    """The record of a workload has ``instance``, its id, and ``paths``: {path: storage}."""
+    """The record of a workload has ``containers``, their ids, and ``paths``: {path: storage}."""
 
     def __init__(self, files: Files) -> None:
         self._files = files
         self._record = Record(files, _RECORD)
 
-    def record(self, name: str, instance: str, host_paths: dict[str, str]) -> None:
+    def record(self, name: str, idents: list[str], host_paths: dict[str, str]) -> None:
         """:param host_paths: as Mounts.of_the_host. :raises FilesError: it cannot be written."""
         paths = {path: storage for path, storage in host_paths.items() if storage}
         if paths:
-            self._record.put(name, {'instance': instance, 'paths': paths})
+            self._record.put(name, {'containers': sorted(idents), 'paths': paths})
         else:
             self.forget(name)
 
@@ -47,21 +50,21 @@ class NetworkStorage:
         """From now on, unmounted paths of a workload are local folders."""
         self._record.drop(name)
 
-    def paths_of(self, instance: str) -> dict[str, str]:
-        """{path: storage} as recorded for the workload with this id."""
-        entries = self._record.entries().values()
-        return next((each['paths'] for each in entries if each['instance'] == instance), {})
+    def paths_of(self, idents: Iterable[str]) -> dict[str, str]:
+        """{path: storage} as recorded for the workload with any of these containers."""
+        wanted = set(idents)
+        return next((each['paths'] for each in self._record.entries().values()
+                     if wanted.intersection(each['containers'])), {})
 
-    def paths_in(self, containers: Iterable[dict[str, Any]]) -> dict[str, str]:
-        """The same for the inspected containers of a workload."""
-        return next(filter(None, (self.paths_of(each['Id']) for each in containers)), {})
-
-    def unmounted(self, host_paths: dict[str, str]) -> list[str]:
-        """Texts about the paths at which a container would get a local folder now.
+    def unmounted(self, name: str) -> list[str]:
+        """Texts about the paths at which a workload would get a local folder now.
 
         Any network storage counts: the address of a server may change.
         """
-        return ['%s (%s) is not mounted' % (path, storage)
-                for path, storage in sorted(host_paths.items())
-                if storage and not self._files.network_storage(path)
-                if not self._files.is_automount(path)]
+        paths = self._record.entries().get(name, {}).get('paths', {})
+        return ['%s (%s) is not mounted' % (path, paths[path]) for path in sorted(paths)
+                if not self._files.network_storage(path) and not self._files.is_automount(path)]
+
+    def overlaps(self, path: str) -> bool:
+        """Whether a copy to this path would replace files on network storage."""
+        return bool(self._files.network_storage(path) or self._files.storage_below(path))

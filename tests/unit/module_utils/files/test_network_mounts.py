@@ -1,0 +1,42 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Network storage in the kernel's mount table. A RAM disk with the name of a server stands for it."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+
+import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.files.container_view import has_local_folder
+from ansible_collections.ringfleet.core.plugins.module_utils.files.mount_table import network_storage, storage_below
+
+NAS = "ramfs, nas:/db"
+
+
+@pytest.fixture(name="nas", autouse=True)
+def mounted_storage(tmp_path):
+    path = tmp_path / "mnt" / "nas"
+    path.mkdir(parents=True)
+    subprocess.run(["mount", "-t", "ramfs", "nas:/db", path], check=True)
+    for name, target in {"absolute": path, "relative": "mnt/../absolute", "loop": "loop", "above": "mnt", "mnt/nas/out": tmp_path}.items():
+        (tmp_path / name).symlink_to(target)
+    yield path
+    subprocess.run(["umount", path], check=True)
+
+
+@pytest.mark.parametrize("path, storage", [
+    ("absolute", NAS), ("relative/new/folder", NAS), ("above/nas/", NAS), ("mnt/nas/out", NAS), ("above", ""), ("loop/db", ""), ("absolute/..", "")])
+def test_links_are_followed_up_to_the_storage(tmp_path, path, storage):
+    assert network_storage(f"{tmp_path}/{path}") == storage
+
+
+def test_storage_inside_a_folder_is_named_by_the_path_of_that_folder(tmp_path, nas):
+    assert (storage_below(f"{tmp_path}/above"), storage_below(str(nas))) == ([f"{tmp_path}/above/nas"], [])
+
+
+def test_only_a_local_mount_of_a_living_process_counts_as_local(tmp_path, nas, mount):
+    disk = mount("disk")
+    assert [has_local_folder(os.getpid(), str(each)) for each in (disk, nas, tmp_path)] == [True, False, False]
+    assert not has_local_folder(2**31 - 1, str(disk))
