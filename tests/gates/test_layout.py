@@ -117,7 +117,7 @@ def test_only_these_files_delete_or_replace_what_may_be_data() -> None:
     call = re.compile(r"(files|records)\.(delete|rename|unpack)\(|\.copy_back\(|remove_volume")
     assert [str(path.relative_to(UTILS)) for path in FILES if call.search(path.read_text(encoding="utf-8"))] == [
         "compose/files.py", "engine/docker.py", "engine/interface.py", "host_state/placeholders.py", "migration/standby_data.py", "old_data/placeholders.py",
-        "standby/data_api.py", "standby/quiesce.py", "workloads/aside.py", "workloads/local_data.py", "workloads/workloads.py"]
+        "standby/data_api.py", "standby/quiesce.py", "workloads/aside.py", "workloads/configuration.py", "workloads/local_data.py", "workloads/workloads.py"]
 
 
 def test_files_are_short() -> None:

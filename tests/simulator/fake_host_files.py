@@ -102,6 +102,12 @@ class FakeHostFiles:
     def real(path):
         return path
 
+    locally_real = real
+
+    @staticmethod
+    def mounted_below(_path):
+        return []
+
     def network_storage(self, path):
         return next((each for point, each in self.storage.items() if is_below(path, (point,))), '')
 
@@ -216,24 +222,24 @@ class FakeHostFiles:
     def pack(self, paths):
         return json.dumps({path: {each: self.content[each] for each in self._below(path)} for path in paths}, sort_keys=True).encode()
 
-    def conflicts(self, archive, needed=None):
+    def conflicts(self, archive, needed=None, spare=()):
         packed = json.loads(archive)
         return counted([path for files in packed.values() for path, text in files.items()
-                        if self._is_users(path, text) and not is_settings(path) and '/.git/' not in path], packed, needed)
+                        if self._is_users(path, text) and not is_settings(path) and '/.git/' not in path and not is_below(path, spare)], packed, needed)
 
     def _is_users(self, path, text, personal=()):
         """Whether a user has changed a file since it was packed or unpacked here."""
         return self.content.get(path, text) not in (text, None if path in personal else self._remembered.get(path)) and not is_note(self.content[path])
 
-    def unpack(self, archive, personal=(), aside=''):
+    def unpack(self, archive, personal=(), aside='', spare=()):
         packed = json.loads(archive)
-        texts = {path: text for files in packed.values() for path, text in files.items()}
+        texts = {path: text for files in packed.values() for path, text in files.items() if not is_below(path, spare)}
         stay = {path for path, text in texts.items() if self._is_users(path, text, personal)}
         changed = tuple(path.partition('.git/')[0] + '.git/' for path in stay if '/.git/' in path)
         for path, text in texts.items():
             if path not in stay and not path.startswith(changed):
                 self.write(path, text)
-        for path in [each for root in packed for each in self._below(root)]:
+        for path in [each for root in packed for each in self._below(root) if not is_below(each, spare)]:
             if path not in texts and path in self.content and self._remembered.get(path) == self.content[path] and not path.startswith(changed):
                 if aside and '/.git/' not in path:
                     self.write(hidden(path, aside), self.content[path])

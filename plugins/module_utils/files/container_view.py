@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import os
 
-from .mount_table import AUTOMOUNT, mount_of, mounts
+from .mount_table import mount_of, mounts
 
 
 def has_local_folder(pid: int, mounted_at: str) -> bool:
@@ -23,8 +23,7 @@ def has_local_folder(pid: int, mounted_at: str) -> bool:
         found = [each for each in mounts(str(pid)) if each.point == mounted_at.rstrip('/')]
     except OSError:
         return False
-    return bool(found) and not any(
-        each.is_network_storage or each.kind == AUTOMOUNT for each in found)
+    return bool(found) and not any(each.may_block for each in found)
 
 
 def has_other_folder(pid: int, mounted_at: str, path: str) -> bool:

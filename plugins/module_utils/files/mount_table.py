@@ -7,7 +7,9 @@ from __future__ import annotations
 
 import os
 import re
+import time
 from dataclasses import dataclass
+from functools import lru_cache
 
 _ESCAPED = re.compile(r'\\([0-7]{3})')
 _MOUNT_ID = re.compile(r'^mnt_id:\s*(\d+)$', re.MULTILINE)
@@ -15,7 +17,7 @@ _MOUNT_ID = re.compile(r'^mnt_id:\s*(\d+)$', re.MULTILINE)
 _SHARED = ('beegfs', 'ceph', 'fuse.ceph-fuse', 'fuse.s3fs', 'gfs2', 'ocfs2')
 # Their source may have any text, and mergerfs separates its folders by colons.
 _LOCAL = ('fuse.bindfs', 'fuse.mergerfs', 'fuse.unionfs', 'overlay', 'tmpfs', 'zfs')
-AUTOMOUNT = 'autofs'
+_AUTOMOUNT = 'autofs'
 # As in the kernel.
 _MOST_LINKS = 40
 
@@ -37,6 +39,11 @@ class Mount:
         names_server = ':' in self.source and not self.source.startswith('/')
         is_remote = names_server or self.source.startswith('//')
         return self.kind in _SHARED or self.kind not in _LOCAL and is_remote
+
+    @property
+    def may_block(self) -> bool:
+        """Whether its files may have to come from a server."""
+        return self.is_network_storage or self.kind == _AUTOMOUNT
 
 
 def mounts(process: str = 'self') -> list[Mount]:
@@ -76,9 +83,29 @@ def storage_below(path: str) -> list[str]:
                    if each.is_network_storage and each.point.startswith(real + '/')})
 
 
+def locally_real(path: str) -> str:
+    """Like os.path.realpath, but links on network storage are not followed, so it never blocks."""
+    return _followed(path, _recent_storage(int(time.monotonic())))
+
+
+@lru_cache(maxsize=1)
+def _recent_storage(_second: int) -> list[Mount]:
+    """The mounts at and below those that may block. A move asks for each mount of the host."""
+    table = mounts()
+    points = tuple(each.point + '/' for each in table if each.may_block)
+    return [each for each in table if (each.point + '/').startswith(points)]
+
+
+def is_mount_point(path: str) -> bool:
+    """Whether a path is a disk of its own or a bind mount, so that it cannot be renamed."""
+    parent, name = os.path.split(path)
+    real = os.path.join(os.path.realpath(parent), name)
+    return os.path.ismount(path) or real in mounted_below(real)
+
+
 def is_automount(path: str) -> bool:
     """Whether a path is not mounted yet, and the kernel mounts it on first use."""
-    return _mount_at(path).kind == AUTOMOUNT
+    return _mount_at(path).kind == _AUTOMOUNT
 
 
 def is_in_memory(path: str) -> bool:
@@ -96,9 +123,7 @@ def _followed(path: str, table: list[Mount]) -> str:
     done, left, links = '/', path.split('/'), 0
     while left:
         step = os.path.normpath(os.path.join(done, left.pop(0)))
-        mount = _nearest(step, table)
-        may_block = mount.is_network_storage or mount.kind == AUTOMOUNT
-        target = '' if may_block or links >= _MOST_LINKS else _link_at(step)
+        target = '' if _nearest(step, table).may_block or links >= _MOST_LINKS else _link_at(step)
         if target:
             done = '/' if target.startswith('/') else done
             left, links = target.split('/') + left, links + 1

@@ -62,7 +62,7 @@ class GivingAway:
         :raises MoveRefused: its data must stay here, or cannot be found without Docker.
         """
         paths, lineage = self._find(row)
-        size = sum(map(self._core.records.disk_usage, paths.values()))
+        size = self._size(paths)
         seals = self._core.workloads.data.seals(row.name, lineage)
         return {'lineage': lineage, 'data_size': size, 'seals': seals}
 
@@ -77,6 +77,10 @@ class GivingAway:
     def can_send_data(self, row: WorkloadRow) -> bool:
         """Whether Docker is dead, and all data of a workload is here. Raises as the store does."""
         return self.is_docker_dead() and not self.why_data_stays(row)
+
+    def _size(self, paths: dict[Any, str]) -> int:
+        records = self._core.records
+        return sum(records.disk_usage(records.real(path)) for path in paths.values())
 
     def _find(self, row: WorkloadRow) -> tuple[dict[int, str], str]:
         core, places = self._core, self._core.workloads.data.places
@@ -172,8 +176,7 @@ class GivingAway:
         # On the target, emptied or restored data would look right and replace the other copies.
         data = core.workloads.data
         lost = copy and (data.restores.found(plan.name) or data.contents.loss(
-            plan.name, found.values(), sum(map(core.records.disk_usage, found.values())),
-            copy.good_size))
+            plan.name, found.values(), self._size(found), copy.good_size))
         if lost:
             raise MoveRefused(lost)
         return found, 0 if plan.lineage else copy.taken_at * 10 ** 6

@@ -11,6 +11,7 @@ from typing import Any
 from ..errors import EngineError, EngineUnavailable, RingfleetError
 from ..lib.notes import Notes
 from ..workloads import start_order
+from ..workloads.mounts import mounted_only_by_others
 
 # For so many seconds after these events, Docker may still report a stop. A "kill" is any signal.
 _STOP_FOLLOWS_S = {'kill': 30.0, 'die': 1.0}
@@ -80,7 +81,8 @@ class OrderedStarts:
             return ''
 
         try:
-            reason = workloads.data.refusal(workload.name, workload.id)
+            unused = mounted_only_by_others(workload, due)
+            reason = workloads.data.refusal(workload.name, workload.id, unused=unused)
             reason = reason or gate.start(workload.name, workload.id, in_order)
         except RingfleetError as exc:
             reason = str(exc)

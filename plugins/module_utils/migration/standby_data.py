@@ -225,6 +225,11 @@ def refusal(parts, name, instance, containers=()):
     damaged = data.refusal(name, instance, to_move=True)
     if damaged:
         return damaged
+    for path in map(parts.records.real, data.places.paths_of(name).values()):
+        inner = [each for each in parts.records.mounted_below(path) if each != path]
+        if inner:
+            # The disk would be put aside with the folder. After a move back and a reboot, it would cover the newer files.
+            return 'a disk is mounted inside its data, at %s' % inner[0]
     # A running workload was checked when it started.
     is_stopped = containers and not any(each['State']['Status'] in UP for each in containers)
     restored = data.restored(name, containers) if is_stopped else data.restores.found(name)

@@ -20,6 +20,7 @@ from ..names import UP
 from ..cluster.workload_status import OURS
 from ..workloads import start_order
 from ..workloads.host_files import MISSING
+from ..workloads.mounts import mounted_only_by_others
 
 # Seconds between two tries. They double up to Docker's own longest back-off. The first pause is also the time in which Docker's events arrive.
 _FIRST_S, _LONGEST_S = 10.0, 60.0
@@ -97,7 +98,7 @@ class FailedStarts:
                       if each['Id'] in idents and (failed_start(each) or self._last_run.interrupted(each))}
             if not wanted or not self._is_ours(workload):
                 return
-            reason = self.refusal(workload, containers)
+            reason = self.refusal(workload, [each for each in containers if each['Id'] in wanted])
             for container, waits in () if reason else start_order.in_turn(lambda: self._workloads.inspect(workload.id), wanted):
                 self._start_one(container, waits, wanted)
         except (NoSuchContainer, StoreError, Conflict):
@@ -119,7 +120,7 @@ class FailedStarts:
         return True
 
     def refusal(self, workload, containers):
-        """Why no container of a workload may be started by itself, or ''. Every start of a container that was created before asks here.
+        """Why these inspected containers of a workload must not start, or ''. Every start of a container that was created before asks here.
 
         Docker would create an empty folder in place of a missing one, and a database would start empty.
         """
@@ -127,7 +128,7 @@ class FailedStarts:
                 if _is_local(each) and not self._files.network_storage(each['Source']) and self._files.kind(each['Source']) == MISSING}
         if gone:
             return '%s does not exist any more. Restore it, or check whether its disk is mounted' % ', '.join(sorted(gone))
-        return self._workloads.data.refusal(workload.name, workload.id)
+        return self._workloads.data.refusal(workload.name, workload.id, unused=mounted_only_by_others(workload, {each['Id'] for each in containers}))
 
     def _start_one(self, container, waits, wanted):
         ident = container['Id']

@@ -120,24 +120,25 @@ class HostFiles(DataFiles):
         except OSError as exc:
             raise FilesError('The files of the project cannot be read: %s' % exc) from exc
 
-    def conflicts(self, archive, needed=None):
+    def conflicts(self, archive, needed=None, spare=()):
         """{packed path: number of files below it that have other content on this host}. Content that this host remembers does not count, nor does its
         own ``.env``: people keep the settings of each host there. It stays as it is. So does a Git repository that has changed here.
 
-        :param needed: only the files in these paths count, and each is named.
+        :param needed: only the files in these paths count, and each is named. :param spare: as for ``unpack``.
         """
         own, digests = self._remembered(), archives.digests(archive)
         differ = [path for path in digests if not is_settings(path) and not repository_of(path) and digest_of(path) not in ('', digests[path], own.get(path))]
-        return counted(differ, archives.roots(archive), needed)
+        return counted([path for path in differ if not is_below(path, spare)], archives.roots(archive), needed)
 
-    def unpack(self, archive, personal=(), aside=''):
+    def unpack(self, archive, personal=(), aside='', spare=()):
         """Write the files of an archive, with their owners and permissions. Content that a user of this host has changed stays.
 
         :param personal: files that the packing host keeps as its own. They replace none.
-        :param aside: with this suffix, files that the archive no longer has are renamed instead of deleted.
+        :param aside: with this suffix, files that the archive no longer has are renamed instead of deleted. :param spare: paths in which nothing changes.
         :raises FilesError: they cannot be written.
         """
         own, digests, roots = self._remembered(), archives.digests(archive), archives.roots(archive)
+        own, digests = ({path: digest for path, digest in each.items() if not is_below(path, spare)} for each in (own, digests))
         stay = {path for path in digests if digest_of(path) not in ('', digests[path], None if path in personal else own.get(path))}
         # Of two versions of a repository, a mixture would be damaged.
         changed = set(map(repository_of, stay)) - {''}
@@ -147,7 +148,7 @@ class HostFiles(DataFiles):
                 members.extraction_filter = lambda member, _path: member
                 for member in members:
                     path = '/' + member.name
-                    if repository_of(path) not in changed and path not in stay:
+                    if repository_of(path) not in changed and path not in stay and not is_below(path, spare):
                         _make_parents(path)
                         members.extract(member, '/', set_attrs=not (member.isdir() and os.path.isdir(path)), numeric_owner=True)
             for path, digest in own.items():
@@ -246,11 +247,9 @@ class HostFiles(DataFiles):
     network_storage = staticmethod(mount_table.network_storage)
     storage_below = staticmethod(mount_table.storage_below)
     is_automount = staticmethod(mount_table.is_automount)
-
-    @staticmethod
-    def is_mount_point(path):
-        """Whether a path is a disk of its own, so that it cannot be renamed."""
-        return os.path.ismount(path)
+    is_mount_point = staticmethod(mount_table.is_mount_point)
+    mounted_below = staticmethod(mount_table.mounted_below)
+    locally_real = staticmethod(mount_table.locally_real)
 
     def rename(self, path, new):
         """Rename data within its disk and create missing parents of the new path. Of a mount point, the content is moved into or out of a folder in it.
@@ -259,11 +258,11 @@ class HostFiles(DataFiles):
         """
         try:
             _make_parents(new)
-            if os.path.ismount(path):
+            if self.is_mount_point(path):
                 # The folder gets its name when it is complete.
                 self._move_content(path, new + '.part')
                 os.rename(new + '.part', new)
-            elif os.path.ismount(new):
+            elif self.is_mount_point(new):
                 self._move_content(path, new)
                 os.rmdir(path)
             else:

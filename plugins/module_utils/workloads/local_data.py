@@ -65,9 +65,9 @@ class LocalData:
         if event.action == 'die' and self.places.paths_of(name):
             self.restores.note_end(name, event.at)
 
-    def sort(self, containers):
-        """The workloads.mounts.Mounts of inspected containers."""
-        return sort_mounts(containers, self._files, self._engine.volume, self.written.is_data, self.storage.paths_of(each['Id'] for each in containers))
+    def sort(self, containers, of_others=()):
+        """The workloads.mounts.Mounts of inspected containers. :param of_others: as for ``sort_mounts``."""
+        return sort_mounts(containers, self._files, self._engine.volume, self.written.is_data, self.storage.paths_of(each['Id'] for each in containers), of_others)
 
     def blocking_reasons(self, data, containers, others):
         """Why Data cannot be copied to another host: a volume that is more than a folder of Docker, or containers that stay and use it too.
@@ -209,9 +209,12 @@ class LocalData:
         found = self._engine.volume(volume)
         return found['Driver'] == 'local' and not found['DriverOpts']
 
-    def refusal(self, name, instance, to_move=False):
-        """Why the containers of a workload must not start by themselves, or move; or ''. Docker would create an empty folder in place of a missing one."""
-        found = '; '.join(self.places.damaged(name, instance) + ([] if to_move else self.storage.unmounted(name)))
+    def refusal(self, name, instance, to_move=False, unused=()):
+        """Why the containers of a workload must not start by themselves, or move; or ''. Docker would create an empty folder in place of a missing one.
+
+        :param unused: as for NetworkStorage.unmounted.
+        """
+        found = '; '.join(self.places.damaged(name, instance) + ([] if to_move else self.storage.unmounted(name, unused)))
         return found and '%s. Bring the data back. If what is there is right: ringfleet accept-data %s' % (found, name)
 
     def check_places(self, name, instance, to_move=False):
@@ -256,7 +259,7 @@ class LocalData:
 
     def size(self, data, containers):
         """Bytes that the Data of inspected containers occupies on the disks of this host."""
-        return sum(self._files.disk_usage(path) for path in [each.on_host(containers) for each in data] if path)
+        return sum(self._files.disk_usage(self._files.real(path)) for path in [each.on_host(containers) for each in data] if path)
 
     def has_changed(self, data, path, since_ns):
         """Whether Data has changed in its path since a time, in nanoseconds since the epoch. Since 0: whether there is anything."""

@@ -12,6 +12,7 @@ from ..engine.create_request import labels_of, name_of
 from ..errors import NoSuchVolume
 from ..notation import ALL, replica_count, word
 from ..names import LABEL_DOCKER, LABEL_REPLICAS, LABEL_VOLUMES
+from ..old_data.placeholders import is_placeholder
 from .data import VOLUME, Data
 from .file_versions import is_below
 from .host_files import FILE, FOLDER, LIMIT, MISSING, SPECIAL
@@ -53,11 +54,12 @@ class Mounts:
     bypassed: tuple = ()
 
 
-def sort_mounts(containers, host_files, volume, may_be_data, recorded):
+def sort_mounts(containers, host_files, volume, may_be_data, recorded, of_others=()):
     """The Mounts of a workload.
 
     :param containers: its inspected containers. :param host_files: workloads.host_files.HostFiles. :param volume: as engine.interface.Engine.volume.
     :param may_be_data: as workloads.tracking.written.Written.is_data. :param recorded: {path: network storage that belongs there}.
+    :param of_others: paths in the project's folder that are data of other applications.
     """
     files, of_the_host, shared, data, reasons, bypassed = set(), {}, set(), {}, [], set()
     is_agent = any(replica_count(labels_of(each).get(LABEL_REPLICAS, '')) == ALL for each in containers)
@@ -90,7 +92,10 @@ def sort_mounts(containers, host_files, volume, may_be_data, recorded):
                 elif not reason:
                     files.add(path)
     folders = {each.path for each in data.values() if each is not None and each.kind != VOLUME}
-    small, project = _local_project_files(containers, host_files, folders | {path for path, storage in of_the_host.items() if storage})
+    small, project = _local_project_files(containers, host_files, folders.union(of_others, (path for path, storage in of_the_host.items() if storage)))
+    reasons.extend('bind mount %s leads out of %s by a link, which a copy would not follow' % (path, outer)
+                   for path in sorted(folders) for outer in sorted(folders - {path})
+                   if is_below(path, (outer,)) and not is_below(host_files.real(path), (host_files.real(outer),)))
     files = {found for path in files | set(small) for found in without(path, folders, host_files)}
     found = [each for each in data.values() if each is not None and not (each.kind != VOLUME and is_below(each.path, folders - {each.path}))]
     return Mounts(tuple(sorted(files)), tuple(sorted(found, key=str)), of_the_host, tuple(sorted(shared)),
@@ -132,7 +137,31 @@ def real_path(path, host_files, engine):
         except NoSuchVolume:
             device = ''
         path = device if device.startswith('/') else path
-    return host_files.real(path)
+    return host_files.locally_real(path)
+
+
+def inside(folder, paths, host_files):
+    """Those of these paths that are inside a folder, under whatever name, as paths that begin with the folder."""
+    real = host_files.locally_real(folder)
+    return {folder + each[len(real):] for each in map(host_files.locally_real, paths) if each.startswith(real + '/')}
+
+
+def mounted_only_by_others(workload, idents):
+    """The paths that a Workload mounts, except those that its containers with these ids mount."""
+    needed = {path for each in workload.containers if each.id in idents for path in each.mounts}
+    return {path for each in workload.containers for path in each.mounts} - needed
+
+
+def other_volumes(requests, engine, host):
+    """Reasons why volumes that are mounts cannot be created: Docker would silently use an existing one of that name."""
+    for each in requests:
+        device = (each['DriverOpts'] or {}).get('device')
+        try:
+            there = engine.volume(each['Name']) if device else None
+        except NoSuchVolume:
+            continue
+        if there and not is_placeholder(there) and there['DriverOpts'].get('device') != device:
+            yield 'volume %s on %s is not a mount of %s: remove it there' % (each['Name'], host, device)
 
 
 def is_wide(path):
@@ -197,24 +226,24 @@ def _local_project_files(containers, host_files, data):
     folder = working_dir(containers)
     if not folder or host_files.network_storage(folder):
         return [], []
-    found = project_files(containers, host_files, data.union(host_files.storage_below(folder)))
-    # Packing follows these paths if they are links.
-    return [[each for each in paths if not host_files.network_storage(each)] for paths in found]
+    data = data.union(host_files.storage_below(folder), inside(folder, data, host_files))
+    # Measuring and packing follow the paths that are links.
+    return project_files(containers, host_files, data, lambda path: not host_files.network_storage(path))
 
 
-def project_files(containers, host_files, data):
+def project_files(containers, host_files, data, is_wanted=bool):
     """Paths that "docker compose" needs on the new host: the project's folder without its data, or the small files of a folder that is too large. And
-    what such a folder holds, or [].
+    what such a folder holds, or []. :param is_wanted: whether to consider a path at all.
     """
     labels = _project_labels(containers)
     if not labels:
         return [], []
     folder = labels[_COMPOSE + 'working_dir']
     if host_files.kind(folder) == FOLDER and not is_wide(folder) and not is_below(folder, _OF_THE_HOST):
-        found = without(folder, data, host_files)
+        found = list(filter(is_wanted, without(folder, data, host_files)))
         if sum(host_files.size(each) for each in found) <= LIMIT:
             return found, []
-        return [each for each in host_files.children(folder)
+        return [each for each in host_files.children(folder) if each not in data and is_wanted(each)
                 if host_files.kind(each) == FILE and host_files.size(each) <= LIMIT // 64 and not _BUILD_FILE.search(posixpath.basename(each))], found
     named = [*_named_files(containers, 'config_files', 'environment_file'), posixpath.join(folder, '.env')]
-    return [path for path in named if host_files.kind(path) != MISSING], []
+    return [path for path in named if is_wanted(path) and host_files.kind(path) != MISSING], []

@@ -25,7 +25,7 @@ from .data import data_in, loses_layer, mode_of
 from .host_files import MISSING
 from .listing import Listing
 from .local_data import LocalData
-from .mounts import ANONYMOUS
+from .mounts import ANONYMOUS, other_volumes
 
 NO_RESTART = {'Name': 'no', 'MaximumRetryCount': 0}
 _STOP_TIMEOUT_S = 10
@@ -65,7 +65,7 @@ class Workloads:
         self._host = host
         # Applications whose containers on this host are one of several replicas (replicas/).
         self.replicated = NameRecord(host_files, 'replicas', lock())
-        self.files = Configuration(host_files)
+        self.files = Configuration(host_files, engine)
         self.listing = Listing(engine, self.replicated, host)
         # The second is held while a helper may have the fixed address of another container (shared_networks/arrangement.py).
         self._network_lock, self.address_lock = lock(), lock()
@@ -137,7 +137,7 @@ class Workloads:
 
         :raises FilesError: the files cannot be read.
         """
-        project, mounts = workload.labels.get(LABEL_PROJECT, ''), self.mounts(containers)
+        project, mounts = workload.labels.get(LABEL_PROJECT, ''), self.data.sort(containers, self.files.of_others(containers))
         found, copied = self._networks(containers), {name_of(each): self._copied_in(each) for each in containers}
         return {
             'name': workload.name,
@@ -189,6 +189,7 @@ class Workloads:
                 found.append('%s does not exist on %s' % (path, self._host))
         found.extend('%s has no %s' % (self._host, in_words(each)) for each in missing(self._engine, request['containers']))
         found.extend(self.data.conflicts(data_in(request)))
+        found.extend(other_volumes(request['volumes'], self._engine, self._host))
         differ = self.files.conflicts(request)
         return found + ['%s on %s has other content: %d file%s' % (path, self._host, count, ' differs' if count == 1 else 's differ')
                         for path, count in sorted(differ.items())]
@@ -205,7 +206,7 @@ class Workloads:
             # The host that has deployed a replica may never have had a file that it lacks.
             aside = '%012x' % self._clock.wall() if 'needed' in request else ''
             # Docker creates an empty folder for each bind mount without a source.
-            self._host_files.unpack(base64.b64decode(request['files']), request.get('personal', ()), aside)
+            self.files.unpack(request, aside)
         self.data.prepare(data_in(request))
         with self._network_lock:
             for each in networks.missing(request, self._engine.networks()):

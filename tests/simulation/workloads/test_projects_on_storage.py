@@ -98,3 +98,40 @@ def test_a_failover_does_not_return_to_the_volume_that_the_storage_has_replaced(
 def test_a_deployment_from_another_host_does_not_take_the_database_for_configuration():
     found = deployed(DATA)["h1"].watcher.peer_api.call("compose.files", name="shop", paths=[DATA + "/db"])
     assert found == {"digests": {}, "data": [DATA]}
+
+
+def test_a_local_volume_of_the_same_name_does_not_stand_in_for_an_nfs_volume():
+    fleet = Fleet()
+    for name, options in (("h1", {"type": "nfs", "device": ":/rows"}), ("h2", {})):
+        fleet[name].engine.create_volume({"Name": "rows", "Driver": "local", "Labels": {}, "DriverOpts": options})
+    up(fleet["h1"], {"db": ("db:1", "", {"Binds": ["rows:/data"]})})
+    fleet.run(30)
+    assert "volume rows on h2 is not a mount of :/rows" in move(fleet)
+    fleet["h2"].engine.remove_volume("rows")
+    move(fleet)
+    assert fleet.row("shop").owner == "h2"
+
+
+@pytest.mark.parametrize("exclusive", ["true", "false"])
+def test_a_project_does_not_wait_for_the_storage_of_a_stopped_service(exclusive):
+    fleet = Fleet()
+    host = fleet["h1"]
+    host.host_files.storage[DATA] = NAS
+    up(host, {"web": ("web:1", "", {}), "backup": ("db:1", "", {"Binds": [DATA + ":/data"]})}, {"web": {"ringfleet.exclusive": exclusive}})
+    for name in states(host):
+        host.engine.set_restart(name, {"Name": "no", "MaximumRetryCount": 0})
+    fleet.run(30)
+    host.engine.stop("shop-backup-1", 1)
+    fleet.run(30)
+    host.engine.halt()
+    host.host_files.storage.clear()
+    host.engine.come_up()
+    power_on(host)
+    fleet.run(60)
+    assert states(host) == {"shop-web-1": "running", "shop-backup-1": "exited"}
+
+
+def test_data_with_a_second_disk_inside_stays():
+    fleet = deployed("/mnt/nas")
+    fleet["h1"].host_files.mounted_below = lambda path: [DATA + "/media"] if path == DATA else []
+    assert f"a disk is mounted inside its data, at {DATA}/media" in move(fleet)

@@ -56,13 +56,16 @@ class NetworkStorage:
         return next((each['paths'] for each in self._record.entries().values()
                      if wanted.intersection(each['containers'])), {})
 
-    def unmounted(self, name: str) -> list[str]:
+    def unmounted(self, name: str, unused: Iterable[str] = ()) -> list[str]:
         """Texts about the paths at which a workload would get a local folder now.
 
         Any network storage counts: the address of a server may change.
+
+        :param unused: paths that none of the starting containers mounts.
         """
         paths = self._record.entries().get(name, {}).get('paths', {})
-        return ['%s (%s) is not mounted' % (path, paths[path]) for path in sorted(paths)
+        return ['%s (%s) is not mounted' % (path, paths[path])
+                for path in sorted(set(paths).difference(unused))
                 if not self._files.network_storage(path) and not self._files.is_automount(path)]
 
     def overlaps(self, path: str) -> bool:

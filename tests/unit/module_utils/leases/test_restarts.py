@@ -122,7 +122,7 @@ def test_a_failed_restart_is_reported_as_long_as_the_container_should_run_here(h
 
 @pytest.mark.usefixtures('db')
 def test_a_container_waits_for_its_data(host, watcher):
-    host.workloads.data.refusal = lambda _name, _ident: 'its data is gone'
+    host.workloads.data.refusal = lambda _name, _ident, unused: 'its data is gone'
     watcher.exit()
     watcher.run(1)
     assert (host.state(), watcher.controller.problems()) == ('exited', ['db does not run: its data is gone'])

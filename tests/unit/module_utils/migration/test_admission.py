@@ -14,7 +14,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.model import MovePl
 MIB = 1 << 20
 PLAN = MovePlan('m', 'web', 'h1', 'h2')
 HERE = Capacity('h2', memory_free=100 * MIB, disk_free=500 * MIB, disk_reserve=100 * MIB, cpu_used=5.0, cpu_capacity=10.0)
-NO_FILES = {'networks': [], 'external_networks': [], 'host_paths': {}, 'containers': [], 'data': [], 'files': ''}
+NO_FILES = {'networks': [], 'external_networks': [], 'host_paths': {}, 'containers': [], 'volumes': [], 'data': [], 'files': ''}
 
 
 @pytest.mark.parametrize('plan, here, reason', [
