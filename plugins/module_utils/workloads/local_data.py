@@ -67,7 +67,8 @@ class LocalData:
 
     def sort(self, containers, of_others=()):
         """The workloads.mounts.Mounts of inspected containers. :param of_others: as for ``sort_mounts``."""
-        return sort_mounts(containers, self._files, self._engine.volume, self.written.is_data, self.storage.paths_of(each['Id'] for each in containers), of_others)
+        recorded = self.storage.paths_of(each['Id'] for each in containers)
+        return sort_mounts(containers, self._files, self._engine.volume, self.written.is_data, recorded, of_others)
 
     def blocking_reasons(self, data, containers, others):
         """Why Data cannot be copied to another host: a volume that is more than a folder of Docker, or containers that stay and use it too.
