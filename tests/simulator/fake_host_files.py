@@ -239,7 +239,7 @@ class FakeHostFiles:
         for path, text in texts.items():
             if path not in stay and not path.startswith(changed):
                 self.write(path, text)
-        for path in [each for root in packed for each in self._below(root) if not is_below(each, spare)]:
+        for path in [each for root in packed for each in self._below(root) if not is_below(each, (*spare, *self.storage))]:
             if path not in texts and path in self.content and self._remembered.get(path) == self.content[path] and not path.startswith(changed):
                 if aside and '/.git/' not in path:
                     self.write(hidden(path, aside), self.content[path])

@@ -225,9 +225,10 @@ def refusal(parts, name, instance, containers=()):
     damaged = data.refusal(name, instance, to_move=True)
     if damaged:
         return damaged
-    for path in map(parts.records.real, data.places.paths_of(name).values()):
+    for text, place in data.places.paths_of(name).items():
+        path = parts.records.real(place)
         inner = [each for each in parts.records.mounted_below(path) if each != path]
-        if inner:
+        if inner and any(str(each) == text and not each.read_only for each in data.sort(containers).data):
             # The disk would be put aside with the folder. After a move back and a reboot, it would cover the newer files.
             return 'a disk is mounted inside its data, at %s' % inner[0]
     # A running workload was checked when it started.

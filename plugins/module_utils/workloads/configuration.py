@@ -13,10 +13,13 @@ import base64
 from collections.abc import Sequence
 from typing import Any
 
+from ..engine.layer import ns_of
 from ..errors import NoSuchContainer
 from ..names import LABEL_PROJECT
-from .file_versions import PERSONAL, is_below
-from .mounts import inside, working_dir
+from .file_versions import PERSONAL, is_below, is_settings
+from .host_files import FILE
+from .mounts import inside, needed_files, working_dir
+from .tracking.written import Written
 
 
 class Configuration:
@@ -25,40 +28,45 @@ class Configuration:
     :param host_files: workloads.host_files.HostFiles. :param engine: engine.interface.Engine.
     """
 
-    def __init__(self, host_files: Any, engine: Any) -> None:
+    def __init__(self, host_files: Any, engine: Any, written: Written) -> None:
         self._files = host_files
         self._engine = engine
+        self._written = written
 
-    def of_others(self, containers: Sequence[dict[str, Any]]) -> set[str]:
-        """The paths inside a project's folder to which other applications of this host can write.
+    def _spared(self, request: dict[str, Any]) -> list[str]:
+        """Data of other applications in a project's folder. The request may have an old version.
 
-        :param containers: the inspected containers of the project.
+        It is packed all the same: its host cannot tell whether a build needs it.
         """
-        folder, found = working_dir(containers), set()
-        projects = {each['Config']['Labels'].get(LABEL_PROJECT) for each in containers if folder}
-        for other in self._engine.containers() if folder else ():
-            is_own = other.labels.get(LABEL_PROJECT) in projects
+        configs = [each['config'] for each in request['containers']]
+        folder = working_dir([{'Config': each} for each in configs])
+        if not folder:
+            return []
+        found = set()
+        for other in self._engine.containers():
+            is_own = other.labels.get(LABEL_PROJECT) == configs[0]['Labels'].get(LABEL_PROJECT)
             if not is_own and inside(folder, other.mounts, self._files):
-                found.update(inside(folder, self._writable(other.id), self._files))
-        return found
+                found.update(self._data_of(other.id, folder))
+        own = inside(folder, _needed(configs), self._files) if found else ()
+        found = {path for path in found
+                 if not is_settings(path) and not any(is_below(each, (path,)) for each in own)}
+        return sorted(found.union(map(self._files.locally_real, found)))
 
-    def _writable(self, ident: str) -> list[str]:
+    def _data_of(self, ident: str, folder: str) -> list[str]:
+        """The paths inside a folder to which a container has probably written."""
+        files = self._files
         try:
-            mounts = self._engine.inspect(ident).get('Mounts') or ()
+            container = self._engine.inspect(ident)
         except NoSuchContainer:
             # Its user has just removed it.
             return []
-        return [each['Source'] for each in mounts if each.get('RW') and each.get('Source')]
-
-    def _spared(self, request: dict[str, Any]) -> list[str]:
-        """Data of other applications, of which the files of a request may have an old version."""
-        configs = [each['config'] for each in request['containers']]
-        hosts = [each['HostConfig'] for each in configs]
-        own = [bind.partition(':')[0] for each in hosts for bind in each.get('Binds') or ()]
-        own += [mount.get('Source', '') for each in hosts for mount in each.get('Mounts') or ()]
-        found = [path for path in self.of_others([{'Config': each} for each in configs])
-                 if not any(is_below(each, (path,)) for each in own)]
-        return [*found, *map(self._files.locally_real, found)]
+        writable = [each.get('Source', '') for each in container['Mounts'] if each.get('RW')]
+        known = inside(folder, self._written.by_containers(), files)
+        since = ns_of(container['Created'])
+        return [path for path in inside(folder, writable, files)
+                if not files.network_storage(path)
+                if files.kind(path) == FILE or files.children(path)
+                if path in known or files.changed_since(path, since) or files.has_database(path)]
 
     def unpack(self, request: dict[str, Any], aside: str) -> None:
         """As HostFiles.unpack."""
@@ -92,3 +100,11 @@ class Configuration:
             return {}
         archive = base64.b64decode(request['files'])
         return dict(self._files.conflicts(archive, request.get('needed'), self._spared(request)))
+
+
+def _needed(configs: list[dict[str, Any]]) -> list[str]:
+    """The Compose files and the sources of the mounts in the requests of containers."""
+    hosts = [each['HostConfig'] for each in configs]
+    return [*needed_files([{'Config': each} for each in configs]),
+            *(bind.partition(':')[0] for each in hosts for bind in each.get('Binds') or ()),
+            *(mount.get('Source', '') for each in hosts for mount in each.get('Mounts') or ())]

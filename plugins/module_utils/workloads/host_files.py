@@ -154,7 +154,7 @@ class HostFiles(DataFiles):
             for path, digest in own.items():
                 # Without this, a file that was deleted on another host would apply again here.
                 if path not in digests and any(path.startswith(root + '/') for root in roots) and digest_of(path) == digest \
-                        and repository_of(path) not in changed:
+                        and repository_of(path) not in changed and not self.network_storage(path):
                     _retire(path, aside)
         except OSError as exc:
             raise FilesError('The files of the project cannot be written: %s' % exc, 'Check the path and the space on its disk.') from exc

@@ -65,10 +65,10 @@ class LocalData:
         if event.action == 'die' and self.places.paths_of(name):
             self.restores.note_end(name, event.at)
 
-    def sort(self, containers, of_others=()):
-        """The workloads.mounts.Mounts of inspected containers. :param of_others: as for ``sort_mounts``."""
+    def sort(self, containers):
+        """The workloads.mounts.Mounts of inspected containers."""
         recorded = self.storage.paths_of(each['Id'] for each in containers)
-        return sort_mounts(containers, self._files, self._engine.volume, self.written.is_data, recorded, of_others)
+        return sort_mounts(containers, self._files, self._engine.volume, self.written.is_data, recorded)
 
     def blocking_reasons(self, data, containers, others):
         """Why Data cannot be copied to another host: a volume that is more than a folder of Docker, or containers that stay and use it too.

@@ -54,12 +54,11 @@ class Mounts:
     bypassed: tuple = ()
 
 
-def sort_mounts(containers, host_files, volume, may_be_data, recorded, of_others=()):
+def sort_mounts(containers, host_files, volume, may_be_data, recorded):
     """The Mounts of a workload.
 
     :param containers: its inspected containers. :param host_files: workloads.host_files.HostFiles. :param volume: as engine.interface.Engine.volume.
     :param may_be_data: as workloads.tracking.written.Written.is_data. :param recorded: {path: network storage that belongs there}.
-    :param of_others: paths in the project's folder that are data of other applications.
     """
     files, of_the_host, shared, data, reasons, bypassed = set(), {}, set(), {}, [], set()
     is_agent = any(replica_count(labels_of(each).get(LABEL_REPLICAS, '')) == ALL for each in containers)
@@ -92,7 +91,7 @@ def sort_mounts(containers, host_files, volume, may_be_data, recorded, of_others
                 elif not reason:
                     files.add(path)
     folders = {each.path for each in data.values() if each is not None and each.kind != VOLUME}
-    small, project = _local_project_files(containers, host_files, folders.union(of_others, (path for path, storage in of_the_host.items() if storage)))
+    small, project = _local_project_files(containers, host_files, folders.union(path for path, storage in of_the_host.items() if storage))
     reasons.extend('bind mount %s leads out of %s by a link, which a copy would not follow' % (path, outer)
                    for path in sorted(folders) for outer in sorted(folders - {path})
                    if is_below(path, (outer,)) and not is_below(host_files.real(path), (host_files.real(outer),)))

@@ -65,11 +65,11 @@ class Workloads:
         self._host = host
         # Applications whose containers on this host are one of several replicas (replicas/).
         self.replicated = NameRecord(host_files, 'replicas', lock())
-        self.files = Configuration(host_files, engine)
         self.listing = Listing(engine, self.replicated, host)
         # The second is held while a helper may have the fixed address of another container (shared_networks/arrangement.py).
         self._network_lock, self.address_lock = lock(), lock()
         self.data = LocalData(engine, host_files, clock, host, lock)
+        self.files = Configuration(host_files, engine, self.data.written)
 
     # -- questions --------------------------------------------------------------------------------------------------
 
@@ -137,7 +137,7 @@ class Workloads:
 
         :raises FilesError: the files cannot be read.
         """
-        project, mounts = workload.labels.get(LABEL_PROJECT, ''), self.data.sort(containers, self.files.of_others(containers))
+        project, mounts = workload.labels.get(LABEL_PROJECT, ''), self.mounts(containers)
         found, copied = self._networks(containers), {name_of(each): self._copied_in(each) for each in containers}
         return {
             'name': workload.name,

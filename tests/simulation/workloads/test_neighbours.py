@@ -22,7 +22,10 @@ def deployed(*binds):
 
 
 def start_wiki(fleet, mode="rw"):
-    fleet["h1"].engine.run("wiki", "web:1", {}, Binds=[f"{DATA}:/data:{mode}"])
+    engine = fleet["h1"].engine
+    wiki = engine.boxes[engine.run("wiki", "web:1", {}, Binds=[f"{DATA}:/data:{mode}"])]
+    # The fake engine has a fixed time of creation.
+    wiki["Created"] = wiki["State"]["StartedAt"]
 
 
 def move(fleet, target):
@@ -35,30 +38,33 @@ def data_on(host):
     return {path.rpartition("/")[2]: host.host_files.content[path] for path in host.host_files.children(DATA)}
 
 
-def test_its_data_is_neither_taken_along_nor_deleted_on_the_way_back():
-    fleet = deployed()
-    start_wiki(fleet)
-    move(fleet, "h2")
-    assert data_on(fleet["h2"]) == {}
-    move(fleet, "h1")
-    assert data_on(fleet["h1"]) == {"db": "old", "db-wal": "old"}
-
-
 def test_files_that_were_taken_along_earlier_do_not_return_into_its_data():
     fleet = deployed()
     move(fleet, "h2")
     start_wiki(fleet)
+    fleet.run(1)
     fleet["h1"].host_files.delete(DATA + "/db-wal")
     fleet["h1"].host_files.write(DATA + "/db", "new")
     move(fleet, "h1")
     assert data_on(fleet["h1"]) == {"db": "new"}
 
 
-@pytest.mark.parametrize("mode, binds", [("ro", []), ("rw", [DATA + ":/config:ro"])])
-def test_files_that_it_only_reads_or_that_the_project_mounts_too_are_configuration(mode, binds):
-    fleet = deployed(*binds)
+@pytest.mark.parametrize("mode", ["ro", "rw"])
+def test_files_that_it_has_not_written_are_configuration(mode):
+    fleet = deployed()
     start_wiki(fleet, mode)
     move(fleet, "h2")
     fleet["h2"].host_files.edit(DATA + "/db", "new")
     move(fleet, "h1")
     assert data_on(fleet["h1"]) == {"db": "new", "db-wal": "old"}
+
+
+def test_the_project_gets_its_own_version_of_what_it_mounts():
+    fleet = deployed(DATA + ":/config:ro")
+    start_wiki(fleet)
+    fleet.run(1)
+    fleet["h1"].host_files.edit(DATA + "/db", "second")
+    move(fleet, "h2")
+    fleet["h2"].host_files.edit(DATA + "/db", "third")
+    move(fleet, "h1")
+    assert data_on(fleet["h1"])["db"] == "third"

@@ -11,6 +11,7 @@ import subprocess
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.files.container_view import has_local_folder
 from ansible_collections.ringfleet.core.plugins.module_utils.files.mount_table import network_storage, storage_below
+from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import HostFiles
 
 NAS = "ramfs, nas:/db"
 
@@ -40,3 +41,12 @@ def test_only_a_local_mount_of_a_living_process_counts_as_local(tmp_path, nas, m
     disk = mount("disk")
     assert [has_local_folder(os.getpid(), str(each)) for each in (disk, nas, tmp_path)] == [True, False, False]
     assert not has_local_folder(2**31 - 1, str(disk))
+
+
+def test_files_that_an_older_version_has_packed_are_not_deleted_from_the_storage(tmp_path, nas):
+    files = HostFiles(str(tmp_path))
+    without = files.pack([str(nas.parent)])
+    (nas / "backup").write_text("rows")
+    files.remember(files.pack([str(nas.parent)]))
+    files.unpack(without)
+    assert (nas / "backup").exists()
