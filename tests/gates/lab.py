@@ -27,7 +27,7 @@ def up(log: Log) -> Outcome:
     for command in ([sys.executable, "-m", "lab", "engine"], [sys.executable, "-m", "lab", "down"], ["molecule", "create", "-s", CREATOR]):
         code = log.run(command)
         if code:
-            return Outcome(0, 1, f"{' '.join(command[1:])}: exit code {code}")
+            return Outcome(0, 1, f"{' '.join(command[1:])}: exit code {code}", tuple(log.read().strip().splitlines()[-1:]))
     return Outcome(HOSTS, 0, f"{HOSTS} hosts")
 
 

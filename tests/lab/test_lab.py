@@ -6,12 +6,13 @@
 from __future__ import annotations
 
 import io
+import os
 import pathlib
 import tarfile
 
 import pytest
 
-from lab import hosts, image, inventory, jars, newest, web
+from lab import engine, hosts, image, inventory, jars, newest, web
 from lab.shell import LabError, digest, run, wait_for
 
 
@@ -76,3 +77,33 @@ def test_the_error_of_a_failed_command_has_its_output() -> None:
 def test_a_timeout_names_the_missing_condition() -> None:
     with pytest.raises(LabError, match="the moon"):
         wait_for("the moon", lambda: False, timeout=0.01, step=0.001)
+
+
+@pytest.fixture(name="pid_file")
+def refusing_dockerd(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> pathlib.Path:
+    """The PID file of a dockerd that ends at once."""
+    (tmp_path / "dockerd").write_text("#!/bin/sh\necho no space left; exit 1\n")
+    (tmp_path / "dockerd").chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path))
+    monkeypatch.setattr(os, "geteuid", lambda: 0)
+    monkeypatch.setattr(engine, "answers", lambda: False)
+    monkeypatch.setattr(engine, "LOG_FILE", tmp_path / "log")
+    monkeypatch.setattr(engine, "PID_FILE", tmp_path / "own.pid")
+    monkeypatch.setattr(engine, "DAEMONS", {"dockerd": tmp_path / "docker.pid"})
+    return tmp_path / "docker.pid"
+
+
+@pytest.mark.parametrize("content", ["1", ""])
+def test_a_stale_pid_file_is_removed_and_a_failed_start_names_its_cause(pid_file: pathlib.Path, content: str) -> None:
+    pid_file.write_text(content)
+    with pytest.raises(LabError, match="dockerd ended with 1: no space left"):
+        engine._start()
+    assert not pid_file.exists()
+
+
+def test_the_pid_file_of_a_running_daemon_stays(pid_file: pathlib.Path) -> None:
+    live = engine.DAEMONS[pathlib.Path("/proc/self/comm").read_text().strip()] = pid_file.with_name("live.pid")
+    live.write_text(str(os.getpid()))
+    with pytest.raises(LabError):
+        engine._start()
+    assert live.exists()
