@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import hashlib
 import json
+import zlib
 
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
 from ansible_collections.ringfleet.core.plugins.module_utils.files.databases import SQLITE
@@ -174,6 +175,13 @@ class FakeHostFiles:
             self._make(path)
             self._empty.add(path)
 
+    @staticmethod
+    def permissions(folders):
+        return {each: [0, 0, 0o755] for each in folders}
+
+    def create_folders(self, wanted):
+        """A folder appears with its first file."""
+
     def snapshot(self, path, new):
         if self.has_reflinks:
             for each in self._below(path):
@@ -220,10 +228,10 @@ class FakeHostFiles:
             del self.content[each]
 
     def pack(self, paths):
-        return json.dumps({path: {each: self.content[each] for each in self._below(path)} for path in paths}, sort_keys=True).encode()
+        return zlib.compress(json.dumps({path: {each: self.content[each] for each in self._below(path)} for path in paths}, sort_keys=True).encode())
 
     def conflicts(self, archive, needed=None, spare=()):
-        packed = json.loads(archive)
+        packed = json.loads(zlib.decompress(archive))
         return counted([path for files in packed.values() for path, text in files.items()
                         if self._is_users(path, text) and not is_settings(path) and '/.git/' not in path and not is_below(path, spare)], packed, needed)
 
@@ -231,15 +239,15 @@ class FakeHostFiles:
         """Whether a user has changed a file since it was packed or unpacked here."""
         return self.content.get(path, text) not in (text, None if path in personal else self._remembered.get(path)) and not is_note(self.content[path])
 
-    def unpack(self, archive, personal=(), aside='', spare=()):
-        packed = json.loads(archive)
+    def unpack(self, archive, personal=(), aside='', spare=(), may_go=bool):
+        packed = json.loads(zlib.decompress(archive))
         texts = {path: text for files in packed.values() for path, text in files.items() if not is_below(path, spare)}
         stay = {path for path, text in texts.items() if self._is_users(path, text, personal)}
         changed = tuple(path.partition('.git/')[0] + '.git/' for path in stay if '/.git/' in path)
         for path, text in texts.items():
             if path not in stay and not path.startswith(changed):
                 self.write(path, text)
-        for path in [each for root in packed for each in self._below(root) if not is_below(each, (*spare, *self.storage))]:
+        for path in [each for root in packed for each in self._below(root) if not is_below(each, (*spare, *self.storage)) and may_go(each)]:
             if path not in texts and path in self.content and self._remembered.get(path) == self.content[path] and not path.startswith(changed):
                 if aside and '/.git/' not in path:
                     self.write(hidden(path, aside), self.content[path])
@@ -250,7 +258,7 @@ class FakeHostFiles:
         return all(self._remembered.get(each) == self.content[each] for each in self._below(path))
 
     def remember(self, archive):
-        for files in json.loads(archive).values():
+        for files in json.loads(zlib.decompress(archive)).values():
             self.note({path: text for path, text in files.items() if self._remembered.get(path) != PERSONAL})
 
     def note(self, digests, gone=()):

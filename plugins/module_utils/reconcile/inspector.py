@@ -9,7 +9,7 @@ other host can create. Measuring a large writable layer takes minutes, so inspec
 from __future__ import annotations
 
 import threading
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from ..cluster.name_conflict import is_same_project, rival_of
 from ..cluster.spec_store import keep, spec_of
@@ -33,7 +33,7 @@ class Inspection:
     ``files``: paths of its configuration. ``data``: why the workload cannot start elsewhere while this host is down.
     ``devices``: those that another host must have. ``has_data``: whether it has data that a move copies. ``at``: when the inspection began, in
     wall-clock milliseconds. ``replaced``: what is wrong if other data is in the place of its data, or ''.
-    ``rebuilt``: what is wrong if an image was built again and the engine has removed the one that it uses, or ''.
+    ``rebuilt``: what is wrong if an image was built again and the engine has removed the one that it uses, or ''. ``names``: as in its creation request.
     """
     pinned: tuple = ()
     spec_hash: str = ''
@@ -44,6 +44,7 @@ class Inspection:
     replaced: str = ''
     has_data: bool = False
     rebuilt: str = ''
+    names: dict = field(default_factory=dict)
 
 
 class Inspector:
@@ -111,7 +112,8 @@ class Inspector:
 
     def _compare_files(self, workload, found):
         """Inspect a workload again if its files have changed, or its image was built again. The engine has no events for that."""
-        if self._workloads.files_changed_since(found.files, found.at * 10 ** 6) or self._is_rebuilt(workload, found) != bool(found.rebuilt):
+        if self._workloads.files_changed_since(found.files, found.at * 10 ** 6) or self._is_rebuilt(workload, found) != bool(found.rebuilt) \
+                or self._workloads.files.has_other_names(found.names, [path for each in workload.containers for path in each.mounts]):
             self.forget(workload.id)
             self._done()
 
@@ -151,7 +153,8 @@ class Inspector:
             if spec.digest != stored:
                 keep(self._store, self._key, workload.name, spec)
             return Inspection((), spec.digest, tuple(spec.request['paths']), bound_to_host(spec.request, is_exclusive(workload.labels)), began,
-                              self._workloads.devices(containers), other, bool(data_in(spec.request)), self._rebuilt(workload.name, containers))
+                              self._workloads.devices(containers), other, bool(data_in(spec.request)), self._rebuilt(workload.name, containers),
+                              spec.request.get('names', {}))
         except (EngineUnavailable, NoSuchContainer):
             raise
         except SpecTooLarge as exc:

@@ -5,21 +5,39 @@
 
 ``files`` is their archive in base64. ``personal`` names those of them that the packing host keeps
 as its own. Only the request of a replica has ``needed``: the paths that it cannot do without.
+``parents`` has the permissions of the folders above files and data. ``names`` lists the content of
+the folders that are packed only in part, because they hold data or are large. Any of them but
+``files`` may be missing.
 """
 
 from __future__ import annotations
 
 import base64
-from collections.abc import Sequence
+import posixpath
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from ..engine.layer import ns_of
 from ..errors import NoSuchContainer
+from ..files.folders import parents
 from ..names import LABEL_PROJECT
-from .file_versions import PERSONAL, is_below, is_settings
-from .host_files import FILE
-from .mounts import inside, needed_files, working_dir
+from .data import VOLUME, data_in
+from .file_versions import PERSONAL, hidden, is_below, is_settings
+from .host_files import FILE, MISSING
+from .mounts import (
+    WIDE,
+    Mounts,
+    inside,
+    is_wide,
+    local_project_files,
+    mounted_paths,
+    needed_files,
+    working_dir,
+)
 from .tracking.written import Written
+
+# A longer list of one folder would take the room of the files in a request.
+_MOST_NAMES = 1000
 
 
 class Configuration:
@@ -68,26 +86,90 @@ class Configuration:
                 if files.kind(path) == FILE or files.children(path)
                 if path in known or files.changed_since(path, since) or files.has_database(path)]
 
-    def unpack(self, request: dict[str, Any], aside: str) -> None:
-        """As HostFiles.unpack."""
-        archive = base64.b64decode(request['files'])
-        self._files.unpack(archive, request.get('personal', ()), aside, self._spared(request))
+    def unpack(self, request: dict[str, Any], suffix: str) -> None:
+        """Give this host the files of a request. :param suffix: for files that are put aside."""
+        files = self._files
+        files.create_folders(request.get('parents', {}))
+        if not request['files']:
+            return
+        spared, may_go = self._spared(request), self._may_go(request)
+        # The host that has deployed a replica may never have had a file that it lacks.
+        files.unpack(base64.b64decode(request['files']), request.get('personal', ()),
+                     suffix if 'needed' in request else '', spared, may_go)
+        for folder, names in request.get('names', {}).items():
+            for path, digest in files.noted([folder]).items():
+                is_gone = path[len(folder) + 1:].partition('/')[0] not in names
+                if is_gone and not is_below(path, spared) and may_go(path) \
+                        and not files.network_storage(path) and files.digest(path) == digest:
+                    files.rename(path, hidden(path, suffix))
 
-    def packed(self, paths: Sequence[str], follows: bool) -> dict[str, Any]:
-        """The keys of a request for these files.
+    def _may_go(self, request: dict[str, Any]) -> Callable[[str], bool]:
+        """Tells whether a file that a request lacks was deleted by a user of its workload."""
+        files, configs = self._files, [each['config'] for each in request['containers']]
+        containers = [{'Config': each} for each in configs]
+        folder = working_dir(containers)
+        if not folder or not files.noted([folder]):
+            return bool
+        # After a failover, the other host has never had the rest of a large folder.
+        data = {each.path for each in data_in(request) if each.kind != VOLUME}
+        small, rest = local_project_files(containers, files, data)
+        own, foreign = _needed(configs), set()
+        for other in self._engine.containers():
+            if other.labels.get(LABEL_PROJECT) != configs[0]['Labels'].get(LABEL_PROJECT):
+                named = [{'Config': {'Labels': other.labels}}]
+                used = (*other.mounts, working_dir(named), *needed_files(named))
+                foreign.update(inside(folder, used, files).difference(own))
+        return lambda path: not is_below(path, foreign) and (
+            is_below(path, (*small, *own)) or not is_below(path, rest))
+
+    def packed(self, mounts: Mounts, containers: list[dict[str, Any]],
+               follows: bool) -> dict[str, Any]:
+        """The keys of a request for the files of inspected containers.
 
         :param follows: whether they follow the workload, and may come back newer. Those of a
             replica reach other hosts only with a deployment.
         """
-        if not paths:
-            return {'files': ''}
-        archive = self._files.pack(paths)
-        if follows:
+        paths = mounts.files
+        above = parents([*paths, *(each.path for each in mounts.data if each.kind != VOLUME)])
+        above = {each for each in above - WIDE if not is_below(each, paths)}
+        archive = self._files.pack(paths) if paths else b''
+        if archive and follows:
             self._files.remember(archive)
-        found = {'files': base64.b64encode(archive).decode('ascii')}
-        personal = sorted(path for path, digest in self._files.noted(paths).items()
-                          if digest == PERSONAL)
-        return {**found, 'personal': personal} if personal else found
+        roots = [working_dir(containers), *(path for each in containers
+                                            for path in mounted_paths(each))]
+        roots = [each for each in roots if each and not is_wide(each)
+                 if each not in mounts.of_the_host and not self._files.network_storage(each)]
+        names = {each: self._names(each) for each in above if is_below(each, roots)}
+        more = {
+            'parents': self._files.permissions(above),
+            'names': {path: each for path, each in names.items() if len(each) <= _MOST_NAMES},
+            'personal': sorted(path for path, digest in self._files.noted(paths).items()
+                               if digest == PERSONAL)}
+        return {'files': base64.b64encode(archive).decode('ascii'),
+                **{key: each for key, each in more.items() if each}}
+
+    def _names(self, folder: str) -> list[str]:
+        return [posixpath.basename(each) for each in self._files.children(folder)]
+
+    def has_other_names(self, names: Mapping[str, list[str]], mounted: Iterable[str]) -> bool:
+        """Whether files were added or deleted since the ``names`` of a request were listed.
+
+        :param mounted: what the workload mounts. If any of it is lost, the answer is no: another
+            host then needs the request as it is.
+        """
+        files = self._files
+        return any(self._names(folder) != each for folder, each in names.items()) and all(
+            files.network_storage(path) or files.kind(path) != MISSING
+            for path in (*names, *mounted) if is_below(path, names))
+
+    def differ(self, request: dict[str, Any]) -> bool:
+        """Whether the files of this host are not those of a request any more."""
+        if not request['files']:
+            return False
+        # A new backup in a large folder is no reason to repeat a move.
+        names = {} if 'project' in request else request.get('names', {})
+        return self.has_other_names(names, ()) or bool(
+            self._files.pack(request['paths']) != base64.b64decode(request['files']))
 
     def share(self, request: dict[str, Any]) -> None:
         """Let a later version replace the files of a request."""

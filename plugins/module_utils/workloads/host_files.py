@@ -23,6 +23,7 @@ from ..files.changes import has_changes
 from ..files.databases import has_database
 from ..files.data_files import DataFiles
 from ..files.disk import room
+from ..files.folders import create_folders, make_parents, permissions
 from ..files.identity import identity
 from .file_versions import PERSONAL, after_unpacking, counted, hidden, is_below, is_settings, repository_of
 from .snapshot import snapshot
@@ -130,11 +131,12 @@ class HostFiles(DataFiles):
         differ = [path for path in digests if not is_settings(path) and not repository_of(path) and digest_of(path) not in ('', digests[path], own.get(path))]
         return counted([path for path in differ if not is_below(path, spare)], archives.roots(archive), needed)
 
-    def unpack(self, archive, personal=(), aside='', spare=()):
+    def unpack(self, archive, personal=(), aside='', spare=(), may_go=bool):
         """Write the files of an archive, with their owners and permissions. Content that a user of this host has changed stays.
 
         :param personal: files that the packing host keeps as its own. They replace none.
         :param aside: with this suffix, files that the archive no longer has are renamed instead of deleted. :param spare: paths in which nothing changes.
+        :param may_go: tells whether a file may be deleted or renamed.
         :raises FilesError: they cannot be written.
         """
         own, digests, roots = self._remembered(), archives.digests(archive), archives.roots(archive)
@@ -149,12 +151,12 @@ class HostFiles(DataFiles):
                 for member in members:
                     path = '/' + member.name
                     if repository_of(path) not in changed and path not in stay and not is_below(path, spare):
-                        _make_parents(path)
+                        make_parents(path)
                         members.extract(member, '/', set_attrs=not (member.isdir() and os.path.isdir(path)), numeric_owner=True)
             for path, digest in own.items():
                 # Without this, a file that was deleted on another host would apply again here.
                 if path not in digests and any(path.startswith(root + '/') for root in roots) and digest_of(path) == digest \
-                        and repository_of(path) not in changed and not self.network_storage(path):
+                        and repository_of(path) not in changed and not self.network_storage(path) and may_go(path):
                     _retire(path, aside)
         except OSError as exc:
             raise FilesError('The files of the project cannot be written: %s' % exc, 'Check the path and the space on its disk.') from exc
@@ -231,7 +233,7 @@ class HostFiles(DataFiles):
         """Create an empty FILE or FOLDER for data that will be copied, unless there is one. :raises FilesError: that is not possible."""
         try:
             if not os.path.exists(path):
-                _make_parents(path)
+                make_parents(path)
                 if kind == FOLDER:
                     os.mkdir(path)
                 else:
@@ -243,6 +245,8 @@ class HostFiles(DataFiles):
     identity = staticmethod(identity)
     has_other_folder = staticmethod(container_view.has_other_folder)
     has_local_folder = staticmethod(container_view.has_local_folder)
+    permissions = staticmethod(permissions)
+    create_folders = staticmethod(create_folders)
     room = staticmethod(room)
     network_storage = staticmethod(mount_table.network_storage)
     storage_below = staticmethod(mount_table.storage_below)
@@ -257,7 +261,7 @@ class HostFiles(DataFiles):
         :raises FilesError: that is not possible.
         """
         try:
-            _make_parents(new)
+            make_parents(new)
             if self.is_mount_point(path):
                 # The folder gets its name when it is complete.
                 self._move_content(path, new + '.part')
@@ -290,15 +294,6 @@ def _retire(path, aside):
 def _has_content(path):
     mode = os.lstat(path).st_mode
     return stat.S_ISREG(mode) or stat.S_ISLNK(mode)
-
-
-def _make_parents(path):
-    """Create the missing folders above a path. Everybody may read them, whatever the umask of this process is."""
-    parent = os.path.dirname(path)
-    if not os.path.isdir(parent):
-        _make_parents(parent)
-        os.mkdir(parent)
-        os.chmod(parent, 0o755)
 
 
 def _walk(path):

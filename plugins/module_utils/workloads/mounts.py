@@ -7,9 +7,10 @@ from __future__ import annotations
 import posixpath
 import re
 from dataclasses import dataclass, field
+from functools import lru_cache
 
 from ..engine.create_request import labels_of, name_of
-from ..errors import NoSuchVolume
+from ..errors import FilesError, NoSuchVolume
 from ..notation import ALL, replica_count, word
 from ..names import LABEL_DOCKER, LABEL_REPLICAS, LABEL_VOLUMES
 from ..old_data.placeholders import is_placeholder
@@ -36,6 +37,8 @@ _ANY = 'any'
 _BUILD_FILE = re.compile('dockerfile|containerfile', re.IGNORECASE)
 # Types of network storage that a volume with the driver "local" can be.
 _NETWORK = ('nfs', 'nfs4', 'cifs')
+# Bytes of an archive that leave room for the rest of a stored creation request.
+_PACKED = 960 << 10
 
 
 @dataclass(frozen=True)
@@ -91,7 +94,7 @@ def sort_mounts(containers, host_files, volume, may_be_data, recorded):
                 elif not reason:
                     files.add(path)
     folders = {each.path for each in data.values() if each is not None and each.kind != VOLUME}
-    small, project = _local_project_files(containers, host_files, folders.union(path for path, storage in of_the_host.items() if storage))
+    small, project = local_project_files(containers, host_files, folders.union(path for path, storage in of_the_host.items() if storage))
     reasons.extend('bind mount %s leads out of %s by a link, which a copy would not follow' % (path, outer)
                    for path in sorted(folders) for outer in sorted(folders - {path})
                    if is_below(path, (outer,)) and not is_below(host_files.real(path), (host_files.real(outer),)))
@@ -220,19 +223,29 @@ def _project_labels(containers):
     return next((labels_of(each) for each in containers if labels_of(each).get(_COMPOSE + 'working_dir')), {})
 
 
-def _local_project_files(containers, host_files, data):
-    """As ``project_files``, without network storage: another host would write an old version over the live files."""
+def local_project_files(containers, host_files, data):
+    """As ``project_files``, for a stored creation request. Without network storage: another host would write an old version over the live files."""
     folder = working_dir(containers)
     if not folder or host_files.network_storage(folder):
         return [], []
     data = data.union(host_files.storage_below(folder), inside(folder, data, host_files))
     # Measuring and packing follow the paths that are links.
-    return project_files(containers, host_files, data, lambda path: not host_files.network_storage(path))
+    return project_files(containers, host_files, data, lambda path: not host_files.network_storage(path), is_stored=True)
 
 
-def project_files(containers, host_files, data, is_wanted=bool):
+@lru_cache(maxsize=256)
+def _can_be_stored(host_files, paths, size):
+    """Whether files of this size in bytes fit into a creation request. Pictures and compressed backups do not shrink."""
+    try:
+        return size <= _PACKED or len(host_files.pack(paths)) <= _PACKED
+    except FilesError:
+        # Making the request packs them again, and reports the error.
+        return True
+
+
+def project_files(containers, host_files, data, is_wanted=bool, is_stored=False):
     """Paths that "docker compose" needs on the new host: the project's folder without its data, or the small files of a folder that is too large. And
-    what such a folder holds, or []. :param is_wanted: whether to consider a path at all.
+    what such a folder holds, or []. :param is_wanted: whether to consider a path at all. :param is_stored: whether they are for a creation request.
     """
     labels = _project_labels(containers)
     if not labels:
@@ -240,7 +253,8 @@ def project_files(containers, host_files, data, is_wanted=bool):
     folder = labels[_COMPOSE + 'working_dir']
     if host_files.kind(folder) == FOLDER and not is_wide(folder) and not is_below(folder, _OF_THE_HOST):
         found = list(filter(is_wanted, without(folder, data, host_files)))
-        if sum(host_files.size(each) for each in found) <= LIMIT:
+        size = sum(host_files.size(each) for each in found)
+        if size <= LIMIT and (not is_stored or _can_be_stored(host_files, tuple(found), size)):
             return found, []
         return [each for each in host_files.children(folder) if each not in data and is_wanted(each)
                 if host_files.kind(each) == FILE and host_files.size(each) <= LIMIT // 64 and not _BUILD_FILE.search(posixpath.basename(each))], found

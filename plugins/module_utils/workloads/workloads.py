@@ -17,7 +17,7 @@ from ..engine.create_request import differences, labels_of, name_of, request_of,
 from ..engine.layer import copied_in, paths_of
 from ..engine.used_images import UsedImages
 from ..errors import EngineError
-from ..files.name_record import NameRecord
+from ..files.record import NameRecord
 from ..names import LABEL_IMAGE, LABEL_MOVE, LABEL_PROJECT, UP, is_one_off, is_replica, leftover_name
 from . import networks, start_order
 from .configuration import Configuration
@@ -148,7 +148,7 @@ class Workloads:
             'volumes': [self._engine.volume(name) for name in sorted({mount['Name'] for each in containers for mount in each.get('Mounts') or ()
                                                                       if mount.get('Type') == 'volume' and not ANONYMOUS.fullmatch(mount['Name'])})],
             'data': [each.to_dict() for each in mounts.data], 'shared': list(mounts.shared), 'host_paths': mounts.of_the_host, 'paths': list(mounts.files),
-            **self.files.packed(mounts.files, not is_replica(workload.name)),
+            **self.files.packed(mounts, containers, not is_replica(workload.name)),
             **({'project': [each.to_dict() for each in mounts.project]} if mounts.project else {})}
 
     def container_requests(self, containers):
@@ -172,7 +172,7 @@ class Workloads:
 
     def files_differ(self, request):
         """Whether the files of this host are not those of a request any more."""
-        return bool(request['files']) and self._host_files.pack(request['paths']) != base64.b64decode(request['files'])
+        return self.files.differ(request)
 
     def devices(self, containers):
         """The devices that another host must have for inspected containers."""
@@ -202,11 +202,8 @@ class Workloads:
         :param request: as returned by ``request``. :param move: id of the move, stored as a label of the containers.
         :raises EngineError: also if a new container would differ from the original.
         """
-        if request['files']:
-            # The host that has deployed a replica may never have had a file that it lacks.
-            aside = '%012x' % self._clock.wall() if 'needed' in request else ''
-            # Docker creates an empty folder for each bind mount without a source.
-            self.files.unpack(request, aside)
+        # Docker creates an empty folder for each bind mount without a source.
+        self.files.unpack(request, '%012x' % self._clock.wall())
         self.data.prepare(data_in(request))
         with self._network_lock:
             for each in networks.missing(request, self._engine.networks()):

@@ -11,8 +11,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
-from ansible_collections.ringfleet.core.plugins.module_utils.files.name_record import NameRecord
-from ansible_collections.ringfleet.core.plugins.module_utils.files.record import Record
+from ansible_collections.ringfleet.core.plugins.module_utils.files.record import NameRecord, Record
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import HostFiles
 
 
