@@ -4,7 +4,7 @@ minor_changes:
     the new host.
 bugfixes:
   - Compose - a project folder with a data folder in it keeps its owner and mode on the new host. New
-    files in it reach a failover, and deleted ones do not return.
+    YAML and ``.env`` files in it reach a failover, and deleted files do not return.
   - Compose - a returning project no longer deletes the files of another project in a subfolder, nor
     its own source after the failover of a large folder.
   - Compose - a compressed file of 1 to 4 MiB in the project folder no longer prevents moves and

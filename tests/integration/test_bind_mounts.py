@@ -8,6 +8,7 @@ write is data. Only the kernel can tell who wrote a file.
 from __future__ import annotations
 
 import pytest
+from integration.deployments import Deployments
 
 SLEEP = ("-c", "while sleep 0.2; do :; done")
 
@@ -17,8 +18,8 @@ def start(host, name, mount):
     host.run(name, "-v", "%s:/etc/site" % mount, "--entrypoint", "/bin/sh", command=SLEEP)
 
 
-def move(fleet, name):
-    ident = fleet[3].call("move.ask", name=name, target=fleet[2].name)["id"]
+def move(fleet, name, target=2):
+    ident = fleet[3].call("move.ask", name=name, target=fleet[target].name)["id"]
     assert fleet.wait_for_move(ident)["outcome"] == "done"
 
 
@@ -48,3 +49,22 @@ def test_what_a_container_writes_is_data(fleet, name, volume):
     assert fleet[2].docker("exec", name, "cat", "/etc/site/rows") == "1\n2"
     # The data has left. What stands there now says where it is.
     fleet.until(lambda: fleet[2].name in fleet[1].sh("cat", folder), "the placeholder")
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize("backup_size", [1, 2 << 20])
+def test_the_folder_around_data_moves_as_it_is(fleet, volume, backup_size, request):
+    folder, projects = "/srv/%s" % volume, Deployments(fleet)
+    request.addfinalizer(projects.remove)
+    web = {"image": "rflab-web:1", "labels": ["ringfleet.managed=true"], "volumes": ["./data:/data"]}
+    projects.up(fleet[1], volume, {"compose.yaml": {"services": {"web": web}}, "compose.override.yaml": {"services": {}}})
+    fleet[1].sh("sh", "-c", f"cd {folder} && chown 1234:99 . && chmod 2750 . && head -c {backup_size} /dev/urandom > backup.gz")
+    fleet.wait_for_adoption(volume)
+    fleet[1].docker("exec", volume + "-web-1", "sh", "-c", "echo 1 > /data/rows")
+    move(fleet, volume)
+    assert fleet[2].sh("stat", "-c", "%u %g %a", folder).split() == ["1234", "99", "2750"]
+    assert fleet[2].sh("sha256sum", folder + "/backup.gz") == fleet[1].sh("sha256sum", folder + "/backup.gz")
+    fleet[2].sh("rm", folder + "/compose.override.yaml")
+    move(fleet, volume, 1)
+    assert fleet[1].sh("ls", folder).split() == ["backup.gz", "compose.yaml", "data"]
+    assert fleet[1].sh("cat", folder + "/data/rows") == "1\n"

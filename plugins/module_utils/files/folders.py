@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import stat
 from collections.abc import Iterable, Mapping, Sequence
@@ -34,8 +35,11 @@ def create_folders(wanted: Mapping[str, Sequence[int]]) -> None:
             make_parents(path)
             # It stays private if the host dies before the next two steps.
             os.mkdir(path, 0o700)
-            os.chown(path, user, group)
-            os.chmod(path, mode)
+            # Some file systems, such as FAT, have neither owners nor modes.
+            with contextlib.suppress(PermissionError):
+                os.chown(path, user, group)
+            with contextlib.suppress(PermissionError):
+                os.chmod(path, mode)
         except FileExistsError:
             # A folder of this host may hold other things too.
             continue

@@ -13,13 +13,17 @@ the folders that are packed only in part, because they hold data or are large. A
 from __future__ import annotations
 
 import base64
+import os
 import posixpath
+import re
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
+from ..engine.create_request import labels_of
 from ..engine.layer import ns_of
 from ..errors import NoSuchContainer
 from ..files.folders import parents
+from ..files.record import Record
 from ..names import LABEL_PROJECT
 from .data import VOLUME, data_in
 from .file_versions import PERSONAL, hidden, is_below, is_settings
@@ -38,6 +42,9 @@ from .tracking.written import Written
 
 # A longer list of one folder would take the room of the files in a request.
 _MOST_NAMES = 1000
+# New logs and backups do not count: each new request pauses a workload for its standby copies.
+_FOR_COMPOSE = re.compile(r'.*\.(env|ya?ml)')
+_NAME_MAX = 255
 
 
 class Configuration:
@@ -50,6 +57,8 @@ class Configuration:
         self._files = host_files
         self._engine = engine
         self._written = written
+        # {project: its folder and files}. They remain after "docker compose down".
+        self._projects = Record(host_files, 'project-paths')
 
     def _spared(self, request: dict[str, Any]) -> list[str]:
         """Data of other applications in a project's folder. The request may have an old version.
@@ -86,10 +95,14 @@ class Configuration:
                 if files.kind(path) == FILE or files.children(path)
                 if path in known or files.changed_since(path, since) or files.has_database(path)]
 
+    def create_parents(self, request: dict[str, Any]) -> None:
+        """Create the missing folders above the files and the data of a request."""
+        self._files.create_folders(request.get('parents', {}))
+
     def unpack(self, request: dict[str, Any], suffix: str) -> None:
         """Give this host the files of a request. :param suffix: for files that are put aside."""
         files = self._files
-        files.create_folders(request.get('parents', {}))
+        self.create_parents(request)
         if not request['files']:
             return
         spared, may_go = self._spared(request), self._may_go(request)
@@ -98,10 +111,12 @@ class Configuration:
                      suffix if 'needed' in request else '', spared, may_go)
         for folder, names in request.get('names', {}).items():
             for path, digest in files.noted([folder]).items():
-                is_gone = path[len(folder) + 1:].partition('/')[0] not in names
-                if is_gone and not is_below(path, spared) and may_go(path) \
+                new = hidden(path, suffix)
+                if path[len(folder) + 1:].partition('/')[0] in names or is_below(path, spared):
+                    continue
+                if may_go(path) and len(os.fsencode(posixpath.basename(new))) <= _NAME_MAX \
                         and not files.network_storage(path) and files.digest(path) == digest:
-                    files.rename(path, hidden(path, suffix))
+                    files.rename(path, new)
 
     def _may_go(self, request: dict[str, Any]) -> Callable[[str], bool]:
         """Tells whether a file that a request lacks was deleted by a user of its workload."""
@@ -113,12 +128,14 @@ class Configuration:
         # After a failover, the other host has never had the rest of a large folder.
         data = {each.path for each in data_in(request) if each.kind != VOLUME}
         small, rest = local_project_files(containers, files, data)
-        own, foreign = _needed(configs), set()
+        own, project = _needed(configs), configs[0]['Labels'].get(LABEL_PROJECT)
+        used = {path for name, paths in self._projects.entries().items() if name != project
+                for path in paths}
         for other in self._engine.containers():
-            if other.labels.get(LABEL_PROJECT) != configs[0]['Labels'].get(LABEL_PROJECT):
+            if other.labels.get(LABEL_PROJECT) != project:
                 named = [{'Config': {'Labels': other.labels}}]
-                used = (*other.mounts, working_dir(named), *needed_files(named))
-                foreign.update(inside(folder, used, files).difference(own))
+                used.update(other.mounts, [working_dir(named)], needed_files(named))
+        foreign = inside(folder, used, files).difference(own)
         return lambda path: not is_below(path, foreign) and (
             is_below(path, (*small, *own)) or not is_below(path, rest))
 
@@ -135,8 +152,11 @@ class Configuration:
         archive = self._files.pack(paths) if paths else b''
         if archive and follows:
             self._files.remember(archive)
-        roots = [working_dir(containers), *(path for each in containers
-                                            for path in mounted_paths(each))]
+        folder = working_dir(containers)
+        if folder:
+            self._projects.put(labels_of(containers[0]).get(LABEL_PROJECT, ''),
+                               [folder, *needed_files(containers)])
+        roots = [folder, *(path for each in containers for path in mounted_paths(each))]
         roots = [each for each in roots if each and not is_wide(each)
                  if each not in mounts.of_the_host and not self._files.network_storage(each)]
         names = {each: self._names(each) for each in above if is_below(each, roots)}
@@ -152,23 +172,24 @@ class Configuration:
         return [posixpath.basename(each) for each in self._files.children(folder)]
 
     def has_other_names(self, names: Mapping[str, list[str]], mounted: Iterable[str]) -> bool:
-        """Whether files were added or deleted since the ``names`` of a request were listed.
+        """Whether files for Compose were added or deleted since a request listed its ``names``.
 
         :param mounted: what the workload mounts. If any of it is lost, the answer is no: another
             host then needs the request as it is.
         """
         files = self._files
-        return any(self._names(folder) != each for folder, each in names.items()) and all(
+        changed = {name for folder, before in names.items()
+                   for name in set(before) ^ set(self._names(folder))}
+        # The watcher does not see the devices of its host.
+        return any(map(_FOR_COMPOSE.fullmatch, changed)) and all(
             files.network_storage(path) or files.kind(path) != MISSING
-            for path in (*names, *mounted) if is_below(path, names))
+            for path in (*names, *mounted) if path and not is_below(path, ('/dev',)))
 
     def differ(self, request: dict[str, Any]) -> bool:
         """Whether the files of this host are not those of a request any more."""
         if not request['files']:
             return False
-        # A new backup in a large folder is no reason to repeat a move.
-        names = {} if 'project' in request else request.get('names', {})
-        return self.has_other_names(names, ()) or bool(
+        return self.has_other_names(request.get('names', {}), ()) or bool(
             self._files.pack(request['paths']) != base64.b64decode(request['files']))
 
     def share(self, request: dict[str, Any]) -> None:

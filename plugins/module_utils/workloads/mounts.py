@@ -38,7 +38,7 @@ _BUILD_FILE = re.compile('dockerfile|containerfile', re.IGNORECASE)
 # Types of network storage that a volume with the driver "local" can be.
 _NETWORK = ('nfs', 'nfs4', 'cifs')
 # Bytes of an archive that leave room for the rest of a stored creation request.
-_PACKED = 960 << 10
+_PACKED = 1000 << 10
 
 
 @dataclass(frozen=True)
@@ -237,7 +237,7 @@ def local_project_files(containers, host_files, data):
 def _can_be_stored(host_files, paths, size):
     """Whether files of this size in bytes fit into a creation request. Pictures and compressed backups do not shrink."""
     try:
-        return size <= _PACKED or len(host_files.pack(paths)) <= _PACKED
+        return size <= _PACKED or size <= LIMIT and len(host_files.pack(paths)) <= _PACKED
     except FilesError:
         # Making the request packs them again, and reports the error.
         return True
@@ -251,12 +251,15 @@ def project_files(containers, host_files, data, is_wanted=bool, is_stored=False)
     if not labels:
         return [], []
     folder = labels[_COMPOSE + 'working_dir']
+    named = [*_named_files(containers, 'config_files', 'environment_file'), posixpath.join(folder, '.env')]
     if host_files.kind(folder) == FOLDER and not is_wide(folder) and not is_below(folder, _OF_THE_HOST):
         found = list(filter(is_wanted, without(folder, data, host_files)))
         size = sum(host_files.size(each) for each in found)
         if size <= LIMIT and (not is_stored or _can_be_stored(host_files, tuple(found), size)):
             return found, []
-        return [each for each in host_files.children(folder) if each not in data and is_wanted(each)
-                if host_files.kind(each) == FILE and host_files.size(each) <= LIMIT // 64 and not _BUILD_FILE.search(posixpath.basename(each))], found
-    named = [*_named_files(containers, 'config_files', 'environment_file'), posixpath.join(folder, '.env')]
+        small = [each for each in host_files.children(folder) if each not in data and is_wanted(each)
+                 if host_files.kind(each) == FILE and host_files.size(each) <= LIMIT // 64 and not _BUILD_FILE.search(posixpath.basename(each))]
+        if is_stored and not _can_be_stored(host_files, tuple(small), sum(map(host_files.size, small))):
+            small = [each for each in small if each in named]
+        return small, found
     return [path for path in named if is_wanted(path) and host_files.kind(path) != MISSING], []

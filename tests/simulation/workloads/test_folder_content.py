@@ -68,11 +68,14 @@ def test_a_failover_has_the_files_as_they_were_last():
 
 
 @pytest.mark.parametrize("has_data", [True, False])
-def test_a_project_in_a_subfolder_keeps_its_files(has_data):
+@pytest.mark.parametrize("is_down", [True, False])
+def test_a_project_in_a_subfolder_keeps_its_files(has_data, is_down):
     fleet = deployed(has_data)
     move(fleet, "h2")
     up(fleet["h1"], {"web": ("web:1", "", {})}, project="wiki", folder=FOLDER + "/wiki")
     fleet.run(30)
+    if is_down:
+        fleet["h1"].engine.remove_running("wiki-web-1")
     assert FOLDER + "/wiki/compose.yaml" in move(fleet, "h1").content
 
 
@@ -85,3 +88,13 @@ def test_a_backup_in_the_folder_costs_neither_the_failover_nor_the_source(size):
     power_on(fleet["h1"])
     fleet.run(120)
     assert FOLDER + "/src/main.py" in move(fleet, "h1").content
+
+
+def test_small_backups_cause_no_copy_and_do_not_prevent_a_move():
+    fleet = deployed()
+    before = fleet.row("shop").spec_hash
+    for number in range(50):
+        fleet["h1"].host_files.edit(f"{FOLDER}/{number}.gz", random.Random(number).randbytes(30000).hex())
+    fleet.run(80)
+    assert fleet.row("shop").spec_hash == before
+    assert FOLDER + "/49.gz" in move(fleet, "h2").content

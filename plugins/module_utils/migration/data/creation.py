@@ -34,6 +34,7 @@ def create_copy(parts: Any, arriving: ArrivingData, plan: MovePlan, row: Workloa
     if not is_committed:
         if is_copied(plan) and CREATED not in move.target_times:
             arriving.folders.check_unfilled(plan.id, request)
+        workloads.files.create_parents(request)
         arriving.folders.reserve(plan.id, request)
     instance: str = workloads.create(request, plan.id)
     local.storage.record(plan.name, [instance], request['host_paths'])
