@@ -9,3 +9,5 @@ bugfixes:
     its own source after the failover of a large folder.
   - Compose - a compressed file of 1 to 4 MiB in the project folder no longer prevents moves and
     failovers.
+  - Network storage - an NFS server that hangs no longer blocks the moves and standby copies of local
+    applications, and an idle automount is no longer copied like a local folder.

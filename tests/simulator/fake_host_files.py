@@ -115,6 +115,9 @@ class FakeHostFiles:
     def storage_below(self, path):
         return sorted(each for each in self.storage if each.startswith(path + '/'))
 
+    def automount(self, path):
+        """Tests mount their storage themselves."""
+
     def is_automount(self, path):
         return path in self.automounts
 

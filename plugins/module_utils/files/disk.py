@@ -1,12 +1,15 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How full the disk below a path is."""
+"""The disks of this host: their free space, and their unwritten pages."""
 
 from __future__ import annotations
 
 import os
+import subprocess
 from dataclasses import dataclass
+
+from .mount_table import local_disks, mounts
 
 
 @dataclass(frozen=True)
@@ -32,3 +35,15 @@ def room(path: str) -> Room | None:
     # Some file systems, such as btrfs, do not count entries.
     entries = found.f_favail / found.f_files if found.f_files else 1.0
     return Room(device, found.f_bavail * found.f_frsize, found.f_blocks * found.f_frsize, entries)
+
+
+def sync() -> None:
+    """Write all modified pages to the local disks."""
+    table = mounts()
+    if not any(each.is_network_storage for each in table):
+        os.sync()
+        return
+    # sync(2) would wait for a server that hangs, and not even SIGKILL ends that. The command goes
+    # on after a mount that has vanished, or that only its owner may open.
+    subprocess.run(['sync', '-f', '--', *local_disks(table)],
+                   stderr=subprocess.DEVNULL, check=False)

@@ -18,6 +18,7 @@ _SHARED = ('beegfs', 'ceph', 'fuse.ceph-fuse', 'fuse.s3fs', 'gfs2', 'ocfs2')
 # Their source may have any text, and mergerfs separates its folders by colons.
 _LOCAL = ('fuse.bindfs', 'fuse.mergerfs', 'fuse.unionfs', 'overlay', 'tmpfs', 'zfs')
 _AUTOMOUNT = 'autofs'
+_NO_DISK = ('devtmpfs', 'nsfs', 'overlay', 'proc', 'squashfs', 'sysfs', 'tmpfs')
 # As in the kernel.
 _MOST_LINKS = 40
 
@@ -76,11 +77,12 @@ def network_storage(path: str) -> str:
 
 
 def storage_below(path: str) -> list[str]:
-    """The paths inside a folder at which network storage is mounted."""
+    """The paths inside a folder at which network storage is mounted, or may be on first use."""
     table = mounts()
     real = _followed(path, table).rstrip('/')
     return sorted({path.rstrip('/') + each.point[len(real):] for each in table
-                   if each.is_network_storage and each.point.startswith(real + '/')})
+                   if each.may_block and each.point.startswith(real + '/')
+                   if _nearest(each.point, table).may_block})
 
 
 def locally_real(path: str) -> str:
@@ -106,6 +108,20 @@ def is_mount_point(path: str) -> bool:
 def is_automount(path: str) -> bool:
     """Whether a path is not mounted yet, and the kernel mounts it on first use."""
     return _mount_at(path).kind == _AUTOMOUNT
+
+
+def automount(path: str) -> None:
+    """Mount an idle automount, so that its type is known. Blocks like any other use of the path."""
+    if is_automount(path):
+        # Asking for the mount point itself does not mount it (man 2 stat, AT_NO_AUTOMOUNT).
+        os.path.exists(path + '/.')
+
+
+def local_disks(table: list[Mount]) -> list[str]:
+    """The mount points of a table that may hold local data."""
+    # The overlay of a container keeps its files on another mount.
+    return [each.point for each in table if each.kind not in _NO_DISK or each.point == '/'
+            if not _nearest(each.point, table).may_block]
 
 
 def is_in_memory(path: str) -> bool:

@@ -22,7 +22,7 @@ from ..files.archive import digest_of
 from ..files.changes import has_changes
 from ..files.databases import has_database
 from ..files.data_files import DataFiles
-from ..files.disk import room
+from ..files.disk import room, sync
 from ..files.folders import create_folders, make_parents, permissions
 from ..files.identity import identity
 from .file_versions import PERSONAL, after_unpacking, counted, hidden, is_below, is_settings, repository_of
@@ -78,11 +78,6 @@ class HostFiles(DataFiles):
         """Bytes that a file or folder occupies."""
         return sum(found.st_blocks * 512 for found in _stats(path))
 
-    @staticmethod
-    def sync():
-        """Write all modified pages to the disks."""
-        os.sync()
-
     def changed_since(self, path, at_ns):
         """Whether anything in a file or folder has changed since a time, in nanoseconds since the epoch."""
         path = os.path.realpath(path)
@@ -95,7 +90,7 @@ class HostFiles(DataFiles):
 
     def has_database(self, path):
         """Whether a file is a database, or a folder contains one."""
-        return has_database(each for each in _walk(os.path.realpath(path)) if os.path.isfile(each))
+        return has_database(each for each in _walk(os.path.realpath(path)) if not (os.path.islink(each) and self.network_storage(each)) and os.path.isfile(each))
 
     def watch_writes(self, pid, mounted_at, path, owner):
         """Watch a mount of a container. Arguments and result as files.write_watch.WriteWatch.add."""
@@ -247,6 +242,8 @@ class HostFiles(DataFiles):
     has_local_folder = staticmethod(container_view.has_local_folder)
     permissions = staticmethod(permissions)
     create_folders = staticmethod(create_folders)
+    sync = staticmethod(sync)
+    automount = staticmethod(mount_table.automount)
     room = staticmethod(room)
     network_storage = staticmethod(mount_table.network_storage)
     storage_below = staticmethod(mount_table.storage_below)
@@ -300,10 +297,13 @@ def _walk(path):
     """A path and everything below it, except NOT_DATA. Does not follow symbolic links."""
     if os.path.lexists(path):
         yield path
-    if os.path.isdir(path) and not os.path.islink(path):
-        for folder, folders, files in os.walk(path):
-            folders[:] = [name for name in folders if _is_data(name)]
-            yield from (os.path.join(folder, name) for name in folders + files if _is_data(name))
+    # os.walk looks at the targets of links, which blocks if they are on a server that hangs. Like it, skip files and folders that have vanished.
+    folders = [] if os.path.islink(path) else [path]
+    while folders:
+        with contextlib.suppress(OSError), os.scandir(folders.pop()) as entries:
+            for each in (entry for entry in entries if _is_data(entry.name)):
+                folders.extend([each.path] if each.is_dir(follow_symlinks=False) else ())
+                yield each.path
 
 
 def _stats(path):

@@ -67,7 +67,7 @@ def sort_mounts(containers, host_files, volume, may_be_data, recorded):
     is_agent = any(replica_count(labels_of(each).get(LABEL_REPLICAS, '')) == ALL for each in containers)
     for each in containers:
         for mount in each.get('Mounts') or ():
-            mount, storage = _resolved(mount, volume, host_files)
+            mount, storage = _resolved(mount, volume, host_files, recorded)
             path = mount.get('Source') or ''
             storage = storage or recorded.get(path)
             if storage and _is_bypassed(each, mount, host_files):
@@ -85,10 +85,9 @@ def sort_mounts(containers, host_files, volume, may_be_data, recorded):
             elif mount.get('Type') == 'bind' and _belongs_to_host(mount, is_agent, host_files):
                 of_the_host[path] = ''
             elif mount.get('Type') == 'bind':
-                reason = _reason_against(path, host_files)
-                reasons.extend([reason] if reason else ('bind mount %s contains the network storage at %s' % (path, point)
-                                                        for point in host_files.storage_below(path)))
-                if not reason and (host_files.size(path) > LIMIT or mount.get('RW') and may_be_data(each, mount)):
+                reason, points = _reason_against(path, host_files), host_files.storage_below(path)
+                reasons.extend([reason] if reason else ('bind mount %s contains the network storage at %s' % (path, point) for point in points))
+                if not reason and (points or host_files.size(path) > LIMIT or mount.get('RW') and may_be_data(each, mount)):
                     is_written = mount.get('RW') or path in data and not data[path].read_only
                     data[path] = Data(FILE if host_files.kind(path) == FILE else FOLDER, path, read_only=not is_written)
                 elif not reason:
@@ -117,7 +116,7 @@ def _belongs_to_host(mount, is_agent, host_files):
     return is_watched or is_below(path, _OF_THE_HOST) or host_files.kind(path) == SPECIAL
 
 
-def _resolved(mount, volume, host_files):
+def _resolved(mount, volume, host_files, recorded):
     """(the mount, type and source of the network storage behind it or ''). A volume that is a folder of its host counts as a bind mount of that folder."""
     options = volume(mount['Name'])['DriverOpts'] if mount.get('Type') == 'volume' and not ANONYMOUS.fullmatch(mount['Name']) else {}
     kind, device = options.get('type'), options.get('device')
@@ -127,6 +126,8 @@ def _resolved(mount, volume, host_files):
         return dict(mount, Type=kind), ''
     if kind == 'none' and 'bind' in options.get('o', ''):
         mount = dict(mount, Type='bind', Source=device)
+    if mount.get('Type') == 'bind' and mount['Source'] not in recorded:
+        host_files.automount(mount['Source'])
     return mount, host_files.network_storage(mount['Source']) if mount.get('Type') == 'bind' else ''
 
 
@@ -226,6 +227,8 @@ def _project_labels(containers):
 def local_project_files(containers, host_files, data):
     """As ``project_files``, for a stored creation request. Without network storage: another host would write an old version over the live files."""
     folder = working_dir(containers)
+    if folder:
+        host_files.automount(folder)
     if not folder or host_files.network_storage(folder):
         return [], []
     data = data.union(host_files.storage_below(folder), inside(folder, data, host_files))

@@ -4,7 +4,7 @@
 """Remembers which bind mounts of a workload are on network storage.
 
 If a host boots before its NAS, the path is an ordinary folder. A database would start empty there,
-and other hosts would get that folder in place of the storage. The storage itself is never touched,
+and other hosts would get that folder in place of the storage. Mounted storage is never touched,
 because that blocks while it is out of reach.
 """
 
@@ -26,6 +26,9 @@ class Files(RecordFiles, Protocol):
 
     def storage_below(self, path: str) -> list[str]:
         """Its mount points inside a folder."""
+
+    def automount(self, path: str) -> None:
+        """Mount a path if its first use does."""
 
     def is_automount(self, path: str) -> bool:
         """Whether the first use of a path mounts it."""
@@ -70,4 +73,6 @@ class NetworkStorage:
 
     def overlaps(self, path: str) -> bool:
         """Whether a copy to this path would replace files on network storage."""
-        return bool(self._files.network_storage(path) or self._files.storage_below(path))
+        files = self._files
+        files.automount(path)
+        return bool(files.network_storage(path) or files.storage_below(path))

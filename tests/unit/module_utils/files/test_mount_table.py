@@ -10,6 +10,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.files.mount_table i
     Mount,
     mounts,
     network_storage,
+    storage_below,
 )
 
 
@@ -46,3 +47,10 @@ def test_local_file_systems(kind: str, source: str) -> None:
 def test_this_machine_has_mounted_local_file_systems() -> None:
     assert "/proc" in [each.point for each in mounts()]
     assert network_storage("/proc/self") == network_storage("/") == ""
+
+
+@pytest.mark.parametrize(("above", "found"), [("autofs", ["/shop/nas"]), ("ext4", [])])
+def test_an_idle_automount_may_be_network_storage(above, found, monkeypatch) -> None:
+    table = [Mount(1, "/shop/nas", "autofs", "systemd-1"), Mount(2, "/shop/nas", above, "disk")]
+    monkeypatch.setitem(storage_below.__globals__, "mounts", lambda: table)
+    assert storage_below("/shop") == found

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import os
 import subprocess
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.files.container_view import has_local_folder
@@ -50,3 +51,11 @@ def test_files_that_an_older_version_has_packed_are_not_deleted_from_the_storage
     files.remember(files.pack([str(nas.parent)]))
     files.unpack(without)
     assert (nas / "backup").exists()
+
+
+def test_flushing_the_disks_does_not_wait_for_the_storage(tmp_path, nas, monkeypatch):
+    with monkeypatch.context() as patch:
+        patch.setattr(os, "sync", lambda: pytest.fail("it flushes all file systems"))
+        patch.setattr(subprocess, "run", run := Mock(wraps=subprocess.run))
+        HostFiles(str(tmp_path)).sync()
+    assert {"/", str(nas)} & set(run.call_args.args[0]) == {"/"}
