@@ -54,11 +54,13 @@ class StandbyCopies(FromDict):
     """``hosts``: {host: StandbyCopy}. ``max_age_s``: a failover does not use older copies. ``size``: bytes that the next copy will need.
 
     ``deployment``: the current StandbyCopy.deployment. A copy starts with its own specification, so an older copy would undo a deployment.
+    ``forced_at``: LoadReport.sampled_at of the last report of the workload before "ringfleet use-copy".
     """
     hosts: dict = field(default_factory=dict)
     max_age_s: int = 0
     size: int = 0
     deployment: str = ''
+    forced_at: int = 0
 
     @classmethod
     def from_dict(cls, data):
@@ -74,6 +76,15 @@ class StandbyCopies(FromDict):
         """The last StandbyCopy, or None."""
         return max(self.hosts.values(), key=lambda each: each.number, default=None)
 
+    @property
+    def is_forced(self):
+        """Whether a person has run "ringfleet use-copy" since the last copy."""
+        return self.max_age_s == ANY_AGE_S
+
+    def overrides(self, report):
+        """Whether "ringfleet use-copy" was run after this LoadReport. A pinned workload may get no new copy, which would end ``is_forced``."""
+        return self.is_forced and report is not None and report.sampled_at == self.forced_at
+
     def without(self, host):
         """The same without the copy on a host."""
         return replace(self, hosts={name: each for name, each in self.hosts.items() if name != host})
@@ -85,7 +96,7 @@ class StandbyCopies(FromDict):
 
     def flaw(self, copy):
         """Why a StandbyCopy of any age needs "ringfleet use-copy", or ''."""
-        if self.max_age_s == ANY_AGE_S:
+        if self.is_forced:
             return ''
         if copy.is_changed:
             return 'somebody has changed it'

@@ -10,7 +10,7 @@ from collections.abc import Container
 from typing import Any
 
 from ..cluster.host_states import DOWN
-from ..cluster.standby_copies import ANY_AGE_S, StandbyCopies
+from ..cluster.standby_copies import StandbyCopies
 from ..detector import outage
 from ..model import WorkloadRow
 from .pending import ITS_HOST, NEWER_DATA, Wait
@@ -40,7 +40,7 @@ class CopyDelay:
         core = self._core
         host = core.members.of(row.owner)
         is_away = host is not None and host.state != DOWN and core.members.maintenance_left_s(host)
-        if is_away and copies.max_age_s != ANY_AGE_S:
+        if is_away and not copies.is_forced:
             # Its lease expired before the maintenance. The usual wait begins again after it.
             self._ends.pop((row.owner, row.name), None)
             return Wait(row.owner, _AWAY % row.owner, ITS_HOST)
@@ -51,7 +51,7 @@ class CopyDelay:
                      now + outage.WAIT_S - core.detector.awaited_s(row.owner))
         self._ends[row.owner, row.name] = usual, longer
         left_s, remedy = usual - now, ''
-        if longer > usual and copies.max_age_s != ANY_AGE_S:
+        if longer > usual and not copies.is_forced:
             left_s, remedy = longer - now, _REMEDY % row.name
         if left_s <= 0:
             return None

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import hashlib
 import io
 import os
@@ -20,7 +21,9 @@ def pack(paths: Iterable[str]) -> bytes:
     found = io.BytesIO()
     with tarfile.open(fileobj=found, mode='w', format=tarfile.PAX_FORMAT) as archive:
         for path in sorted(set(paths)):
-            archive.add(path, recursive=False, filter=_numeric)
+            # Editors and Git remove their temporary files at any time.
+            with contextlib.suppress(FileNotFoundError):
+                archive.add(path, recursive=False, filter=_numeric)
     return zlib.compress(found.getvalue(), 9)
 
 

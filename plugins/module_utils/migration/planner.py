@@ -134,7 +134,7 @@ class Planner:
             self._check_owner_is_down(row)
         used = parts.snapshot.report(name, request.source)
         # What is wrong with a folder that is gone does not concern its copies.
-        if used is not None and used.pinned and not (lives and request.target):
+        if used is not None and used.pinned and not (request.target and (lives or copies_of(parts.store, name).overrides(used))):
             raise NotMovable('Workload %s cannot run elsewhere: %s' % (name, '; '.join(used.pinned)), 'It waits for %s.' % request.source)
         lock = lock_of(row, parts.clock.wall())
         if lock is not None:

@@ -12,7 +12,7 @@ import posixpath
 from urllib.parse import quote
 
 from ..cluster.spec_store import kept
-from ..cluster.standby_copies import ANY_AGE_S, change_copies, copies_of
+from ..cluster.standby_copies import change_copies, copies_of
 from ..errors import EngineError, MoveRefused, RingfleetError
 from ..model import FAILOVER, WorkloadRow
 from ..names import UP
@@ -142,7 +142,7 @@ def restore(parts, name, request, instance, filled):
     copy = copies.hosts.get(parts.host)
     if copy is None:
         raise EngineError('%s has no complete copy of the data of %s' % (parts.host, name))
-    if copies.max_age_s != ANY_AGE_S and mark_if_changed(parts, name, copy):
+    if not copies.is_forced and mark_if_changed(parts, name, copy):
         raise EngineError('Somebody has changed the copy of the data of %s on %s' % (name, parts.host))
     containers, folder = parts.workloads.inspect(instance), folder_of(parts.engine, name, copy.slot)
     for _number, each in copied_data(request):

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import threading
 from dataclasses import dataclass, field
+from fnmatch import fnmatchcase
 
 from ..cluster.name_conflict import is_same_project, rival_of
 from ..cluster.spec_store import keep, spec_of
@@ -19,9 +20,12 @@ from ..lib.notes import Notes
 from ..migration.planner import pinned
 from ..migration.standby_data import replaced
 from ..workloads.data import bound_to_host, data_in
+from ..workloads.workloads import ONE_OFF
 
 
 _FILES_S = 60.0
+# No event of a workload tells that an obstacle has gone, such as a backup container or a missing file.
+_PINNED_S = 120.0
 # Report a workload whose inspections have failed for so long.
 _FAILING_S = 30.0
 
@@ -65,7 +69,7 @@ class Inspector:
         self._found = {}
         # Counts the changes of each container, so that an inspection that began before a change is thrown away.
         self._changes = {}
-        # {ids of the containers of a workload: when its files are compared next}
+        # {ids of the containers of a workload: when its files or obstacles are checked next}
         self._due = {}
         # {name of a duplicate: (hash of the specification on the other host, its Rival)}
         self._rivals = {}
@@ -108,6 +112,9 @@ class Inspector:
         if found is not None and not found.pinned and self._clock.monotonic() >= self._due.get(key, 0.0):
             self._due[key] = self._clock.monotonic() + _FILES_S
             self._jobs.start('compare files ' + workload.id, lambda: self._compare_files(workload, found))
+        elif found is not None and found.pinned and self._clock.monotonic() >= self._due.setdefault(key, self._clock.monotonic() + _PINNED_S):
+            self._due[key] = self._clock.monotonic() + _PINNED_S
+            self._jobs.start('inspect ' + workload.id, lambda: self._inspect(workload, stored))
         return found
 
     def _compare_files(self, workload, found):
@@ -146,7 +153,8 @@ class Inspector:
         try:
             containers = self._workloads.inspect(workload.id)
             other = replaced(self._store, self._workloads, workload.name, workload.id, containers)
-            reasons = pinned(self._workloads, workload, containers)
+            # A one-off container dies with its host. The planner of a move looks for it.
+            reasons = tuple(each for each in pinned(self._workloads, workload, containers) if not fnmatchcase(each, ONE_OFF % '*'))
             if reasons:
                 return Inspection(reasons, replaced=other, has_data=bool(self._workloads.mounts(containers).data))
             spec = spec_of(self._workloads, self._key, workload, containers)

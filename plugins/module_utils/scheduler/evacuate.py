@@ -20,8 +20,12 @@ def pinned(row, report, copies, hosts):
     :param row: its WorkloadRow. :param report: its last LoadReport, or None. :param copies: cluster.standby_copies.StandbyCopies of its data.
     :param hosts: the HostRows of the fleet.
     """
+    if copies.overrides(report) and copies.usable(hosts, report):
+        # A copy starts with its own spec, which was stored while nothing kept the workload on its host.
+        return ''
     if report is not None and report.pinned:
-        return 'it cannot run elsewhere (%s)' % '; '.join(report.pinned)
+        remedy = ' (to start its copy anyway: ringfleet use-copy)' if copies.hosts and not copies.overrides(report) else ''
+        return 'it cannot run elsewhere (%s)%s' % ('; '.join(report.pinned), remedy)
     reason = copies.why_unusable(hosts, report.data, report) if report is not None else ''
     if reason:
         return reason

@@ -57,7 +57,8 @@ class StandbyApi:
         if self._witnesses().issuperset(copies.hosts):
             raise MoveRefused('Only a witness has a copy of the data of workload %s' % name,
                               'Remove ringfleet_witness for %s, and run the playbook join.' % min(copies.hosts))
-        change_copies(self._core.store, name, lambda found: replace(found, max_age_s=ANY_AGE_S))
+        last = next((each.sampled_at for each in self._core.store.loads(row.owner) if each.name == name), 0)
+        change_copies(self._core.store, name, lambda found: replace(found, max_age_s=ANY_AGE_S, forced_at=last))
         return {'name': name, 'host': row.owner}
 
     def _witnesses(self):

@@ -13,6 +13,7 @@ the folders that are packed only in part, because they hold data or are large. A
 from __future__ import annotations
 
 import base64
+import contextlib
 import os
 import posixpath
 import re
@@ -21,7 +22,7 @@ from typing import Any
 
 from ..engine.create_request import labels_of
 from ..engine.layer import ns_of
-from ..errors import NoSuchContainer
+from ..errors import FilesError, NoSuchContainer
 from ..files.folders import parents
 from ..files.record import Record
 from ..names import LABEL_PROJECT
@@ -43,7 +44,7 @@ from .tracking.written import Written
 # A longer list of one folder would take the room of the files in a request.
 _MOST_NAMES = 1000
 # New logs and backups do not count: each new request pauses a workload for its standby copies.
-_FOR_COMPOSE = re.compile(r'.*\.(env|ya?ml)')
+_FOR_COMPOSE = re.compile(r'.*\.(env|ya?ml)|\.env\..*')
 _NAME_MAX = 255
 
 
@@ -154,8 +155,10 @@ class Configuration:
             self._files.remember(archive)
         folder = working_dir(containers)
         if folder:
-            self._projects.put(labels_of(containers[0]).get(LABEL_PROJECT, ''),
-                               [folder, *needed_files(containers)])
+            # A full disk must not cost the failover. The next request tries again.
+            with contextlib.suppress(FilesError):
+                self._projects.put(labels_of(containers[0]).get(LABEL_PROJECT, ''),
+                                   [folder, *needed_files(containers)])
         roots = [folder, *(path for each in containers for path in mounted_paths(each))]
         roots = [each for each in roots if each and not is_wide(each)
                  if each not in mounts.of_the_host and not self._files.network_storage(each)]

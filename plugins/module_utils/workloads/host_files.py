@@ -90,7 +90,8 @@ class HostFiles(DataFiles):
 
     def has_database(self, path):
         """Whether a file is a database, or a folder contains one."""
-        return has_database(each for each in _walk(os.path.realpath(path)) if not (os.path.islink(each) and self.network_storage(each)) and os.path.isfile(each))
+        return has_database(each for each in _walk(os.path.realpath(path))
+                            if not (os.path.islink(each) and self.network_storage(each)) and os.path.isfile(each))
 
     def watch_writes(self, pid, mounted_at, path, owner):
         """Watch a mount of a container. Arguments and result as files.write_watch.WriteWatch.add."""

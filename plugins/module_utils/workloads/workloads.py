@@ -27,6 +27,7 @@ from .listing import Listing
 from .local_data import LocalData
 from .mounts import ANONYMOUS, other_volumes
 
+ONE_OFF = 'one-off container %s is running: wait for its end'
 NO_RESTART = {'Name': 'no', 'MaximumRetryCount': 0}
 _STOP_TIMEOUT_S = 10
 # Largest writable layer that a move may lose, in bytes.
@@ -119,7 +120,7 @@ class Workloads:
         found.extend(mounts.reasons)
         found.extend(self.data.blocking_reasons(mounts.data, containers, others))
         project = workload.labels.get(LABEL_PROJECT, '')
-        found.extend('one-off container %s is running: wait for its end' % each.name for each in others
+        found.extend(ONE_OFF % each.name for each in others
                      if project and each.labels.get(LABEL_PROJECT) == project and is_one_off(each.labels) and each.state in UP)
         outsiders = {name: [each.name for each in others if name in each.networks and not is_one_off(each.labels)] for name in networks.names_of(containers)}
         return tuple(found + networks.blocking_reasons(self._networks(containers), project, outsiders, self._host, self.connects_hosts()))
