@@ -72,6 +72,10 @@ class EngineUnavailable(EngineError):
     """The Docker engine cannot be reached."""
 
 
+class ContainerLocked(EngineUnavailable):
+    """Docker answers no requests about one container, for example during ``docker cp``. Other containers are not affected."""
+
+
 class NoSuchContainer(EngineError):
     """The engine has no such container."""
 

@@ -151,6 +151,13 @@ class Bench:
         subprocess.run(['docker', 'cp', '-', '%s:/' % ident], input=archive.getvalue(), check=True, capture_output=True,
                        env=dict(os.environ, DOCKER_HOST=self.url))
 
+    def untag(self, name):
+        """Take one of its names from an image."""
+        if self.time:
+            del self.engine.images[name]
+        else:
+            subprocess.run(['docker', 'rmi', name], check=True, capture_output=True, env=dict(os.environ, DOCKER_HOST=self.url))
+
     def remove_all(self):
         """Remove the containers that the test left behind."""
         for each in self.engine.containers():

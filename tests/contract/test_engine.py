@@ -49,6 +49,18 @@ def test_containers_are_found_by_id_and_by_label(bench):
     assert engine.matching('', 'f' * 64) == engine.matching('ringfleet.move', move[:-1]) == []
 
 
+def test_a_listing_has_the_ports_and_addresses_of_a_running_container(bench):
+    engine, ports = bench.engine, {'80/tcp': [{'HostIp': '127.0.0.1', 'HostPort': '19871'}], '53/udp': [{'HostIp': '0.0.0.0', 'HostPort': '19872'}]}
+    engine.create_network({'Name': bench.name, 'Driver': 'bridge', 'Labels': {}})
+    request = bench.request(ExposedPorts=dict.fromkeys(ports, {}), HostConfig={'NetworkMode': bench.name, 'PortBindings': ports})
+    ident = engine.create(dict(request, networks={bench.name: {}}), 'move-1', NO)
+    engine.start(ident)
+    addresses = {bench.name: engine.inspect(ident)['NetworkSettings']['Networks'][bench.name]['IPAddress']}
+    assert [(each.bindings, each.addresses) for each in engine.matching('', ident)] == [(('0.0.0.0:19872/udp', '127.0.0.1:19871/tcp'), addresses)]
+    engine.stop(ident, 0)
+    assert [(each.bindings, each.addresses) for each in engine.matching('', ident)] == [((), {})]
+
+
 def test_a_paused_container_continues(bench):
     ident = bench.engine.create(bench.request(), 'move-1', NO)
     bench.engine.start(ident)
@@ -56,6 +68,17 @@ def test_a_paused_container_continues(bench):
     assert bench.engine.inspect(ident)['State']['Status'] == 'paused'
     bench.engine.unpause(ident)
     assert bench.engine.inspect(ident)['State']['Status'] == 'running'
+
+
+def test_a_listing_names_an_image_only_while_that_name_is_valid(bench):
+    engine, name = bench.engine, bench.name + ':1'
+    engine.tag(bench.image, name)
+    try:
+        ident = engine.create(bench.request(Image=name), 'move-1', NO)
+        assert [each.image for each in engine.matching('', ident)] == [name]
+    finally:
+        bench.untag(name)
+    assert [each.image for each in engine.matching('', ident)] == [engine.inspect(ident)['Image']]
 
 
 def events_of(bench, use):

@@ -10,7 +10,7 @@ import json
 
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.create_request import PREDEFINED_NETWORKS
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.interface import Change, Engine, Event, Summary
-from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, NoSuchContainer, NoSuchNetwork
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import ContainerLocked, EngineError, NoSuchContainer, NoSuchNetwork
 from ansible_collections.ringfleet.core.plugins.module_utils.mesh.routes import published
 from ansible_collections.ringfleet.core.plugins.module_utils.names import LABEL_HELPER, LABEL_MOVE, UP
 
@@ -36,6 +36,7 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
 
     ``boxes``: {id: inspection of a container}, with a few keys of the fake itself. ``refuses_start``: names of containers that cannot start.
     ``commands``: {shell command: function that does its work}. Others fail. ``devices``: those of its host.
+    ``locked``: names of containers from which ``docker cp`` is copying.
 
     :param health_s: seconds from the start of a container until its health check passes.
     """
@@ -48,7 +49,7 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
         self.boxes, self.queue = {}, []
         # dockerd forgets its events when it stops.
         self.first_event = 0
-        self.refuses_start = set()
+        self.refuses_start, self.locked = set(), set()
         self.commands = {}
         self.created, self.devices = 0, ()
 
@@ -166,6 +167,8 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
         self.settle()
         for ident, box in self.boxes.items():
             if ref in (ident, box['Name'].lstrip('/')):
+                if box['Name'].lstrip('/') in self.locked:
+                    raise ContainerLocked('Docker keeps container %s locked' % box['Name'].lstrip('/'))
                 return box
         raise NoSuchContainer('No such container: %s' % ref)
 
@@ -177,11 +180,24 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
 
     def _listed(self):
         self.settle()
-        return [Summary(box['Id'], box['Name'].lstrip('/'), box['State']['Status'], box['Config']['Image'],
+        return [Summary(box['Id'], box['Name'].lstrip('/'), box['State']['Status'], self._listed_image(box),
                         dict(box['Config']['Labels']), box['HostConfig']['NetworkMode'], CREATED_S, tuple(box['NetworkSettings']['Networks']),
                         tuple(mount['Source'] for mount in box['Mounts'] if mount.get('Source')),
-                        tuple(sorted(published(box))) if box['State']['Status'] in UP else ())
+                        tuple(sorted(published(box))) if box['State']['Status'] in UP else (), *self._attachments(box))
                 for box in self.boxes.values()]
+
+    def _attachments(self, box):
+        """The fields ``bindings`` and ``addresses`` of a Summary."""
+        if box['State']['Status'] not in UP:
+            return (), {}
+        bindings = ('%s:%s/%s' % (each.get('HostIp') or '0.0.0.0', each['HostPort'], port.partition('/')[2])
+                    for port, bound in (box['HostConfig'].get('PortBindings') or {}).items() for each in bound or ())
+        known = (name for name in box['NetworkSettings']['Networks'] if (box['Id'], name) in self.addresses)
+        return tuple(sorted(bindings)), {name: self.address(box['Id'], name) for name in known}
+
+    def _listed_image(self, box):
+        name = box['Config']['Image']
+        return name if self.images.get(name, {}).get('Id') == box['Image'] else box['Image']
 
     def inspect(self, ref):
         box = copy.deepcopy(self._box(ref))

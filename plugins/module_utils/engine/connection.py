@@ -10,11 +10,12 @@ from contextlib import contextmanager
 from typing import Any
 from urllib.parse import quote, urlencode
 
-from ..errors import EngineError, NoSuchContainer
+from ..errors import EngineError, EngineUnavailable, NoSuchContainer
 from . import reader
 
 try:
     import docker
+    import requests.exceptions
 except ImportError:  # pragma: no cover - the watcher's environment always has it
     docker = None
 
@@ -41,11 +42,28 @@ def connect(url: str, timeout_s: float | None) -> Any:
     return client
 
 
+@contextmanager
+def translated(missing: type[EngineError] = NoSuchContainer) -> Iterator[None]:
+    """Raise errors of the SDK as those of ringfleet. The engine's message is kept; it does not
+    contain the request body."""
+    try:
+        yield
+    except docker.errors.NotFound as exc:
+        raise missing(exc.explanation or str(exc)) from exc
+    except docker.errors.APIError as exc:
+        raise EngineError('Docker refused: %s' % (exc.explanation or exc)) from exc
+    except (docker.errors.DockerException, requests.exceptions.RequestException, OSError) as exc:
+        raise EngineUnavailable('The Docker engine cannot be reached: %s' % exc,
+                                reader.REMEDY) from exc
+
+
 def query(client: Any, path: str, missing: type[EngineError] = NoSuchContainer,
-          **parameters: str) -> Any:
+          timeout_s: float | None = None, **parameters: str) -> Any:
     """The answer to a GET request. Raises as reader.get or the SDK does.
 
     On a Unix socket this bypasses the SDK, which needs several times the CPU time.
+
+    :param timeout_s: replaces that of the client.
     """
     if '//' in path:
         # Docker would redirect a request with an empty name to the list of all objects.
@@ -53,8 +71,8 @@ def query(client: Any, path: str, missing: type[EngineError] = NoSuchContainer,
     path = '/v%s%s?%s' % (client.api_version, quote(path, '/:'), urlencode(parameters))
     socket_path = getattr(client.get_adapter(client.base_url), 'socket_path', '')
     if socket_path:
-        return reader.get(socket_path, path, missing, client.timeout)
-    answer = client.get(client.base_url + path, timeout=client.timeout)
+        return reader.get(socket_path, path, missing, timeout_s or client.timeout)
+    answer = client.get(client.base_url + path, timeout=timeout_s or client.timeout)
     if not answer.ok:
         kind = docker.errors.NotFound if answer.status_code == 404 else docker.errors.APIError
         raise kind(answer.reason, answer, answer.text.strip())

@@ -11,48 +11,30 @@ import time
 from dataclasses import replace
 
 from ..devices.shared import present
-from ..errors import EngineError, EngineUnavailable, NoSuchContainer, NoSuchImage, NoSuchNetwork, NoSuchVolume
+from ..errors import EngineError, NoSuchImage, NoSuchNetwork, NoSuchVolume
 from ..lib.shared_call import SharedCall
 from ..names import LABEL_HELPER, LABEL_MOVE
-from .connection import DaemonInfo, connect, query, walked
+from .connection import DaemonInfo, connect, query, translated as _translated, walked
 from .containerd import Containerd, disk_of
 from .create_request import HARMLESS_WARNINGS, with_endpoints
 from .daemon import shutdown, startup
+from .daemon.container_locks import ContainerLocks
 from .interface import LIFE, STATE, Engine, Event, summary_of, without_helpers
 from .layer import folder_of, ns_of, own_changes, timed_on_disk
 from .pauses import Pauses
-from .reader import REMEDY
 from .tar_files import dated, joined
-
-try:
-    import docker
-    import docker.errors
-    import requests.exceptions
-except ImportError:  # pragma: no cover - the watcher's environment always has it
-    docker = None
 
 _TIMEOUT_S = 60
 # For calls that block the watcher's loop. Must be shorter than systemd's watchdog timeout, or a hanging engine gets the watcher killed.
 _LOOP_TIMEOUT_S = 15
+# The command ringfleet waits 15 s for the watcher, and must get its answer although a container is locked.
+_INSPECT_S = 10
 # Number of changed files whose modification time is read. Each may cost a request.
 _TIMED_FILES = 50
 _DIRECTORY = 1 << 31
 # The processes of the container wait meanwhile.
 _UNPAUSE_S = 5
 _CHUNK = 1 << 21
-
-
-@contextlib.contextmanager
-def _translated(missing=NoSuchContainer):
-    """Raise errors of the SDK as those of ringfleet. The engine's message is kept; it does not contain the request body."""
-    try:
-        yield
-    except docker.errors.NotFound as exc:
-        raise missing(exc.explanation or str(exc)) from exc
-    except docker.errors.APIError as exc:
-        raise EngineError('Docker refused: %s' % (exc.explanation or exc)) from exc
-    except (docker.errors.DockerException, requests.exceptions.RequestException, OSError) as exc:
-        raise EngineUnavailable('The Docker engine cannot be reached: %s' % exc, REMEDY) from exc
 
 
 def log_of(raw):
@@ -80,11 +62,17 @@ class DockerEngine(Engine):
         self._listed = SharedCall(self._list)  # With containerd's image store, a listing takes 2 ms per container.
         self._daemon = DaemonInfo(lambda: (self._loop_client.version(), self._loop_client.info()))
         self._containerd = Containerd()
-        self._pauses = Pauses(self._unpause, lambda ref: any(each.id == ref and each.state == 'paused' for each in self.containers()))
+        self._locks = ContainerLocks(self._new_client)
+        self._pauses = Pauses(self._unpause, lambda ref: any(each.id == ref and each.state == 'paused' for each in self.containers()), self._locks)
 
     def _open(self, timeout_s):
         self._listener.check()
         return connect(self._url, timeout_s)
+
+    @contextlib.contextmanager
+    def _new_client(self, timeout_s):
+        with _translated(), contextlib.closing(self._open(timeout_s)) as client:
+            yield client
 
     @property
     def _client(self):
@@ -121,8 +109,8 @@ class DockerEngine(Engine):
         if paused:
             # Docker may not answer before the container continues.
             return paused
-        with _translated():
-            found = query(self._loop_client, '/containers/%s/json' % ref.lstrip('/'))
+        with self._locks.asking(ref), _translated():
+            found = query(self._loop_client, '/containers/%s/json' % ref.lstrip('/'), timeout_s=_INSPECT_S)
             if not found.get('LogPath') and found['HostConfig'].get('LogConfig', {}).get('Type') == 'json-file':
                 # Docker tells the path only after the first start.
                 found['LogPath'] = '%s/containers/%s/%s-json.log' % (self._daemon.read()[1]['DockerRootDir'], found['Id'], found['Id'])
@@ -215,11 +203,11 @@ class DockerEngine(Engine):
         self._pauses.end(ref)
 
     def _unpause(self, ref):
-        with _translated(), contextlib.closing(self._open(_UNPAUSE_S)) as client:
+        with self._new_client(_UNPAUSE_S) as client:
             client.unpause(ref)
 
     def run_command(self, ref, command, timeout_s):
-        with _translated(), contextlib.closing(self._open(timeout_s)) as client:
+        with self._new_client(timeout_s) as client:
             ident = client.exec_create(ref, ['sh', '-c', command])['Id']
             output = client.exec_start(ident).decode('utf-8', 'replace').strip()
             return client.exec_inspect(ident)['ExitCode'], output.rpartition('\n')[2]
@@ -234,7 +222,7 @@ class DockerEngine(Engine):
             self._client.rename(ref, name)
 
     def set_restart(self, ref, policy):
-        with _translated():
+        with self._locks.asking(ref), _translated():
             self._loop_client.update_container(ref, restart_policy=dict(policy))
 
     def networks(self):
@@ -298,7 +286,7 @@ class DockerEngine(Engine):
             self._client.tag(ref, repository, tag)
 
     def log_lines(self, ref, since_ns, limit):
-        with _translated():
+        with self._locks.asking(ref), _translated():
             raw = self._loop_client.logs(ref, stdout=True, stderr=True, timestamps=True, tail=limit,
                                          since=max(1, since_ns // 10 ** 9))
         return [(at, text) for at, text in log_of(raw) if at > since_ns]

@@ -15,7 +15,8 @@ class Summary:
     """A container in a listing. ``state`` is Docker's: created, running, exited, paused ...
 
     ``created``: in Unix seconds. ``networks``: names of the networks that it is or was attached to. ``mounts``: paths of its host that it mounts.
-    ``ports``: those that it publishes now, except on loopback addresses, such as ``8080/tcp``.
+    ``ports``: those that it publishes now, except on loopback addresses, such as ``8080/tcp``. ``bindings``: all of them, such as ``0.0.0.0:8080/tcp``.
+    ``addresses``: {network: its IPv4 address there}. ``image``: the id of the image if its name is gone or belongs to another one.
     """
     id: str
     name: str
@@ -27,17 +28,22 @@ class Summary:
     networks: tuple = ()
     mounts: tuple = ()
     ports: tuple = ()
+    bindings: tuple = ()
+    addresses: dict = field(default_factory=dict)
 
 
 def summary_of(listed):
     """The Summary of a container in a listing of the Engine API."""
+    networks = (listed.get('NetworkSettings') or {}).get('Networks') or {}
+    ports = [(each.get('IP') or '0.0.0.0', '%d/%s' % (each['PublicPort'], each['Type'])) for each in listed.get('Ports') or () if each.get('PublicPort')]
     return Summary(listed['Id'], (listed.get('Names') or ['/'])[0].lstrip('/'), listed.get('State', ''),
                    listed.get('Image', ''), listed.get('Labels') or {},
                    (listed.get('HostConfig') or {}).get('NetworkMode', ''), int(listed.get('Created') or 0),
-                   tuple((listed.get('NetworkSettings') or {}).get('Networks') or ()),
+                   tuple(networks),
                    tuple(mount['Source'] for mount in listed.get('Mounts') or () if mount.get('Source')),
-                   tuple(sorted({'%d/%s' % (port['PublicPort'], port['Type']) for port in listed.get('Ports') or ()
-                                 if port.get('PublicPort') and not port.get('IP', '').startswith(('127.', '::1'))})))
+                   tuple(sorted({port for address, port in ports if not address.startswith(('127.', '::1'))})),
+                   tuple(sorted({'%s:%s' % each for each in ports})),
+                   {name: each['IPAddress'] for name, each in networks.items() if each and each.get('IPAddress')})
 
 
 def without_helpers(summaries):
@@ -108,7 +114,7 @@ class Engine(ABC):
 
     @abstractmethod
     def inspect(self, ref):
-        """The engine's inspect of a container, unchanged."""
+        """The engine's inspect of a container, unchanged. :raises ContainerLocked: see daemon/container_locks.py."""
 
     @abstractmethod
     def layer_size(self, ref):

@@ -18,7 +18,8 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-from ..errors import EngineError
+from ..errors import EngineError, EngineUnavailable
+from .daemon.container_locks import ContainerLocks
 
 # Where runc keeps the state of Docker's containers; the first name depends on the runtime.
 _ROOTS = ('/run/docker/runtime-*/moby', '/run/containerd/runc/moby')
@@ -34,7 +35,9 @@ class Pauses:
         hangs. :param is_paused: whether Docker lists a container as paused.
     """
 
-    def __init__(self, unpause: Callable[[str], None], is_paused: Callable[[str], bool]) -> None:
+    def __init__(self, unpause: Callable[[str], None], is_paused: Callable[[str], bool],
+                 locks: ContainerLocks) -> None:
+        self._locks = locks
         self._unpause = unpause
         self._is_paused = is_paused
         self._inspected: dict[str, dict[str, Any]] = {}
@@ -49,7 +52,19 @@ class Pauses:
         return copy.deepcopy(self._inspected.get(ident))
 
     def end(self, ident: str) -> None:
-        """Let a container continue. Raises as the engine does if it stays paused."""
+        """Let a container continue. Raises as the engine does if Docker still lists it as paused.
+        The call must then be repeated."""
+        try:
+            with self._locks.asking(ident):
+                self._end(ident)
+        except EngineUnavailable:
+            # A "docker cp" that began during the pause may take hours.
+            _runc('resume', ident)
+            raise
+        finally:
+            self._inspected.pop(ident, None)
+
+    def _end(self, ident: str) -> None:
         try:
             self._unpause(ident)
         except EngineError:
@@ -61,8 +76,6 @@ class Pauses:
                 # The first attempt may have succeeded after all.
                 if self._is_paused(ident):
                     raise
-        finally:
-            self._inspected.pop(ident, None)
 
 
 def _thaw(ident: str) -> bool:
@@ -71,18 +84,18 @@ def _thaw(ident: str) -> bool:
 
     :param ident: the whole id.
     """
-    for pattern in _ROOTS:
-        for root in glob.glob(pattern):
-            if os.path.exists(os.path.join(root, ident)):
-                if _runc(root, 'resume', ident):
-                    time.sleep(_START_S)
-                return _runc(root, 'pause', ident)
-    return False
+    if _runc('resume', ident):
+        time.sleep(_START_S)
+    return _runc('pause', ident)
 
 
-def _runc(root: str, *arguments: str) -> bool:
+def _runc(command: str, ident: str) -> bool:
+    roots = (root for pattern in _ROOTS for root in glob.glob(pattern))
+    root = next((each for each in roots if os.path.exists(os.path.join(each, ident))), None)
+    if root is None:
+        return False
     try:
-        done = subprocess.run(('runc', '--root', root, *arguments), capture_output=True,
+        done = subprocess.run(('runc', '--root', root, command, ident), capture_output=True,
                               timeout=_TIMEOUT_S, check=False)
     except (OSError, subprocess.TimeoutExpired):
         return False

@@ -7,7 +7,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ..engine.images import ref_of, savable
-from ..errors import EngineError, EngineUnavailable, NoSuchContainer, NoSuchImage
+from ..errors import ContainerLocked, EngineError, EngineUnavailable, NoSuchContainer, NoSuchImage
 from ..migration import state_machine
 from .prefetch_protocol import Image, offer, replied, row_of, sent
 
@@ -60,8 +60,8 @@ class PrefetchSender:
             version = tuple(each.id for each in workload.containers)
             try:
                 images = self._known.get(version) or self._inspected(workload.id)
-            except (NoSuchContainer, NoSuchImage):
-                # The workload was just removed, or an image was rebuilt while it runs and has no name any more.
+            except (ContainerLocked, NoSuchContainer, NoSuchImage):
+                # The workload is locked or was just removed, or an image was rebuilt while it runs and has no name any more.
                 continue
             alive[version] = images
             for image in images:

@@ -10,8 +10,10 @@ starts it either.
 """
 from __future__ import annotations
 
+from contextlib import suppress
+
 from ..engine.labels import NO, ON_FAILURE, is_exclusive, restart_of
-from ..errors import EngineError, EngineUnavailable, LabelError, NoSuchContainer
+from ..errors import ContainerLocked, EngineError, EngineUnavailable, LabelError, NoSuchContainer
 from ..lib.backoff import Backoff
 from ..lib.time_slice import TimeSlice
 from ..model import RUNNING, WorkloadRow
@@ -117,6 +119,8 @@ class LeaseController:
         """Act on one workload. If Docker refuses that, the others must not have to wait."""
         try:
             act(workload)
+        except ContainerLocked as exc:
+            self._refused[workload.name] = str(exc)
         except EngineUnavailable:
             raise
         except EngineError as exc:
@@ -125,8 +129,10 @@ class LeaseController:
     def _manage(self, workload):
         row, idents = self._core.reconciler.view.rows[workload.name], {each.id for each in workload.containers}
         if not idents <= self._restart_disabled and self._time.take():
-            self._gate.disable_restart(workload.name, workload.id)
-            self._restart_disabled |= idents
+            # Docker restarts no locked container, and the guard must get its orders all the same.
+            with suppress(ContainerLocked):
+                self._gate.disable_restart(workload.name, workload.id)
+                self._restart_disabled |= idents
         if self._lease.valid() and not row.move and not all(self._fencing.is_armed(each) for each in idents):
             self._arm(workload)
         self._restart(workload, row)
@@ -156,6 +162,8 @@ class LeaseController:
         for ident in self._fencing.known() - present:
             try:
                 self._engine.inspect(ident)
+            except ContainerLocked:
+                continue
             except NoSuchContainer:
                 self._fencing.forget(ident)
         self._backoff.retain(present.__contains__)

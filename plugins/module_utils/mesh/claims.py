@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from ..cluster.workload_status import OURS
 from ..engine.labels import is_true
-from ..errors import Conflict, NoSuchContainer
+from ..errors import Conflict, ContainerLocked, NoSuchContainer
 from ..lib.time_slice import TimeSlice
 from ..names import LABEL_MESH, same_application
 from .routes import claims, published
@@ -40,7 +40,11 @@ class Claims:
             key = tuple(each.id for each in workload.containers)
             if key not in self._known and not self._time.take():
                 continue
-            known[key] = self._known[key] if key in self._known else self._published(workload)
+            try:
+                known[key] = self._known[key] if key in self._known else self._published(workload)
+            except ContainerLocked:
+                # It keeps its ports until a later pass can inspect it.
+                continue
             free = {port for port in known[key] if same_application(owners.get(port, row).name, row.name)}
             if free != set(row.ports) and self._time.take():
                 try:

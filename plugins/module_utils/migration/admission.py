@@ -4,12 +4,10 @@
 """Decides whether this host admits a workload that is to move here, and reserves resources for the admitted ones."""
 from __future__ import annotations
 
-import contextlib
 from dataclasses import dataclass, field, replace
 
 from ..engine.images import ref_of
 from ..engine.interface import architecture_of
-from ..errors import NoSuchContainer
 from ..lib.notes import Notes
 from ..model import FAILOVER
 from ..names import LABEL_MOVE, UP, container_of, has_leftover_name, workload_of
@@ -54,13 +52,7 @@ class Reservations:
         ports = {'0.0.0.0:%s' % port: 'another program' for port in parts.mesh.programs()}
         staying = [each for each in listed if each not in leftovers and each.labels.get(LABEL_MOVE) != move]
         reserved = self._all_reserved()
-        for summary in (each for workload in listed for each in workload.containers):
-            # A container that its user removes meanwhile has no ports any more.
-            with contextlib.suppress(NoSuchContainer):
-                bound = (parts.engine.inspect(summary.id).get('NetworkSettings') or {}).get('Ports') if summary.state in UP else {}
-                for port, bindings in (bound or {}).items():
-                    ports.update(('%s:%s/%s' % (each.get('HostIp') or '0.0.0.0', each['HostPort'], port.partition('/')[2]), 'container %s' % summary.name)
-                                 for each in bindings or [])
+        ports.update((port, 'container %s' % each.name) for workload in listed for each in workload.containers if each.state in UP for port in each.bindings)
         return Capacity(
             host=parts.host, architecture=architecture_of(parts.engine),
             names=frozenset(each.name for workload in staying for each in (workload, *workload.containers)), ports=ports,

@@ -112,6 +112,8 @@ def _kills(before, report):
 
 
 def _restarts(before, report):
+    if before is not None and report.started and not before.started:
+        return 0  # The container was locked, so its former count is unknown.
     # The engine resets its count when a person starts the container, so the difference may be negative.
     return max(0, report.restarts - before.restarts) if before is not None else 0
 

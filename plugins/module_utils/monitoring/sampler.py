@@ -4,9 +4,11 @@
 """Measures all managed containers of this host, one round at a time."""
 from __future__ import annotations
 
-from ..engine.health import health_of
+from dataclasses import replace
+
+from ..engine.health import NONE, Health, health_of
 from ..engine.labels import parse
-from ..errors import EngineError, EngineUnavailable, LabelError, NoSuchContainer
+from ..errors import ContainerLocked, EngineError, EngineUnavailable, LabelError, NoSuchContainer
 from .history import Kills, heard_kill, next_kills
 from .load_report import build_report
 from .logs import LogWatch
@@ -66,8 +68,9 @@ class Sampler:
         before_at, before, run = self._before.get(summary.id, (at, None, None))
         if now is not None:
             self._before[summary.id] = (at, now, health.started)
-        kills = next_kills(self._kills.get(summary.id), health, now.oom_kills if now is not None else None)
-        self._kills[summary.id] = kills
+        kills = replace(self._kills.get(summary.id, Kills()), fresh=0)
+        if health.started:
+            kills = self._kills[summary.id] = next_kills(kills, health, now.oom_kills if now is not None else None)
         finding, problem = self._logs_of(summary)
         return build_report(summary.name, self._host, summary.id, health, now, before if run == health.started else None,
                             at - before_at, finding, problem, self._clock.wall(), kills)
@@ -75,7 +78,11 @@ class Sampler:
     def _health(self, summary):
         known = self._known.get(summary.id)
         if known is None or known[2] != summary.state:
-            health = health_of(self._engine.inspect(summary.id))
+            try:
+                health = health_of(self._engine.inspect(summary.id))
+            except ContainerLocked:
+                # A failover needs the report, even without figures.
+                return Health(summary.state, NONE, 0, 0, '', 0), None
             folders = self._cgroups.of_process(health.pid) if health.pid else None
             known = self._known[summary.id] = (health, folders, summary.state)
         return known[0], known[1]
@@ -93,6 +100,8 @@ class Sampler:
             watch = self._logs[summary.id] = LogWatch(standard, now_ns)
         try:
             return watch.read(self._engine, summary.id, now_ns), ''
+        except ContainerLocked:
+            return None, ''
         except (NoSuchContainer, EngineUnavailable):
             raise
         except EngineError as exc:

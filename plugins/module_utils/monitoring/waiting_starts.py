@@ -12,7 +12,7 @@ from collections.abc import Callable
 from typing import Any
 
 from ..engine.labels import is_exclusive
-from ..errors import LabelError, NoSuchContainer
+from ..errors import ContainerLocked, LabelError, NoSuchContainer
 from ..names import LABEL_MANAGED, LABEL_MOVE, has_leftover_name, is_one_off
 
 
@@ -56,7 +56,7 @@ class WaitingStarts:
             if each.state == 'exited':
                 try:
                     is_waiting = self._interrupted(self._inspect(each.id))
-                except NoSuchContainer:
+                except (ContainerLocked, NoSuchContainer):
                     continue
                 names.extend([each.name] if is_waiting else [])
         return names

@@ -15,7 +15,7 @@ from ..cluster.host_states import DRAINED, LEFT
 from ..cluster.name_conflict import advice
 from ..engine.interface import STATE
 from ..engine.labels import is_exclusive
-from ..errors import EngineError, EngineUnavailable, LabelError
+from ..errors import ContainerLocked, EngineError, EngineUnavailable, LabelError
 from ..lib.time_slice import TimeSlice
 from ..migration.state_machine import took_effect
 from ..model import RUNNING, STOPPED, WorkloadRow, HostRow, Placement
@@ -125,9 +125,9 @@ class Reconciler:
                 continue
             try:
                 self._reconcile_one(summary, rows, placements, statuses, problems)
-            except EngineUnavailable:
-                raise
             except (EngineError, LabelError) as exc:
+                if isinstance(exc, EngineUnavailable) and not isinstance(exc, ContainerLocked):
+                    raise
                 # One container about which Docker refuses something must not keep the others from being adopted and released.
                 problems[summary.name] = str(exc)
                 self._refused_until = self._clock.monotonic() + _REFUSED_S

@@ -173,6 +173,9 @@ class Inspector:
             return Inspection(('it cannot be inspected: %s' % exc.message,))
 
     def _is_rebuilt(self, workload, found):
+        # Docker lists the name of an image only while it has that image. With containerd, an inspection of an image takes up to 0.1 s.
+        if not any(each.image.startswith('sha256:') for each in workload.containers):
+            return False
         try:
             return bool(self._workloads.used_images.forgotten(self._workloads.inspect(workload.id)))
         except EngineError:

@@ -11,14 +11,14 @@ from dataclasses import asdict, dataclass, field, replace
 from ipaddress import IPv4Network
 from typing import Any
 
-from ..errors import NetworkError, NoSuchContainer
+from ..errors import ContainerLocked, NetworkError, NoSuchContainer
 from ..from_dict import FromDict
-from ..names import application_of, workload_of
+from ..names import UP, application_of, workload_of
 from ..store.encryption import seal, unseal
 from ..store.values import change_value, value_at
 from ..workloads.networks import connects_hosts
 from . import way
-from .endpoints import endpoints, used_by_several
+from .endpoints import as_inspected, endpoints, used_by_several
 from .plan import Book, numbered
 
 _NUMBERS = 'numbers of hosts'
@@ -99,10 +99,14 @@ class Bookkeeper:
         before = self.mine = self.mine or self._open(host, self._books.read(host))
         elsewhere = {each.network for book in others.values() for each in book.endpoints
                      if each.managed}
-        containers, shared = self._containers(elsewhere)
+        containers, locked, shared = self._containers(elsewhere)
         view = self._core.reconciler.view
         managed = frozenset(application_of(name) for name, row in view.rows.items() if row.owner)
         found = endpoints(containers.values(), shared, managed)
+        # A container that cannot be inspected keeps its names.
+        found += [replace(each, running=locked[each.container].state in UP)
+                  for each in before.endpoints if each.container in locked]
+        containers.update({name: as_inspected(each) for name, each in locked.items()})
         # Without managed workloads, a network is none of the fleet's business.
         used = {each.network for each in found if each.managed} | elsewhere
         made, last = numbered([each for each in found if each.network in used], before,
@@ -125,13 +129,15 @@ class Bookkeeper:
             self._core.heartbeats.announce()
         return after, containers
 
-    def _containers(self, elsewhere: set[str]) -> tuple[dict[str, Any], set[str]]:
-        """({name: inspected container on a shared network}, names of these networks).
+    def _containers(self, elsewhere: set[str]) -> tuple[dict[str, Any], dict[str, Any], set[str]]:
+        """({name: inspected container on a shared network}, {name: Summary} of those that are
+        locked, names of these networks).
 
         :param elsewhere: networks that other hosts share.
         """
-        engine, users, found = self._core.engine, dict[str, set[str]](), {}
-        listed, networks = engine.containers(), engine.networks()
+        engine, users, found, locked = self._core.engine, dict[str, set[str]](), {}, {}
+        networks = engine.networks()
+        listed = engine.containers() if any(map(connects_hosts, networks.values())) else []
         for each in listed:
             for name in each.networks:
                 users.setdefault(name, set()).add(workload_of(each.name, each.labels))
@@ -141,10 +147,12 @@ class Bookkeeper:
             if shared & set(each.networks):
                 try:
                     found[each.name] = engine.inspect(each.id)
+                except ContainerLocked:
+                    locked[each.name] = each
                 except NoSuchContainer:
                     # Its removal causes the next run.
                     continue
-        return found, shared
+        return found, locked, shared
 
     def _new_number(self, most: int) -> int:
         host, store = self._core.host, self._core.store

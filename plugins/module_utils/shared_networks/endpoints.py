@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ..engine.create_request import labels_of, name_of
+from ..engine.interface import Summary
 from ..from_dict import FromDict
 from ..names import LABEL_PROJECT, LABEL_SERVICE, UP, workload_of
 from ..workloads.networks import connects_hosts
@@ -130,6 +131,13 @@ def _has_own_data(container: Mapping[str, Any]) -> bool:
     """Reverse proxies do not count: people run one on each host, with its own certificates."""
     return not _is_proxy(container) and any(
         each.get('RW') and each['Type'] != 'tmpfs' for each in container.get('Mounts') or ())
+
+
+def as_inspected(listed: Summary) -> dict[str, Any]:
+    """The state and the addresses of a locked container. Its process is unknown."""
+    networks = {name: {'IPAddress': address} for name, address in listed.addresses.items()}
+    return {'State': {'Status': listed.state, 'Pid': None},
+            'NetworkSettings': {'Networks': networks}}
 
 
 def address_of(container: Mapping[str, Any], network: str) -> str:

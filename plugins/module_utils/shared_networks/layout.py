@@ -126,7 +126,8 @@ class Layout:
         """(inspected container that others may reach on these networks, its Rules)."""
         found: dict[str, list[Endpoint]] = {}
         for each in self._own(networks):
-            if self._target(self.host, each):
+            # A locked container keeps the rules that it has.
+            if self._target(self.host, each) and self.containers[each.container]['State']['Pid']:
                 found.setdefault(each.container, []).append(each)
         number = self.books[self.host].host_number
         for name, endpoints in sorted(found.items()):

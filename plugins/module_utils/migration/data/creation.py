@@ -44,7 +44,8 @@ def create_copy(parts: Any, arriving: ArrivingData, plan: MovePlan, row: Workloa
     if plan.data and not is_copied(plan):
         arriving.restore(plan, request, instance)
     lineage, seals = history_of(parts, plan)
-    local.record_places(plan.name, instance, data_in(request), workloads.inspect(instance), lineage)
+    if data := data_in(request):
+        local.record_places(plan.name, instance, data, workloads.inspect(instance), lineage)
     # From here on, the recorded places show a disk that is mounted.
     arriving.folders.check(plan.id)
     local.ancestry.record(plan.name, lineage or instance, seals)
