@@ -7,6 +7,7 @@ Every member sees nearly the same data, so any of them can show which host would
 """
 from __future__ import annotations
 
+from collections import Counter
 from dataclasses import replace
 from functools import cache
 from types import SimpleNamespace
@@ -105,7 +106,7 @@ class ClusterSnapshot:
         heartbeat, row = self._gossip.heartbeat_of(source), self._membership.of(source)
         return Origin(source, heartbeat.routes if heartbeat else {}, not self._gossip.stalled(source) and (row is None or row.state != DOWN))
 
-    def _views(self, promised, names):
+    def _views(self, promised, names, arriving):
         """A HostView of every host, without route times."""
         found, maintained = [], self.in_maintenance()
         for row in self._membership.hosts():
@@ -120,18 +121,18 @@ class ClusterSnapshot:
                 wrong.append('Docker does not answer there')
             cpu, memory = promised.get(row.host, (0.0, 0))
             found.append(HostView(row.host, own.load if own else None, cpu, memory, None, tuple(wrong),
-                                  dict(row.facts, host=row.host), frozenset(names.get(row.host, ()))))
+                                  dict(row.facts, host=row.host), frozenset(names.get(row.host, ())), arriving[row.host]))
         return found
 
     def moving(self, source='', most=None, rows=None):
         """({host: (cores, bytes)} reserved for workloads that are moving there and do not show in the host's load yet,
-        {host: names of the workloads that it owns or that are moving there}).
+        {host: names of the workloads that it owns or that are moving there}, {host: how many are moving there}).
 
         :param most: read the reports of so many hosts at most, first those of ``source``. Nothing is reserved for workloads that move from others, or
             have just arrived somewhere. None for all hosts.
         :param rows: all WorkloadRows, if the caller has just read them. Only for forecasts: a move that was claimed since is missing.
         """
-        promised, names = {}, {}
+        promised, names, arriving = {}, {}, Counter()
         # Before the rows, because a choice is dropped when its row is written.
         chosen, rows = self.chosen.all(), self._store.scan(WorkloadRow) if rows is None else rows
         owners = dict.fromkeys(row.owner for row in rows if row.owner and (row.move_to or row.name in chosen))
@@ -143,12 +144,13 @@ class ClusterSnapshot:
                 names.setdefault(row.owner, set()).add(application_of(row.name))
             if row.move_to and row.owner:
                 names.setdefault(row.move_to, set()).add(row.name)
+                arriving[row.move_to] += 1
                 if row.owner not in reports:
                     continue
                 more_cpu, more_memory = self._reserved(row, reports[row.owner].get(row.name), most is None)
                 cpu, memory = promised.get(row.move_to, (0.0, 0))
                 promised[row.move_to] = (cpu + more_cpu, memory + more_memory)
-        return promised, names
+        return promised, names, arriving
 
     def _reserved(self, row, report, reads_plans):
         """(cores, bytes) to reserve on the target for a workload that is moving.

@@ -37,7 +37,7 @@ class HostView:
 
     ``load`` is its last HostLoad, or None. ``promised_*`` is reserved for workloads that are moving there. ``route_ms`` is the route time from the
     source, None if unmeasured. ``wrong`` says why the host takes no workload at all (down, silent, draining ...). Placement labels are matched
-    against its ``facts`` and the names of its ``workloads``, which include those that are moving there.
+    against its ``facts`` and the names of its ``workloads``, which include those that are moving there. ``arriving`` is their number.
     """
     host: str
     load: object
@@ -47,6 +47,7 @@ class HostView:
     wrong: tuple = ()
     facts: dict = None
     workloads: frozenset = frozenset()
+    arriving: int = 0
 
 
 @dataclass(frozen=True)
@@ -71,7 +72,7 @@ def promised(view, needs):
     """The HostView with resources reserved for these Needs too."""
     return replace(view, promised_cpu=view.promised_cpu + sum(need.cpu for need in needs),
                    promised_memory=view.promised_memory + sum(need.memory for need in needs),
-                   workloads=view.workloads | {application_of(need.name) for need in needs})
+                   workloads=view.workloads | {application_of(need.name) for need in needs}, arriving=view.arriving + len(needs))
 
 
 def utilisation(view, resource, cpu=0.0, memory=0):

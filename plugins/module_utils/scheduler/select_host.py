@@ -15,6 +15,9 @@ from .score import Candidate, choose, score
 _ASKED = Cause()
 # If no host can take a workload, the reason names all hosts of a fleet of this size. Of more hosts it names only a few.
 _ALL, _SOME = 50, 10
+# Even an idle workload needs CPU time for its start. Otherwise a small difference in load would send all of them to one host, where they start in turns.
+# It lowers the score, and never excludes a host.
+_START_CORES = 0.1
 
 
 @dataclass(frozen=True)
@@ -44,7 +47,7 @@ def candidate_of(view, need, cause=_ASKED, source=None):
         wrong.extend(unmet_requirements(need.rules, view.facts or {}, others))
     if view.load is None:
         return Candidate(view.host, route_ms=view.route_ms, excluded=tuple(wrong or ['its load is unknown']))
-    cpu = max(0.0, view.load.cpu_free - view.promised_cpu)
+    cpu = max(0.0, view.load.cpu_free - view.promised_cpu) / (1 + _START_CORES * view.arriving / (view.load.cpu_capacity or 1.0))
     memory = max(0, view.load.memory_free - view.promised_memory)
     if need.memory and memory < need.memory:
         wrong.append('it needs %d MiB of memory, %d MiB are free and not reserved' % (need.memory >> 20, memory >> 20))

@@ -56,7 +56,7 @@ def test_workloads_that_are_moving_or_chosen_count_on_their_target(ring, snapsho
     add(ring, 'released', '', 'h2')
     snapshot.chosen.put('chosen', 'h2')
     snapshot.chosen.put('moves', 'h3')
-    assert snapshot.moving() == ({'h2': (0.75, 110)}, {'h1': {'moves', 'stays'}, 'h2': {'moves', 'chosen'}, 'h3': {'chosen'}})
+    assert snapshot.moving() == ({'h2': (0.75, 110)}, {'h1': {'moves', 'stays'}, 'h2': {'moves', 'chosen'}, 'h3': {'chosen'}}, {'h2': 2})
 
 
 def test_a_quick_estimate_reads_the_reports_of_the_source_first_and_only_of_hosts_that_something_leaves(ring, snapshot):

@@ -106,6 +106,15 @@ def test_a_host_that_cannot_take_the_container_has_a_reason(given_view, words):
     assert words in choice.reason
 
 
+@pytest.mark.parametrize('cpu_used, taken', [(0.1, 4), (0.25, 4), (0.95, 0)])
+def test_idle_workloads_are_spread_unless_a_host_is_busy(cpu_used, taken):
+    views = {'h2': view('h2', 0.1), 'h3': view('h3', cpu_used)}
+    for need in (host_view.Need('web%d' % number, 'h1') for number in range(9)):
+        host = select_host.plan(need, list(views.values()), Weights()).host
+        views[host] = host_view.promised(views[host], (need,))
+    assert len(views['h3'].workloads) == taken
+
+
 def test_a_fleet_of_one_has_no_target():
     assert 'there is no other host' in select_host.plan(NEED, [view('h1')], Weights()).reason
 

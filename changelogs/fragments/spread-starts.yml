@@ -1,0 +1,3 @@
+---
+bugfixes:
+  - Placement - a drain or failover no longer sends all idle applications to one host because its load is slightly lower.
