@@ -22,6 +22,8 @@ from .reschedule import Rescheduler
 
 # The first version whose targets wait until the living source has blocked its own copy.
 _SINCE = '1.2.0'
+# Even without a delay. Docker's events about a stop or removal may still be on their way.
+_LEAST_S = 5.0
 
 
 class LostData:
@@ -46,7 +48,8 @@ class LostData:
             self._since = {}
             return
         self._placing.begin()
-        for row in down:
+        ending = self._ending(view)
+        for row in (each for each in down if each.name not in ending):
             try:
                 lost = vanished(core, row)
             except RingfleetError as exc:
@@ -55,11 +58,21 @@ class LostData:
             if not lost:
                 continue
             since = found[row.name] = self._since.get(row.name, now)
-            if now - since < core.settings.standby_delay_s or not self._placing.copies(row).hosts:
+            delay_s = max(core.settings.standby_delay_s, _LEAST_S)
+            if now - since < delay_s or not self._placing.copies(row).hosts:
                 continue
             if self._placing.standing(row) is None:
                 self._placing.ask(row, '%s on %s' % (lost, core.host), 'lost data')
         self._since = found
+
+    def _ending(self, view: Any) -> set[str]:
+        """The workloads whose stop or removal is not in their rows yet. Their user may have deleted
+        the data on purpose, or may be replacing it. :param view: reconcile.snapshot.Snapshot.
+        """
+        reconciler = self._core.reconciler
+        stopped = {workload.name for workload in view.managed
+                   if any(reconciler.stopping(each.name) for each in workload.containers)}
+        return stopped | (set(view.missing) - set(reconciler.missing()))
 
     def _is_down(self, row: WorkloadRow, up: Collection[str]) -> bool:
         """Whether a workload of this host should run and does not.

@@ -72,7 +72,7 @@ class Core:
         self.events = SimpleNamespace(send=lambda kind, detail: self.sent.append((kind, detail)))
         self.hooks = SimpleNamespace(tell=lambda kind, host, reason: self.told.append((kind, host, reason)))
         self.loop, self.migrations = SimpleNamespace(hurry=self.hurry), SimpleNamespace(open=[])
-        self.reconciler = SimpleNamespace(view=SimpleNamespace(rows={}))
+        self.reconciler = SimpleNamespace(view=SimpleNamespace(rows={}), missing=tuple)
         self.lease_watch = SimpleNamespace(runs_out_s=lambda _row: 25.0)
         for name in ('h1', 'h2', 'h3', 'h4'):
             self.store.change(HostRow, name, state='normal')

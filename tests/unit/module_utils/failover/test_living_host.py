@@ -131,7 +131,7 @@ class Disk:
         for seconds in pauses_s:
             core.time.pass_(seconds)
             core.reconciler.view = SimpleNamespace(rows={row.name: row for row in core.store.scan(WorkloadRow)},
-                                                   managed=[SimpleNamespace(id=ident, state='running') for ident in self.up])
+                                                   managed=[SimpleNamespace(id=ident, state='running', containers=()) for ident in self.up], missing=())
             self._watch.run()
         return requested(core)
 
@@ -150,6 +150,12 @@ def test_a_workload_leaves_two_minutes_after_its_data_and_is_tried_again_after_a
     assert (core.requests()[0].by, core.requests()[0].reasons) == ('the failover of lost data by h2', ('volume rows is gone on h2',))
     core.end_move()
     assert disk.requested_after(30) == ['db', 'db']
+
+
+def test_without_a_delay_the_data_must_be_gone_in_two_passes(core, disk):
+    core.settings.standby_delay_s = 0
+    assert disk.requested_after(0) == []
+    assert disk.requested_after(10) == ['db']
 
 
 def test_data_that_cannot_be_checked_does_not_hold_up_the_other_workloads(disk):
