@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import os
-import subprocess
 import tempfile
 import time
 
@@ -14,6 +13,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.errors import Files
 from ansible_collections.ringfleet.core.plugins.module_utils.files.moved_note import note
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import FILE, FOLDER, LARGE, LIMIT, MISSING, HostFiles
 from contract.file_hosts import FakeFiles, RealFiles
+from lab.disks import mounted_xfs
 
 
 @pytest.fixture(params=[FakeFiles, RealFiles])
@@ -29,15 +29,8 @@ def disk(request, tmp_path):
         host.files.has_reflinks = True
         yield host, '/disk'
         return
-    image, folder = tmp_path / 'disk.xfs', tmp_path / 'disk'
-    folder.mkdir()
-    with open(image, 'wb') as stream:
-        # The smallest size that mkfs.xfs accepts.
-        stream.truncate(300 << 20)
-    for command in (['mkfs.xfs', '-q', image], ['mount', '-o', 'loop', image, folder]):
-        subprocess.run(command, check=True)
-    yield host, str(folder)
-    subprocess.run(['umount', folder], check=True)
+    with mounted_xfs(tmp_path) as folder:
+        yield host, str(folder)
 
 
 @pytest.fixture

@@ -24,6 +24,7 @@ from ..files.changes import QUICK, SKIP_NOT_DATA, changed_after, has_changes, se
 from ..lib.ssh import USER, known_host, refusal, ssh_command
 from ..names import NOT_DATA
 from ..rpc import envelope
+from .prefill import prefill
 
 # Times are compared with their nanoseconds: by default rsync misses a second write of the same size within one second.
 _OPTIONS = ('-aHAXS', '--numeric-ids', '--modify-window=-1', '--stats', '--info=progress2',
@@ -157,6 +158,8 @@ class SshTransfer:
 
         :raises EngineError: with the first line that rsync printed.
         """
+        if not without:
+            prefill(path, new)
         ends = ['--exclude=%s' % each for each in without] + ([path, new] if os.path.isfile(path) else ['--delete', path + '/', new + '/'])
         done = subprocess.run(['rsync', *_OPTIONS, *ends], stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
         if done.returncode:

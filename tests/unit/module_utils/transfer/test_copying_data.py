@@ -68,6 +68,13 @@ def test_a_copy_can_be_used_on_its_host(transfer, source, tmp_path):
         transfer.copy_back(str(tmp_path / 'nothing'), str(new))
 
 
+def test_an_empty_volume_gets_all_attributes_of_a_copy(transfer, source, tmp_path):
+    transfer.copy_back(str(source), str(tmp_path / 'target'))
+    assert listing(tmp_path / 'target') == listing(source)
+    assert (tmp_path / 'target' / 'sparse').stat().st_blocks < 100
+    assert os.getxattr(tmp_path / 'target' / 'sparse', 'user.kind') == b'test'
+
+
 def test_data_that_was_put_aside_in_the_target_stays_there(transfer, source, tmp_path):
     for folder, name in ((source, '.here.ringfleet-1'), (tmp_path / 'target', '.there.ringfleet-2'), (tmp_path / 'target', 'lost+found')):
         (folder / name).mkdir()
