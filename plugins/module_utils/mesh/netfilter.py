@@ -14,11 +14,12 @@ from collections import Counter
 
 from ..errors import NetworkError
 from ..networking.commands import Commands
+from ..networking.filter_cache import FilterCache
 from ..tunnel.device import Device
 from . import localhost
 from .held_packets import QUEUE, HeldPackets
 from .node_filter import REMOVE as REMOVE_NODES
-from .ruleset import HELD, LOCALHOST, MARK, REMOVE, UPDATE
+from .ruleset import HELD, LOCALHOST, MARK, REMOVE, UPDATE, holds
 
 _CONNECT_S = 0.5
 _PAUSE_S = 0.1
@@ -44,9 +45,10 @@ _execute, _run = _PROGRAMS.execute, _PROGRAMS.run
 
 
 class Netfilter:
-    """The packet filter of this host. Its methods raise NetworkError if a command is missing or fails."""
+    """The packet filter of this host. Its methods raise NetworkError if a command is missing or fails. :param cache: a FilterCache."""
 
-    def __init__(self):
+    def __init__(self, cache=None):
+        self._cache = cache or FilterCache()
         self._held = None
         self._is_flushed = False
         # The last rules of block_nodes.
@@ -54,12 +56,17 @@ class Netfilter:
 
     def load(self, tables):
         """Replace the tables of mesh/ruleset.py in one transaction."""
-        if _execute('nft', '-f', '-', text=UPDATE + tables).returncode:
-            _run('nft', '-f', '-', text=REMOVE + tables)
+        def commit():
+            if _execute('nft', '-f', '-', text=UPDATE + tables).returncode:
+                _run('nft', '-f', '-', text=REMOVE + tables)
+
+        if holds(tables):
+            self._cache.forget('ports')
+        self._cache.load('ports', tables, commit)
 
     def block_nodes(self, rules):
         """Replace the rules of mesh/node_filter.py, also for the next start of this host."""
-        _run('nft', '-f', '-', text=rules)
+        self._cache.load('ring nodes', rules, lambda: _run('nft', '-f', '-', text=rules))
         if rules == self._nodes:
             return
         try:
@@ -75,6 +82,9 @@ class Netfilter:
 
         Accept also those that containers on shared networks exchange with containers of other hosts, which have addresses in ``fleet_range``.
         """
+        self._cache.result_of('forwarding', fleet_range, lambda: self._accept_forwarded(fleet_range))
+
+    def _accept_forwarded(self, fleet_range):
         for command in _COMMANDS:
             if not _succeeds(*_iptables(command, '-C', _ACCEPT)):
                 _run(*_iptables(command, '-A', _ACCEPT))
@@ -111,14 +121,12 @@ class Netfilter:
                 while _succeeds(*_iptables(command, '-D', rule)):
                     continue
 
-    @staticmethod
-    def addresses():
+    def addresses(self):
         """The addresses at which published ports answer, such as those of Docker's networks."""
         found = [address for each in Device.interfaces() for address in each.addresses]
         if localhost.is_open():
             # Another program may have flushed the table that protects it.
-            if not _succeeds('nft', 'list', 'table', 'ip', localhost.TABLE):
-                _run('nft', '-f', '-', text=localhost.GUARD)
+            self._cache.result_of('localhost', None, _protect_localhost)
             found.append(LOCALHOST)
         return found
 
@@ -171,6 +179,11 @@ class Netfilter:
         until = time.monotonic() + limit_s
         while time.monotonic() < until and any(' ESTABLISHED ' in _run('conntrack', '-L', '-p', 'tcp', '--reply-src', each) for each in addresses):
             time.sleep(_PAUSE_S)
+
+
+def _protect_localhost():
+    if not _succeeds('nft', 'list', 'table', 'ip', localhost.TABLE):
+        _run('nft', '-f', '-', text=localhost.GUARD)
 
 
 def _add_queue_rules():

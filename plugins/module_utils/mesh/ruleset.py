@@ -16,6 +16,7 @@ MARK = 0x20000000
 HELD = 0x40000000
 # If the watcher ends while connections are held, the kernel lets them through after this time.
 HOLD_S = 30
+_EXPIRY = ' timeout %ds' % HOLD_S
 # The address at which many programs of a host ask for its published ports (mesh/localhost.py). The kernel has no such option for IPv6.
 LOCALHOST = '127.0.0.1'
 _LOOPBACK = {4: LOCALHOST, 6: '::1'}
@@ -84,8 +85,13 @@ def ruleset(found, addresses, others, sources, own=()):
             'sources': elements(of_version(version, (*sources, *first.values()))), 'mark': MARK, 'held_mark': HELD,
             'routes': elements(['%s : %s' % (port_key(port), first[host]) for port, host in sorted(found.to.items()) if host in first]),
             'spread_from_outside': _spread(name, found.spread, first, True), 'spread_from_host': _spread(name, found.spread, first, False),
-            'held': elements(['%s timeout %ds' % (port_key(port), HOLD_S) for port in found.held])}
+            'held': elements([port_key(port) + _EXPIRY for port in found.held])}
     return text
+
+
+def holds(tables):
+    """Whether a result of ``ruleset`` holds connections. That expires unless it is loaded again."""
+    return _EXPIRY in tables
 
 
 def _spread(family, spread, first, from_outside):

@@ -11,6 +11,7 @@ import re
 from dataclasses import dataclass
 
 from ..networking.commands import Commands
+from ..networking.filter_cache import FilterCache
 from ..networking.iproute import Entry, change, listed, set_option, versions
 from .changes import Changes
 from .encryption import Encryption
@@ -49,7 +50,9 @@ class Interface:
 class Device:
     """Sets up and removes the tunnel. Its methods raise NetworkError if a command fails."""
 
-    def __init__(self, encryption: Encryption | None = None) -> None:
+    def __init__(self, encryption: Encryption | None = None,
+                 cache: FilterCache | None = None) -> None:
+        self._cache = cache or FilterCache()
         self._pings = Pings()
         self.ping, self.answered = self._pings.send, self._pings.answered
         self._encryption = encryption or Encryption()
@@ -67,10 +70,10 @@ class Device:
             found.append(Interface(each['ifname'], each['mtu'], tuple(addresses), kind))
         return found
 
-    @staticmethod
-    def filtered() -> set[str]:
+    def filtered(self) -> set[str]:
         """The interfaces that rules for forwarded packets name, such as ``eth0`` or ``eth+``."""
-        rules = ''.join(_run(each, '-w', '-S') for each in ('iptables', 'ip6tables'))
+        rules = self._cache.result_of('rules', None, lambda: ''.join(
+            _run(each, '-w', '-S') for each in ('iptables', 'ip6tables')))
         found = re.findall(r'^-A (\S+) .*-i (\S+).* -j (\S+)', rules, re.MULTILINE)
         # Marks and logs, for example of Tailscale, stop no packet.
         return {interface for chain, interface, target in found
@@ -82,10 +85,10 @@ class Device:
         return {each['gateway']: number_of(int(each['table']))
                 for version in versions() for each in _routes(version)}
 
-    @staticmethod
-    def load(plan: Plan) -> None:
+    def load(self, plan: Plan) -> None:
         """Replace the tables of ruleset.py."""
-        _run('nft', '-f', '-', text=ruleset(plan))
+        tables = ruleset(plan)
+        self._cache.load('tunnel', tables, lambda: _run('nft', '-f', '-', text=tables))
 
     def connect(self, plan: Plan) -> None:
         """Let the tunnel lead to the hosts in the plan and no others. Changes only what differs."""

@@ -33,6 +33,7 @@ from ..lib.workers import Workers, Repeater, report_bug
 from ..mesh.netfilter import Netfilter
 from ..model import HostRow
 from ..monitoring.cgroup import Cgroups, read_text
+from ..networking.filter_cache import FilterCache
 from ..observability.hooks import run_command
 from ..power.agent import options_of
 from ..rpc.server import Server
@@ -104,9 +105,10 @@ def _build_core(settings, secrets, log, wake, make_store):
     transfer = SshTransfer(settings)
     events = Events(engine, clock, wake, log, os.path.join(settings.state_dir, 'events'))
     post = Post(settings.guard_orders_file, settings.guard_receipt_file)
+    cache = FilterCache()
     core = build(Outside(settings, secrets.seal_key, clock, store, engine, Cgroups(), transfer, lambda name, size: Workers(name, size, on_bug, wake),
-                         events, me, free_disk, probe, post, HostFiles(settings.state_dir, WriteWatch()), Netfilter(), log, run_command,
-                         Processes(), Namespaces(), Device(), Datagrams(settings.address, settings.guard_port), execute, secrets.fence), wake)
+                         events, me, free_disk, probe, post, HostFiles(settings.state_dir, WriteWatch()), Netfilter(cache), log, run_command,
+                         Processes(), Namespaces(), Device(cache=cache), Datagrams(settings.address, settings.guard_port), execute, secrets.fence), wake)
     return core, on_bug
 
 
