@@ -38,8 +38,8 @@ class Heartbeats:
         self._started_at = hints.started_at
         self._counter = 0
         self.former = HostLoad()
-        # Names of the reports in the table, None before they were read.
-        self._shared = None
+        # {name: LoadReport} of this host in the table, None before they were read.
+        self.shared = None
         self._signs = {}
         self._heartbeats = {}
         self._endpoints = {}
@@ -79,13 +79,13 @@ class Heartbeats:
 
     def share(self):
         """Write the load reports of this host and delete those of workloads that are gone."""
+        if self.shared is None:
+            self.shared = {report.name: report for report in self._store.loads(self._host)}
         reports = self._registry.call('load.reports')
-        names = {report.name for report in reports}
-        if self._shared is None:
-            self._shared = {report.name for report in self._store.loads(self._host)}
-        if names or self._shared:
-            self._store.put_loads(self._host, reports, sorted(self._shared - names))
-        self._shared = names
+        by_name = {report.name: report for report in reports}
+        if reports or self.shared:
+            self._store.put_loads(self._host, reports, sorted(self.shared.keys() - by_name))
+        self.shared = by_name
         return reports
 
     def skip(self):

@@ -13,7 +13,7 @@ from ..scheduler.cooldown import ANOMALY
 from ..scheduler.placement_labels import move_options
 from .anomaly import ROUND_S, Trend, Verdict, judge, next_trend
 from .history import GONE, Record, next_record
-from .load_report import combine
+from .load_report import combine, completed
 
 
 class LoadMonitor:
@@ -31,6 +31,7 @@ class LoadMonitor:
         self._quiet = quiet
         self._host = HostLoad()
         self._reports = ()
+        self._incomplete = frozenset()
         self._trend = Trend()
         self._records = {}
         self._verdicts = {}
@@ -60,6 +61,8 @@ class LoadMonitor:
         self._host = replace(host, overloaded=self._trend.reasons, unjudged=unjudged)
         judged = {report.name: self._with_verdict(report) for report in reports}
         found = [(workload, [judged[each.name] for each in workload.containers if each.name in judged]) for workload in own]
+        # A container without a start time was locked.
+        self._incomplete = view.uninspected | {workload.name for workload, parts in found if not all(each.started for each in parts)}
         self._reports = tuple(replace(combine(workload, parts), pinned=view.pinned.get(workload.name, ()), data=view.data.get(workload.name, ()),
                                       **move_options(workload.labels, view.devices.get(workload.name, ()), is_replica(workload.name)))
                               for workload, parts in found if parts)
@@ -107,3 +110,7 @@ class LoadMonitor:
     def reports(self):
         """LoadReports of the last sample."""
         return list(self._reports)
+
+    def reports_to_share(self, last):
+        """The same for other hosts, whose failovers must not take "not inspected" for "no obstacle". :param last: {name: LoadReport} shared before."""
+        return [completed(each, last.get(each.name)) if each.name in self._incomplete else each for each in self._reports]

@@ -35,9 +35,11 @@ def install(core):
     core.engine_watch = EngineWatch(rows, core.store, core.clock, core.host)
 
     def sample():
+        # Until the workloads are known, the reports of the former watcher stay.
+        is_known = core.reconciler.last_run_at is not None
         core.load.sample()
         core.applications.update()
-        if core.members.registered:
+        if core.members.registered and is_known:
             core.heartbeats.share()
 
     core.loop.every(core.settings.sample_s, 'sample', sample, core.pool('sampling', 1))
@@ -46,7 +48,7 @@ def install(core):
     core.own_problems.watch(lambda: [] if core.engine_watch.silent_s() else core.applications.problems())
     core.metrics.watch(lambda: _gauges(core))
     core.api.add('load.host', lambda: _announced(core))
-    core.api.add('load.reports', core.load.reports)
+    core.api.add('load.reports', lambda: core.load.reports_to_share(core.heartbeats.shared or {}))
 
 
 def _announced(core):

@@ -45,6 +45,14 @@ def build_report(name, host, instance, health, now, before, elapsed_s, finding, 
         log_over=bool(finding and finding.over), findings=tuple(findings), sampled_at=at, **figures)
 
 
+def completed(report, last):
+    """A LoadReport that may lack figures and obstacles, with those of the one before it. :param last: that one, or None."""
+    if last is None or last.instance != report.instance:
+        return report
+    return replace(report, cpu_used=max(report.cpu_used, last.cpu_used), memory_used=max(report.memory_used, last.memory_used),
+                   pinned=report.pinned or last.pinned, data=report.data or last.data, rules=last.rules)
+
+
 def combine(workload, reports):
     """The LoadReport of a workload, from the LoadReports of its containers.
 

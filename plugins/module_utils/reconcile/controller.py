@@ -136,8 +136,8 @@ class Reconciler:
         self._confirm_removals(rows, {each.name for each in managed} | set(problems))
         missing = missing_in(rows, summaries, self._host)
         self._inspector.retain(managed)
-        pinned, data, devices = inspected_in(self.view, self._inspector, managed, statuses, rows)
-        self.view = Snapshot(rows, statuses, tuple(managed), with_unknown(problems, summaries), missing, pinned, data, tuple(self._arriving), devices)
+        inspected = inspected_in(self.view, self._inspector, managed, statuses, rows)
+        self.view = Snapshot(rows, statuses, tuple(managed), with_unknown(problems, summaries), missing, arriving=tuple(self._arriving), **inspected)
 
     def _reconcile_one(self, summary, rows, placements, statuses, problems):
         """Bring one workload and its row together. Updates ``rows``, ``statuses`` and ``problems``."""

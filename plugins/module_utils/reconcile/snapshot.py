@@ -61,7 +61,8 @@ def with_unknown(problems, summaries):
 class Snapshot:
     """``rows`` has all containers of the fleet by name. The other fields are about the containers of this host: ``managed`` has Workloads, ``missing``
     names, and ``arriving`` names of those that it is about to adopt. ``statuses``, ``problems``, ``pinned`` (why they cannot move) and ``data`` (why a
-    failover has to wait for this host) have texts by name, and ``devices`` has those that another host must have for them.
+    failover has to wait for this host) have texts by name, and ``devices`` has those that another host must have for them. The workloads named in
+    ``uninspected`` are missing in these three until their inspection has ended.
     """
     rows: dict = field(default_factory=dict)
     statuses: dict = field(default_factory=dict)
@@ -72,10 +73,11 @@ class Snapshot:
     data: dict = field(default_factory=dict)
     arriving: tuple = ()
     devices: dict = field(default_factory=dict)
+    uninspected: frozenset = frozenset()
 
 
 def inspected_in(before, inspector, managed, statuses, rows):
-    """The fields ``pinned``, ``data`` and ``devices`` of a Snapshot, for this host's workloads that were inspected.
+    """The fields ``pinned``, ``data``, ``devices`` and ``uninspected`` of a Snapshot, by name.
 
     :param before: the last Snapshot. :param inspector: reconcile.inspector.Inspector.
     """
@@ -85,7 +87,8 @@ def inspected_in(before, inspector, managed, statuses, rows):
     data.update({name: each.data for name, each in found.items() if each is not None and each.data})
     devices = {name: each for name, each in before.devices.items() if statuses.get(name) == OURS and rows[name].move}
     devices.update({name: each.devices for name, each in found.items() if each is not None and each.devices})
-    return {name: each.pinned for name, each in found.items() if each is not None and each.pinned}, data, devices
+    return {'pinned': {name: each.pinned for name, each in found.items() if each is not None and each.pinned}, 'data': data, 'devices': devices,
+            'uninspected': frozenset(name for name, each in found.items() if each is None)}
 
 
 def missing_in(rows, summaries, host):

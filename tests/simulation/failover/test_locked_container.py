@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import pytest
+from simulator.engine_socket import stop_docker
 from simulator.fixtures import standby
 from simulator.fixtures.exclusive import power_off
 from simulator.fixtures.shared_networks import MANAGED, fleet_with_proxies, leads_to, run
@@ -108,3 +109,65 @@ def test_it_does_not_fail_over_without_its_data(restarts):
     fleet.run(300)
     assert fleet.row("db").owner == "h1"
     assert "db" not in {*states(fleet["h2"]), *states(fleet["h3"])}
+
+
+def lock_after(fleet, cause):
+    """Lock the container db on h1 before the watcher can inspect it again."""
+    if cause == "update":
+        fleet["h1"].engine.set_restart("db", {"Name": "always", "MaximumRetryCount": 0})
+    lock(fleet, "h1", "db", cause == "restart")
+    fleet.run(40)
+
+
+with_causes = pytest.mark.parametrize("cause", ["update", "restart"])
+
+
+@with_causes
+def test_it_fails_over_only_to_a_host_with_enough_memory(cause):
+    fleet = fleet_with_proxies()
+    fleet["h1"].engine.run("db", "web:1", {**MANAGED, "simulator.memory": str(300 << 20)})
+    fleet["h2"].cgroups.host_mib = fleet["h3"].cgroups.host_mib = 400
+    fleet.run(30)
+    lock_after(fleet, cause)
+    power_off(fleet["h1"])
+    fleet.run(90)
+    assert fleet.row("db").owner == "h1"
+
+
+@with_causes
+def test_the_forecast_still_knows_its_data(cause):
+    fleet = fleet_with_proxies()
+    standby.write(fleet["h1"], "row 1")
+    fleet["h1"].engine.run("db", "web:1", MANAGED, Binds=["rows:/var/lib/db"])
+    fleet.run(30)
+    lock_after(fleet, cause)
+    (plan,) = fleet["h2"].call("failover.plan", hosts=["h1"])["hosts"]
+    assert (plan["can_be_lost"], [each["name"] for each in plan["waits"]]) == (False, ["db"])
+
+
+@with_causes
+def test_it_stays_pinned_until_it_is_inspected_again(cause):
+    fleet = fleet_with_proxies()
+    host = fleet["h1"]
+    config = host.engine.boxes[host.engine.run("db", "web:1", MANAGED)]["HostConfig"]
+    fleet.run(30)
+    config["Privileged"] = True
+    host.boot()
+    fleet.run(30)
+    lock_after(fleet, cause)
+    assert [bool(each.pinned) for each in host.store.loads("h1")] == [True]
+    config["Privileged"] = False
+    host.engine.locked.clear()
+    fleet.run(70)
+    assert [each.pinned for each in host.store.loads("h1")] == [()]
+
+
+def test_a_watcher_that_starts_without_docker_keeps_the_reports():
+    fleet = fleet_with_proxies()
+    host = fleet["h1"]
+    host.engine.run("db", "web:1", {**MANAGED, "simulator.memory": str(300 << 20)})
+    fleet.run(30)
+    stop_docker(host)
+    host.boot()
+    fleet.run(20)
+    assert [each.memory_used for each in host.store.loads("h1")] == [300 << 20]
