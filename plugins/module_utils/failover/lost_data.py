@@ -24,6 +24,8 @@ from .reschedule import Rescheduler
 _SINCE = '1.2.0'
 # Even without a delay. Docker's events about a stop or removal may still be on their way.
 _LEAST_S = 5.0
+# After a boot, disks may be mounted this late.
+_BOOT_S = 120.0
 
 
 class LostData:
@@ -44,7 +46,7 @@ class LostData:
         view = core.reconciler.view
         up = {workload.id for workload in view.managed if workload.state in UP}
         down = [row for row in view.rows.values() if self._is_down(row, up)]
-        if not down or core.failover.known_not_armed_reason() or not all_have(core, _SINCE):
+        if not down or not self._is_armed():
             self._since = {}
             return
         self._placing.begin()
@@ -59,11 +61,19 @@ class LostData:
                 continue
             since = found[row.name] = self._since.get(row.name, now)
             delay_s = max(core.settings.standby_delay_s, _LEAST_S)
-            if now - since < delay_s or not self._placing.copies(row).hosts:
+            is_due = now - since >= delay_s and core.clock.boottime() >= _BOOT_S
+            if not is_due or not self._placing.copies(row).hosts:
                 continue
             if self._placing.standing(row) is None:
                 self._placing.ask(row, '%s on %s' % (lost, core.host), 'lost data')
         self._since = found
+
+    def _is_armed(self) -> bool:
+        """Whether workloads may leave. In maintenance, a person may be working on the disks."""
+        core = self._core
+        if core.failover.known_not_armed_reason() or not all_have(core, _SINCE):
+            return False
+        return not core.members.maintenance_left_s(core.members.of(core.host))
 
     def _ending(self, view: Any) -> set[str]:
         """The workloads whose stop or removal is not in their rows yet. Their user may have deleted

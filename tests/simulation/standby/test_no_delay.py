@@ -1,11 +1,12 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""With ``standby_delay_s: 0``, lost data is replaced sooner than a user's stop is confirmed."""
+"""With ``standby_delay_s: 0``, a copy must not replace data that is away on purpose or for a moment."""
 
 from __future__ import annotations
 
 import pytest
+from simulator.fixtures.exclusive import power_off, power_on
 from simulator.fixtures.standby import copies, fail_over, new_fleet, read
 from simulator.fleet import Fleet
 
@@ -20,7 +21,7 @@ def fleet_without_delay(phase_s: int) -> Fleet:
         host.settings["standby_delay_s"] = 0
         host.boot()
     fleet.run_until(lambda: len(copies(fleet)) == 2)
-    fleet.run(60 + phase_s)
+    fleet.run(120 + phase_s)
     return fleet
 
 
@@ -58,3 +59,20 @@ def test_a_database_leaves_soon_after_its_disk_is_lost() -> None:
     fleet.run(40)
     assert fleet.row("db").owner != "h1"
     assert read(fail_over(fleet)) == "row 1"
+
+
+@pytest.mark.parametrize(("is_announced", "late_s"), [(True, 600), (False, 90)])
+def test_a_disk_may_be_away_in_maintenance_and_after_a_boot(is_announced: bool, late_s: int) -> None:
+    fleet = fleet_without_delay(0)
+    host = fleet["h1"]
+    if is_announced:
+        host.call("maintenance.start", for_s=900)
+    else:
+        power_off(host)
+        power_on(host)
+    host.engine.boxes.clear()
+    delete_volume(fleet)
+    fleet.run(late_s)
+    assert fleet.row("db").owner == "h1"
+    fleet.run(360)
+    assert fleet.row("db").owner != "h1"
