@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import statistics
 import time
 
 from endure.database import Database
@@ -15,15 +16,17 @@ from lab import databases, hosts as lab_hosts
 from bench import fleet
 
 LIMIT_S = 400
+ROUNDS = 3
 
 
 def run(hosts: list[str]) -> list[str]:
-    """One round of each. The one with fencing also sets standby_delay_s to 0."""
+    """Three rounds with fencing and standby_delay_s set to 0, and one without."""
     lab, image = Fleet(hosts), databases.ensure()
     lab.each(lambda host: lab_hosts.load(host.name, image))
     with power_fencing(lab, lab.hosts[-1]):
-        fenced = _downtime(lab)
-    leased = _downtime(lab)
+        rounds = [_downtime(lab) for _round in range(ROUNDS)]
+    print(f"  rounds with power fencing: {' '.join(f'{each:.1f}' for each in rounds)} s", flush=True)
+    fenced, leased = statistics.median(rounds), _downtime(lab)
     return [f"s until PostgreSQL answers again: {fenced:.1f} with power fencing, {leased:.1f} without, ratio {fenced / leased:.2f}"]
 
 
