@@ -59,9 +59,9 @@ def watcher(monkeypatch: pytest.MonkeyPatch) -> Iterator[Watcher]:
     install_missing({"nft": "nftables", "iptables": "iptables"})
     made, real = Watcher(), subprocess.run
 
-    def recorded(argv: list[str], **options: Any) -> Any:
+    def recorded(argv: list[str], check: bool, **options: Any) -> Any:
         made.programs.append(argv[0])
-        return real(argv, **options)
+        return real(argv, check=check, **options)
 
     prefix = f"rfcache-{os.environ.get('PYTEST_XDIST_WORKER', 'unit')}-"
     with Network(prefix, {"h1": (ADDRESS + "/24",)}) as network, network.inside("h1"):
@@ -96,7 +96,7 @@ def test_what_another_program_removes_comes_back(watcher: Watcher, command: str,
 
     before = lines()
     run(*command.split())
-    assert not before <= lines()
+    assert before - lines()
     if is_followed:
         # An own change must not hide the other one.
         watcher.device.load(replace(PLAN, port=9046))
