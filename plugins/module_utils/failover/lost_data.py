@@ -50,7 +50,7 @@ class LostData:
             self._since = {}
             return
         self._placing.begin()
-        ending = self._ending(view)
+        ending, delay_s = self._ending(view), max(core.settings.standby_delay_s, _LEAST_S)
         for row in (each for each in down if each.name not in ending):
             try:
                 lost = vanished(core, row)
@@ -60,7 +60,6 @@ class LostData:
             if not lost:
                 continue
             since = found[row.name] = self._since.get(row.name, now)
-            delay_s = max(core.settings.standby_delay_s, _LEAST_S)
             is_due = now - since >= delay_s and core.clock.boottime() >= _BOOT_S
             if not is_due or not self._placing.copies(row).hosts:
                 continue

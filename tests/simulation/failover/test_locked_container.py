@@ -21,6 +21,15 @@ def lock(fleet, host, name, restarts):
         fleet[host].boot()
 
 
+def fleet_without_copies():
+    """Only h1 has the data of the database db."""
+    fleet = fleet_with_proxies()
+    standby.write(fleet["h1"], "row 1")
+    fleet["h1"].engine.run("db", "web:1", MANAGED, Binds=["rows:/var/lib/db"])
+    fleet.run(30)
+    return fleet
+
+
 def states(host):
     return {each.name: each.state for each in host.engine.containers()}
 
@@ -99,10 +108,7 @@ def test_it_fails_over_with_its_data(restarts):
 
 @with_new_watcher
 def test_it_does_not_fail_over_without_its_data(restarts):
-    fleet = fleet_with_proxies()
-    standby.write(fleet["h1"], "row 1")
-    fleet["h1"].engine.run("db", "web:1", MANAGED, Binds=["rows:/var/lib/db"])
-    fleet.run(30)
+    fleet = fleet_without_copies()
     lock(fleet, "h1", "db", restarts)
     fleet.run(60)
     power_off(fleet["h1"])
@@ -136,10 +142,7 @@ def test_it_fails_over_only_to_a_host_with_enough_memory(cause):
 
 @with_causes
 def test_the_forecast_still_knows_its_data(cause):
-    fleet = fleet_with_proxies()
-    standby.write(fleet["h1"], "row 1")
-    fleet["h1"].engine.run("db", "web:1", MANAGED, Binds=["rows:/var/lib/db"])
-    fleet.run(30)
+    fleet = fleet_without_copies()
     lock_after(fleet, cause)
     (plan,) = fleet["h2"].call("failover.plan", hosts=["h1"])["hosts"]
     assert (plan["can_be_lost"], [each["name"] for each in plan["waits"]]) == (False, ["db"])
