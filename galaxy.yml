@@ -35,8 +35,6 @@ build_ignore:
   - .yamllint
   - Makefile
   - dist
-  # For people who have the repository.
-  - docs/contributing
   # A project to copy from the repository: its wrappers name this collection's playbooks, which no importer can look up.
   - examples
   - molecule
