@@ -34,6 +34,7 @@ build_ignore:
   - .pytest_cache
   - .yamllint
   - Makefile
+  - changelogs/.plugin-cache.yaml
   - dist
   # A project to copy from the repository: its wrappers name this collection's playbooks, which no importer can look up.
   - examples

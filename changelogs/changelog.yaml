@@ -6,7 +6,8 @@ releases:
       known_issues:
         - Cassandra is not released for Java 21, the only version in Debian 13. It
           works there in our tests.
-        - The fleet runs one copy of each application. It has no replicas.
+        - Version 1.0.0 ran only one copy of each application. Replicas came with
+          1.3.0.
       major_changes:
         - Applications - a Compose project or container with the label ``ringfleet.managed=true``
           moves and restarts as a whole, with its networks and files.
@@ -36,7 +37,9 @@ releases:
         - Status - the command ``ringfleet`` and a live page on every host show what
           is down and what is being done about it.
       release_summary: The first release. Docker hosts keep their applications running
-        without a master.
+        without a master. The number 1.0.0 was released twice, first with tables of
+        version 6, then with tables of version 10 and the features below. Version
+        1.2.0 and newer can upgrade both.
     fragments:
       - 1.0.0.yml
     modules:
@@ -160,3 +163,549 @@ releases:
           name: program
           namespace: null
     release_date: '2026-12-22'
+  1.1.0:
+    changes:
+      breaking_changes:
+        - Data - the fleet no longer deletes the data of an application by itself.
+          ``ringfleet data`` shows what is left with its size, and ``ringfleet delete-data``
+          deletes one entry.
+        - Deploying again - ``ringfleet.on_conflict=replace`` no longer replaces an
+          application that has data.
+        - Reboots - applications that ran before a reboot start again, also without
+          a restart policy.
+        - The command ``ringfleet ps`` exits with status 1 if an application should
+          run and does not. An interrupted or unfinished ``ringfleet drain`` counts
+          as a failure too.
+      bugfixes:
+        - Compose - projects on external networks can move, and so can services on
+          the network of their host that also list ports.
+        - Data - a move and a standby copy notice every change, also if somebody sets
+          the clock or starts a container meanwhile.
+        - Data - if a volume or folder of an application is gone or new, the application
+          no longer starts empty, and its copies on other hosts stay as they are.
+        - Deploying again - Compose projects of the same name in different folders
+          no longer stop each other.
+        - Disk space - the disk of containerd counts too.
+        - Docker - ``systemctl stop docker`` is no longer undone by the watcher.
+        - Docker 28 - containers on physical Intel machines can move again.
+        - Docker 28 and 29 - after ``docker compose build``, the state of the running
+          application is shown again.
+        - Docker 28 and 29 - no registry is asked for images that were built on a
+          host.
+        - Docker 28 and 29 - with the image store of containerd, files that were changed
+          inside a container and its log move too, also to and from hosts with the
+          older store.
+        - Images - of an image without a tag, only ``latest`` is copied.
+        - Published ports - connections through a host are no longer refused for a
+          moment while its watcher starts, for example in an upgrade.
+      minor_changes:
+        - Containers - a container that uses ``/dev/net/tun``, ``/dev/fuse``, ``/dev/kvm``,
+          a graphics card or an NVIDIA GPU moves to hosts that have the device. ``ringfleet
+          why`` lists these hosts.
+        - Containers - a fixed MAC address, the network of the default route, networks
+          without IPv4 and mounted images survive a move.
+        - Former names - the modules ``container``, ``container_info``, ``container_hold``
+          and ``broadcast_info`` work again, with their options and return values.
+          They redirect to ``workload``, ``workload_info``, ``workload_lock`` and
+          ``event_info``. The commands ``ringfleet containers`` and ``ringfleet log``
+          work again too.
+        - Labels - a label with a separator other than a dot, such as ``ringfleet_managed``,
+          is reported.
+        - Labels - values work as people write them, such as ``"true"`` with the quotes
+          that a YAML list keeps, ``15 min``, ``1h30m`` or ``Start_First``.
+        - Placement labels - ``container=web-*`` means the same as ``workload=web-*``,
+          unless the host has a fact of this name.
+        - Settings - numbers may have quotes, and times may have units, such as ``2
+          min``.
+        - Status - every host shows the problems of all hosts and applications. The
+          alerts RingfleetWorkloadTroubled and RingfleetDockerSilent are new.
+        - The command ``ringfleet release APPLICATION`` releases an application from
+          the fleet, also if its containers are missing.
+        - migrate - without ``host``, the module moves the workload to the best host.
+      release_summary: Support for Docker 28, and better protection of data. The tables
+        keep version 10, so hosts with 1.0.0 and 1.1.0 work together.
+      security_fixes:
+        - Users who may only read no longer see the commands, health checks and driver
+          options of containers, which often contain passwords.
+    fragments:
+      - 1.1.0.yml
+    release_date: '2026-12-22'
+  1.2.0:
+    changes:
+      breaking_changes:
+        - Data - after a move, placeholders stand in the place of the data on the
+          old host. Backup jobs and deployments there fail with a message that says
+          where the application is. Before, they saved or started something empty.
+        - Data - the fleet deletes the data that a move left behind after a week (``data_grace_s``),
+          but only if the present host confirms that it has all of it. Version 1.1.0
+          kept this data until a person deleted it.
+      bugfixes:
+        - A folder that containers only read was taken from its host when the workload
+          moved. It stays there now.
+        - A folder that was deleted under a running workload no longer counts as an
+          empty standby copy.
+        - A small SQLite database in a bind mount counted as configuration after its
+          container was recreated, so a failover could start it with old content.
+        - A volume with a disk of its own can be put aside.
+        - After an outage of the ring, a failover no longer starts a copy that is
+          older than ``ringfleet.standby.max_age`` allows.
+        - Failover - files that only the containers of a lost host had are kept when
+          these are removed.
+        - Local file systems such as mergerfs and tmpfs were taken for network storage
+          if their source has a colon, and Ceph for a local disk if its source has
+          none.
+        - Moves - a host declines a project if the subnet of its network or the address
+          of a published port is not available, and if its Docker does not answer.
+        - Moves - a new copy that a prune removed while its data arrived was created
+          again without the data, and the move went on.
+        - Moves - the data is on the disk of the target before the source gives its
+          copy up.
+        - Moves - the writes of a container that starts and ends during the last copy
+          are copied too.
+        - Moves and standby copies - a hard link that was replaced between two copies
+          changed the content of the other names on the target.
+        - Moves and standby copies - files that vanish or shrink while an application
+          runs do not end the copy.
+        - Projects with symbolic links that are not UTF-8 can be inspected.
+        - Standby copies - the longest pause (``standby_pause_s``) includes the search
+          for modified files.
+        - Standby copies are no longer replaced after the data of a workload was deleted
+          inside its volume or folder. ``ringfleet accept-data`` allows it.
+        - Standby copies of two folders with long paths could replace each other.
+        - upgrade - two runs at the same time, or one of reboot and one of upgrade,
+          never restart two hosts at once.
+      major_changes:
+        - Forecast - while all hosts are healthy, ``ringfleet status``, ``plan`` and
+          ``why`` show which applications no other host could start, and what to do
+          on each host.
+        - Standby copies - if the data of an application disappears from its host,
+          for example with a disk, the application starts on a host with a standby
+          copy.
+      minor_changes:
+        - A small folder that containers can write to stays configuration when a person
+          edits it. Only writes of containers make it data.
+        - An empty volume that no container uses does not keep a workload of the same
+          volume name away any more.
+        - Docker 29 and Compose 5 are supported. With Docker's firewall ``nftables``,
+          single requests can time out during a move.
+        - Failover - an application that waits starts within seconds after the reason
+          is gone. The reason of each host is named.
+        - Failover - bridge networks that are declared as external are created on
+          the new host if they are missing there.
+        - Failover - each host keeps its own ``.env``. Different content no longer
+          keeps a project off a host.
+        - Failover - hundreds of applications of one host do not block the watcher,
+          also if the ring answers slowly.
+        - Metrics - the new metric ``ringfleet_failover_impossible`` and the alert
+          RingfleetFailoverImpossible.
+        - The command ``ringfleet start APPLICATION --without-ring`` starts an exclusive
+          application with the data on its host after the loss of the ring.
+        - The command ``ringfleet status`` names the applications that wait for the
+          ring after a reboot.
+        - The commands ``ringfleet status`` and ``ringfleet why`` report an application
+          that cannot move because its image was rebuilt, and name the remedy.
+        - upgrade - the playbook also upgrades fleets whose tables have version 6
+          (the earlier release of 1.0.0), and keeps their locks. Install the packages
+          ``nftables`` and ``conntrack`` first. All hosts are upgraded at once, and
+          there is no way back.
+        - workload_info - return ``refused``, the hosts that could not start a workload
+          and their reasons.
+      release_summary: The fleet checks in advance whether each application could
+        fail over, and a database survives the loss of its disk. The tables keep version
+        10. Placeholders, the deletion of old data and the failover after a lost disk
+        need 1.2.0 on the hosts.
+    fragments:
+      - 1.2.0.yml
+    release_date: '2026-12-23'
+  1.3.0:
+    changes:
+      breaking_changes:
+        - Compose - root on one host can use Docker on all other hosts. The setting
+          ``compose_from`` limits which hosts may use ``ringfleet compose``, but it
+          is not a security boundary.
+        - Deploying again - with ``ringfleet.on_conflict=replace``, a new version
+          replaces an application with data too, and gets its data. ``ringfleet move
+          APPLICATION --undo`` undoes that. All hosts need version 1.3.0.
+        - Failover - if Docker on a host does not answer for 5 min (``docker_wait_s``),
+          the applications that do not run there any more start on other hosts. ``ringfleet
+          status`` on every host says when, and how to prevent it.
+        - Health checks - an unhealthy container is restarted if its check has passed
+          before. Applications with data are restarted only with the label ``ringfleet.restart_unhealthy=true``.
+          If a restart does not help, another host is tried once.
+        - Tunnel - install the package ``wireguard-tools`` on all hosts before the
+          upgrade. Open the ports 9045/udp and 9046/udp between the hosts, or choose
+          others with ``ringfleet_tunnel_port`` and ``ringfleet_tunnel_encryption_port``.
+          If the ports are closed, connections work as before, and ``ringfleet status``
+          reports it.
+        - failover_plan - in a plan for all hosts of a fleet with more than 200 hosts,
+          ``before`` and ``after`` have only the hosts that would take over workloads.
+      bugfixes:
+        - A host that waits for an image from another host asks the next one as soon
+          as that host is down.
+        - After an outage of the ring, ``ringfleet status`` reported the error of
+          a rare task for up to five minutes. A task that has failed runs again within
+          ten seconds.
+        - Data - a clock that was wrong for a moment could end the week for which
+          a host keeps the data that a move left behind.
+        - Data - a missing folder was forgotten if the application had other data
+          too, so the application could start with an empty one.
+        - Data - containers that ``docker compose up`` created beside a placeholder
+          no longer keep an application from moving back.
+        - Failover - a host whose Docker does not answer can coordinate the failover
+          of another host.
+        - Failover - the coordinator of an earlier failover could act for a living
+          host that hands an application over, and start it elsewhere too early.
+        - Hosts with hundreds of applications - on a slow ring, systemd could restart
+          the watcher again and again while it adopted, stopped or released them,
+          while they replaced those of another host, or while their host was down
+          and many of them could not move.
+        - Moves - an application whose data was gone or replaced, for example because
+          its disk was not mounted, could move and start empty on the target. The
+          move is now refused.
+        - Page and metrics - clients that connected and sent nothing could use up
+          the threads and files of the watcher.
+        - Ports - while Docker does not answer, its host passes connections on to
+          applications that have moved.
+        - Standby copies - an application that has come back to a host is copied again.
+          Its copies stayed as they were until somebody ran ``ringfleet accept-data``.
+        - Standby copies - with Docker 20.10, a database stayed paused for good if
+          it was paused for a copy just when its health check started.
+      major_changes:
+        - Compose - the command ``ringfleet compose`` and the module ``compose`` run
+          Docker Compose on the host where a project runs, from any host. Configuration
+          files follow.
+        - Ports - applications see the real address of a client, whichever host the
+          client connected to. For this, the hosts are connected by a tunnel.
+        - Replicas - applications without data can run on several hosts, with the
+          label ``ringfleet.replicas``, the command ``ringfleet scale`` or the module
+          ``scale``. Ports and names lead to all healthy replicas, and a deployment
+          replaces one replica after the other.
+        - Shared networks - reverse proxies and other containers find an application
+          by its labels, names and fixed address, whichever host runs it. An application
+          that shares a bridge network with others can now move.
+        - Tunnel - WireGuard encrypts the connections that one host passes on to another.
+        - Witness - two Docker hosts and a third machine without Docker are enough
+          for a fleet that recovers by itself. Set ``ringfleet_witness`` for that
+          machine. Upgrade all members before it joins.
+      minor_changes:
+        - A failover plan for all hosts and ``ringfleet status`` take about a second
+          in a fleet of 1,000 hosts with 3,000 workloads, and need few requests to
+          the ring.
+        - Alerts - the alerts about failovers quote the reason of each host, from
+          the new metric ``ringfleet_failover_refused``.
+        - Compose - project folders between 4 MiB and 1 GiB move as a whole, so that
+          images can be built on the new host.
+        - Compose projects - with the new label ``ringfleet.docker=any``, a reverse
+          proxy that finds containers through the Docker socket can move.
+        - Data - the placeholder of a volume names the command that brings the application
+          back.
+        - Failover - if Docker on a living host is dead, applications with data but
+          without standby copies start on other hosts, too. Their host sends the data.
+        - In fleets with more than 50 hosts, the reason why no host can take a workload
+          names ten of them.
+        - Moves - a Git repository in a project's folder that has changed on the target
+          does not prevent a move any more. It stays as it is.
+        - Moves - the refusal says so if Docker on the host of the workload does not
+          answer, and ``ringfleet why`` shows what the workload waits for.
+        - Ports - the published ports of applications on other hosts answer at ``127.0.0.1``,
+          too, and containers reach them at the address of their bridge.
+        - Standby copies - a host whose Docker has not answered for ``docker_wait_s``
+          gets no new copies.
+        - Standby copies - they contain project folders of more than 4 MiB and up
+          to 1 GiB, too. After a failover, images can be built on the new host.
+        - The variable ``ringfleet_tunnel_range`` sets the addresses that containers
+          on shared networks have in the tunnel. The playbook ``join`` refuses a host
+          with a route into this range.
+        - exit - the playbook always deletes the fleet's password, key and certificates
+          from the host that leaves.
+      release_summary: Replicas, shared networks across hosts, deployments from any
+        host, real client addresses, and fleets of two hosts and a witness. The tables
+        keep version 10. Most new features start to work when all hosts are upgraded.
+        Read the porting guide first.
+      security_fixes:
+        - exit - a host that has left for good can no longer read or write the ring,
+          even if it is lost and still has its files. Each host now has its own password
+          for the ring, and the members block the ring node of a host that has left.
+          Run the playbook upgrade to give all hosts their own password.
+    fragments:
+      - 1.3.0.yml
+    modules:
+      - description: Deploy a Compose project on the host of its fleet where it runs
+        name: compose
+        namespace: ''
+      - description: Run an application on several hosts
+        name: scale
+        namespace: ''
+    release_date: '2026-12-25'
+  1.4.0:
+    changes:
+      breaking_changes:
+        - Exclusive applications - they wait for a host in maintenance, once all hosts
+          are upgraded. Before, a long planned reboot started a database with an older
+          copy.
+        - Labels - a volume that several services mount starts empty only if all of
+          them have the label ``ringfleet.volumes``.
+        - Moves - a move is refused if a second disk is mounted inside the data, or
+          if a mounted link leads out of it.
+        - Moves - a project is not moved if Compose has built its images from a folder
+          that is too large to copy.
+        - Moves - a project that builds images does not move if its folder would stay
+          behind, or if the target has a checkout with other files.
+        - Network storage - a symbolic link to network storage gets no standby copies
+          any more. It counted as a local folder, which a move could rename.
+        - Network storage - an application stays on its host if the storage is mounted
+          inside one of its bind mounts. A move copied the whole storage.
+      bugfixes:
+        - A container could stay stopped after an aborted move, if Docker's event
+          of its earlier start arrived late or was repeated.
+        - A container that waits for its start after a boot now runs on the target
+          of a move. It stayed stopped there.
+        - A container with a health check no longer counts as unhealthy because it
+          was paused or stopped. The watcher could start such a container again after
+          ``docker stop``, or during the update of a replica.
+        - A drain no longer stops an application after the drain was undone, or for
+          a target that has entered maintenance or is drained itself.
+        - A move is aborted if its data is changed on the target before the application
+          starts there.
+        - A move is aborted if the new containers are started while data is still
+          being copied.
+        - A move no longer overwrites the files of a volume that Docker does not know,
+          because their disk was mounted after Docker had started.
+        - A move no longer undoes a stop, a start or a new restart policy from just
+          before or after its planning. It waits 10 s for a recent stop to be confirmed.
+        - A move or failover no longer overwrites the data on a disk that is mounted
+          on its target while the containers are created there.
+        - After a failed start on another host, a database no longer waits for ``standby_delay_s``
+          a second time.
+        - After a power failure of most hosts, the one that boots last now has ten
+          minutes to return with its data. It had less with a short ``standby_delay_s``,
+          or if the coordinating host had kept its power. ``ringfleet use-copy`` ends
+          this wait.
+        - After its clock had been ahead and was corrected, a host learned of changes
+          on other hosts up to a minute late.
+        - After the loss of the last replica, the new one no longer goes to a host
+          that lacks the memory for it.
+        - An aborted move restores the restart policy of an application that still
+          runs.
+        - An application no longer returns to older data if its containers are removed
+          right after a move and do not start again.
+        - An application that mounts Docker's socket is adopted even if Docker refuses
+          ``docker cp`` for it. ``ringfleet status`` reports applications that cannot
+          be inspected.
+        - An application that started before its disk was mounted can no longer be
+          moved, because the move would copy the wrong data.
+        - An application that vanished on the target of a move no longer returns to
+          a source that has removed its containers.
+        - An application with copies waits for a host whose maintenance began after
+          its lease had expired.
+        - An emptied database no longer overwrites good standby copies. This happened
+          with small databases, with a larger second volume, and when the database
+          was emptied during a copy.
+        - Applications start again after a crash of Docker, or a restart that takes
+          over 10 s. They counted as stopped by a person. Check ``ringfleet ps`` for
+          such applications.
+        - Compose - ``ringfleet compose exec`` and ``run`` lock the replica that they
+          use.
+        - Compose - a compressed file of 1 to 4 MiB in the project folder no longer
+          prevents moves and failovers.
+        - Compose - a database in the mounted folder of a replica is no longer sent
+          or overwritten like configuration.
+        - Compose - a project folder with a data folder in it keeps its owner and
+          mode on the new host. New YAML and ``.env`` files in it reach a failover,
+          and deleted files do not return.
+        - Compose - a returning project no longer deletes the files of another project
+          in a subfolder, nor its own source after the failover of a large folder.
+        - Copies of data - a database no longer stays frozen if ``docker cp`` begins
+          while it is paused for a copy.
+        - Data - after a reboot, an application could start in an empty local folder
+          because its network storage was not mounted yet. It now waits.
+        - Failover - a database waits for a missing disk during maintenance, and for
+          at least two minutes after a boot.
+        - Failover - a host with a leftover copy of the application puts its data
+          aside instead of declining.
+        - Failover - a long ``docker cp`` for any container no longer keeps its host
+          from taking over applications.
+        - Failover - a restart of the watcher no longer makes other hosts forget for
+          a moment how much memory an application needs, and why it cannot move.
+        - Failover - an application does not start with data that a job has changed
+          while its volumes were filled.
+        - Failover - an application no longer stays pinned to its host after the obstacle
+          has gone, such as a backup container. ``docker compose run`` and temporary
+          files of editors do not pin it at all.
+        - Failover - with a short ``standby_delay_s``, a database no longer starts
+          from its copy after its user has stopped it and deleted its data.
+        - Fixed a race that could recreate a removed project if only some of its services
+          had the label ``ringfleet.managed``.
+        - If a move is aborted because the source data is gone, the target keeps the
+          data that it has received.
+        - If the watcher restarts while it recreates a missing Compose project, all
+          services start and get their restart policies.
+        - In a drain, the clients of an application that is ready no longer wait for
+          the start of another one.
+        - In a failover, applications with a lower priority took the room of an exclusive
+          one while that waited for its lease or its host.
+        - Moves - a container that mounts ``/var/lib/docker/volumes``, such as Portainer's
+          agent, does not count as a user of each volume.
+        - Moves - a file may take the place of a folder between two copies.
+        - Moves - a host keeps its own ``.env`` when an application returns to it.
+        - Moves - a move is aborted if a container starts with the data on the old
+          host after the last copy.
+        - Moves - a move is aborted if another container uses the incoming data on
+          the target host, for example through ``docker compose run``.
+        - Moves - a move is refused if a firewall would cut the application off from
+          the other containers on its shared networks.
+        - Moves - a project could overwrite the data of another application in its
+          project folder with an older version.
+        - Moves - a service no longer stays stopped if the watcher crashes right after
+          an aborted move.
+        - Moves - a service that a prune removes on the target before its start is
+          created again.
+        - Moves - a transfer no longer overwrites files that somebody has put into
+          its target folder.
+        - Moves - an application no longer starts with the wrong data if a disk is
+          mounted over its new copy during the move.
+        - Moves - an application starts again on its old host if its data cannot be
+          searched for changes.
+        - Moves - the last copy compares all data, also if the times of its files
+          show no change.
+        - Moves and rolling updates no longer wait ten seconds for nginx to stop.
+          Unused connections from a reverse proxy delayed its shutdown.
+        - Moves and standby copies - a file is copied also if a program has changed
+          it and set its time back.
+        - Network storage - a move or failover could write old files over network
+          storage in a project folder, and damage a database there.
+        - Network storage - a server that did not answer blocked the moves of applications
+          that do not use it.
+        - Network storage - an NFS server that hangs no longer blocks the moves and
+          standby copies of local applications, and an idle automount is no longer
+          copied like a local folder.
+        - Network storage - an application could move from its NFS volume to an empty
+          local volume of the same name.
+        - Placement - a drain or failover no longer sends all idle applications to
+          one host because its load is slightly lower.
+        - Replicas - a new version is no longer removed as surplus while it starts.
+          One that cannot be copied is reported until the next deployment.
+        - Replicas - after the loss of a host, hosts that had refused a replica are
+          asked again at once.
+        - Replicas - an edited configuration file has to work in one replica before
+          it reaches the others.
+        - Replicas - an update no longer deletes or overwrites files that only one
+          host has, including its ``.env``. An unused file does not stop it.
+        - Replicas - an update no longer takes the only remaining replica. It waits
+          for another one, or refuses if no host can take one.
+        - Replicas - an update puts the files inside the original container aside,
+          or logs why it cannot.
+        - Replicas - the original container is not removed if its writable layer cannot
+          be put aside.
+        - Route times no longer include the time that the watcher waits for the CPU.
+          A busy host could send all its applications to one target.
+        - Shared networks - a request that a lost host had received fails when that
+          host is marked down, instead of waiting for the time-out of the proxy.
+        - Shared networks - an application does not move to a host that has another
+          unmanaged database of the same name as its own.
+        - Shared networks - an application finds containers of other hosts from its
+          start, also on a host where nothing else uses the network.
+        - Shared networks - fixed connections being briefly refused at an application's
+          old address during a move, with Docker older than 28.
+        - Standby - ``ringfleet use-copy`` also starts an application that was pinned
+          when its host failed.
+        - Standby copies - a failover no longer undoes a deployment by starting a
+          copy of the former version, and no longer starts a copy that somebody has
+          changed. ``ringfleet use-copy`` starts either one.
+        - Standby copies - data behind a symbolic link had the size 0, so emptied
+          data could replace good copies.
+        - Standby copies - small data that has lost all its files does not replace
+          its copies.
+        - Standby copies - the longest pause (``standby_pause_s``) also holds on a
+          slow disk.
+        - Standby copies - time in failsafe mode counts towards ``max_age`` also after
+          a restart of the other watchers.
+        - Standby copies are kept after a backup was unpacked into the volume of a
+          stopped application, until ``ringfleet accept-data`` is run.
+        - The alert RingfleetFailoverImpossible fires when all other Docker hosts
+          are drained.
+        - The command ``ringfleet accept-data`` now triggers a standby copy, and automatic
+          failover no longer uses the older copies.
+        - The command ``ringfleet status`` reports standby copies that were modified.
+        - The command ``why`` says so if no other host can take an application.
+        - The exit of a dead host with ``ringfleet_abandon`` gave up applications
+          that only waited for their lease, for ``standby_delay_s`` or for their turn.
+          It now refuses until their failover has ended.
+        - The first start of an exclusive container after a reboot does not count
+          as a crash.
+        - The gateways of shared networks keep their packet size while the watcher
+          restarts.
+        - The hook ``fenced`` runs only once for a container that ignores SIGTERM.
+        - The old host keeps its data after a move if the database was emptied and
+          reinitialised on the new host.
+        - The rules that queue connections during a move are now restored after a
+          firewalld reload.
+        - The watcher restarts the services of a project in the order of ``depends_on``.
+          It started those of an exclusive project all at once.
+        - The watcher stops an application that Docker has started at boot with an
+          empty folder, and starts it again when its disk is mounted.
+        - Two hosts no longer mark a third one down at the same moment, which delayed
+          the failover by 1.5 s.
+        - While a move copies data, ``ringfleet moves`` shows its progress instead
+          of an earlier reason to wait.
+        - With containerd's image store on a disk of its own, the files of a leftover
+          copy or a replica can be put aside.
+        - With containerd's image store, the check of a container's writable layer
+          is repeated if a path vanishes during it, instead of refusing the move.
+        - reboot - the next host waits until the replicas are healthy again.
+      major_changes:
+        - Power fencing - with ``ringfleet_fence``, another host switches off a host
+          that is down, so that its exclusive applications need not wait for its lease.
+          The playbook ``check`` and ``ringfleet status`` test the agent. A host that
+          is cut off stops these applications in time even if its agent reports a
+          false success.
+      minor_changes:
+        - A failover is prepared after 1.5 s of silence. Its targets pull images and
+          create containers, and remove the containers after a false alarm.
+        - Failover - a standby copy fills its volumes faster. On XFS and Btrfs, the
+          time no longer grows with the size of the files.
+        - Failure detection - hosts send each other heartbeats and hints on UDP port
+          9043, so they poll less and notice a failure sooner. Open this port between
+          the hosts. Everything works without it too.
+        - Gateways and ambassadors name their image by its id, so ``docker ps`` stays
+          quick with containerd's image store.
+        - Modules and playbooks - options and variables that take seconds also take
+          durations such as ``15min``. The filter ``seconds`` converts them.
+        - Moves and scaling need fewer requests to the ring, and the command ``ringfleet``
+          starts faster.
+        - Moves, failovers and drains send fewer requests to the ring and to Docker.
+        - Replicas - a new replica behind a reverse proxy no longer waits for the
+          helper containers of its shared network before it starts.
+        - The command ``ringfleet back HOST`` ends the maintenance of a host that
+          will not return.
+        - The command ``ringfleet status`` names the applications that wait for a
+          host in maintenance.
+        - The ring node needs less memory. The upgrade restarts it with the new settings.
+        - Tunnel - received packets are spread over all CPUs, which raises the throughput
+          of connections through another host.
+        - Watcher - a quiet host no longer reloads its packet filter every 20 s. It
+          asks the kernel whether another program has changed the filter.
+        - Watcher - hosts with many containers send fewer requests to Docker, both
+          while quiet and during moves.
+        - Watcher - the output of ``docker version`` and ``docker info`` is cached
+          until Docker restarts, which saves CPU time.
+        - While all hosts are healthy and hear each other over UDP, they read heartbeats
+          only every three seconds. ``ringfleet_host_heartbeat_age_seconds`` is then
+          up to 4.
+        - drain - while the module waits, it no longer reads each move every second.
+        - fleet_health - the option ``replicas`` waits for healthy replicas.
+      release_summary: Power fencing, faster failovers and drains, and many fixes
+        that protect data during moves and failovers. The tables keep version 10.
+        The upgrade restarts each ring node.
+    fragments:
+      - 1.4.0.yml
+    modules:
+      - description: Test a fence agent without switching anything off
+        name: fence_check
+        namespace: ''
+    plugins:
+      filter:
+        - description: Convert a duration to seconds
+          name: seconds
+          namespace: null
+    release_date: '2026-12-30'

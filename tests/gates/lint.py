@@ -30,11 +30,11 @@ def shell(log: Log) -> Outcome:
 
 
 def changelog(log: Log) -> Outcome:
-    """Run antsibull-changelog on the fragments. Counts as one test, which fails if there is neither a fragment nor a changelog."""
+    """Lint the fragments and changelog.yaml. Counts as one test, which fails if there is neither a fragment nor a changelog."""
     files = [*(ROOT / "changelogs" / "fragments").glob("*.yml"), *(ROOT / "changelogs").glob("changelog.yaml")]
     if not files:
         return Outcome(0, 1, "no fragment and no changelog")
-    code = log.run(["antsibull-changelog", "lint"])
+    code = log.run(["antsibull-changelog", "lint"]) or log.run(["antsibull-changelog", "lint-changelog-yaml", "changelogs/changelog.yaml"])
     return Outcome(0, 1, f"exit code {code}") if code else Outcome(1, 0, f"{len(files)} files")
 
 
