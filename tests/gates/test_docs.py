@@ -10,8 +10,10 @@ import re
 from pathlib import Path
 
 import yaml
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.host_states import STATES
 
 from gates.part import ROOT
+from gates.test_layout import LEVELS, STANDALONE, UTILS
 
 PAGES = sorted([*(ROOT / "docs").rglob("*.md"), *ROOT.glob("*.md"), ROOT / "tests" / "README.md"])
 # A page may leave out the first folders of a path.
@@ -40,6 +42,27 @@ def test_linked_headings_exist() -> None:
 
     linked = [(page, *found) for page in PAGES for found in re.findall(r"\]\(([\w./-]*)#([\w-]+)\)", page.read_text(encoding="utf-8"))]
     assert [f"{page.name}: {target}#{name}" for page, target, name in linked if name not in anchors(page.parent / (target or page.name))] == []
+
+
+def test_tables_begin_with_a_header() -> None:
+    """Rows after an empty line are shown as raw text."""
+    texts = {page: re.sub(r"(?s)```.*?```", "", page.read_text(encoding="utf-8")) for page in PAGES}
+    tables = [(page, rows) for page, text in texts.items() for rows in re.findall(r"(?:^ *\|.*\|\n)+", text, re.MULTILINE)]
+    assert tables
+    assert [f"{page.relative_to(ROOT)}: {rows[:60]}" for page, rows in tables if not re.match(r".*\n *\|[-:| ]+\|\n", rows)] == []
+
+
+def test_the_architecture_has_every_folder_on_its_level() -> None:
+    text = (ROOT / "docs" / "contributing" / "architecture.md").read_text(encoding="utf-8").partition("## Folders")[2].partition("\n## ")[0]
+    shown = [set(re.findall(r"\w+", cell)) for cell in re.findall(r"^\| (`[^|]*) \|", text, re.MULTILINE)]
+    levels = [{name for name in level if (UTILS / name).is_dir()} for level in reversed(LEVELS)]
+    assert shown == [level for level in levels if level]
+    assert [name for name in STANDALONE if f"`{name}`" not in text] == []
+
+
+def test_the_diagram_of_host_states_has_those_of_the_product() -> None:
+    text = (ROOT / "docs" / "maintenance.md").read_text(encoding="utf-8").partition("### States of a host")[2].partition("\n#")[0]
+    assert {state for change in re.findall(r"(\w+) --> (\w+)", text) for state in change} == set(STATES)
 
 
 def test_reasons_on_the_page_are_those_of_the_product() -> None:

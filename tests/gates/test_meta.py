@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import ast
+import os
 import re
 import tarfile
 from pathlib import Path
@@ -51,14 +52,14 @@ def test_requires_ansible_matches_the_tested_version() -> None:
 
 
 def test_every_place_has_the_same_version() -> None:
-    """The program on the hosts, the archive in the quick start, and the fragments of the changelog."""
+    """The program on the hosts, any archive that a page names, and the newest release in the changelog."""
     version = _yaml("galaxy.yml")["version"]
     assert f"VERSION = '{version}'\n" in (ROOT / "plugins" / "module_utils" / "version.py").read_text(encoding="utf-8")
     pages = [*(ROOT / "docs").rglob("*.md"), ROOT / "README.md"]
-    assert {found for page in pages for found in re.findall(r"ringfleet-core-([\d.]+)\.tar", page.read_text(encoding="utf-8"))} == {version}
+    assert {found for page in pages for found in re.findall(r"ringfleet-core-([\d.]+)\.tar", page.read_text(encoding="utf-8"))} <= {version}
     released = _yaml("changelogs/changelog.yaml")["releases"]
-    assert version in released or any((ROOT / "changelogs" / "fragments").glob("*.yml")), "no changelog of this version"
-    assert [one for one in released if tuple(map(int, one.split("."))) > tuple(map(int, version.split(".")))] == []
+    assert max(released, key=lambda one: tuple(map(int, one.split(".")))) == version, "run antsibull-changelog release"
+    assert set(re.findall(r"^v([\d.]+)$", (ROOT / "CHANGELOG.rst").read_text(encoding="utf-8"), re.MULTILINE)) == set(released)
 
 
 def test_galaxy_metadata_has_no_dependencies_and_valid_tags() -> None:
@@ -71,6 +72,15 @@ def test_the_archive_contains_the_collection_without_its_development_files(tmp_p
     assert Log(CACHE / "logs" / "archive.log").run(["ansible-galaxy", "collection", "build", "--output-path", str(tmp_path), "."]) == 0
     (archive,) = tmp_path.iterdir()
     with tarfile.open(archive) as tar:
-        tops = {name.split("/")[0] for name in tar.getnames()}
+        names = set(tar.getnames())
+    tops = {name.split("/")[0] for name in names}
     assert {"README.md", "LICENSE", "meta", "plugins", "roles", "playbooks", "docs", "changelogs", "MANIFEST.json", "FILES.json"} <= tops
     assert not {"tests", "molecule", ".cache", ".git", ".ci", "Makefile"} & tops
+    assert _links_that_leave(names) == []
+
+
+def _links_that_leave(shipped: set[str]) -> list[str]:
+    """Relative links from a shipped page to a file that is not shipped."""
+    pages = sorted(name for name in shipped if name.endswith(".md"))
+    linked = [(page, target) for page in pages for target in re.findall(r"\]\(([\w./-]+)(?:#[\w-]*)?\)", (ROOT / page).read_text(encoding="utf-8"))]
+    return [f"{page}: {target}" for page, target in linked if os.path.normpath(Path(page).parent / target) not in shipped]
