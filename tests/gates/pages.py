@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 
-from ansible_collections.ringfleet.core.plugins.module_utils.settings import KEYS
+from ansible_collections.ringfleet.core.plugins.module_utils.settings import KEYS, LEAST_KILL_S
 
 from gates.part import ROOT
 
@@ -27,7 +27,9 @@ def table() -> str:
     for name, key in sorted(KEYS.items()):
         is_path = isinstance(key.default, str) and "/" in key.default
         if name not in settings_of_playbooks() and not is_path:
-            least = f" (at least {key.least:g})" if key.least else ""
+            # The guard needs the last third of a lease, so the lease has a higher limit than its key.
+            smallest = 3 * LEAST_KILL_S if name == "lease_ttl_s" else key.least
+            least = f" (at least {smallest:g})" if smallest else ""
             lines.append(f"| `{name}` | {_shown(key.default)} | {key.about}{least} |\n")
     return HEAD + "".join(lines)
 
