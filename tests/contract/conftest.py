@@ -131,6 +131,14 @@ class Bench:
         self.clock = clock
         self.name = 'rflab-contract-%s' % uuid.uuid4().hex[:8]
 
+    def info(self):
+        """(the version of cgroup, whether containers can have a memory limit)."""
+        if self.time:
+            return self.engine.cgroup, True
+        found = subprocess.run(['docker', 'info', '-f', '{{.CgroupVersion}} {{.MemoryLimit}}'], check=True, capture_output=True,
+                               env=dict(os.environ, DOCKER_HOST=self.url)).stdout.split()
+        return int(found[0]), found[1] == b'true'
+
     def request(self, **config):
         """A request to create a container."""
         host_config = config.pop('HostConfig', {})

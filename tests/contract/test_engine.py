@@ -179,16 +179,40 @@ def test_the_restart_policy_is_set_independently_of_the_request(bench):
 
 
 def test_the_request_can_be_derived_from_the_container(bench):
-    request = bench.request(Env=['A=b "c" $d', 'E='], User='1000', WorkingDir='/tmp',
-                            HostConfig={'Memory': 64 << 20, 'MemorySwap': 128 << 20, 'Tmpfs': {'/run': 'size=1m'}})
-    first = bench.engine.inspect(bench.engine.create(request, 'm1', NO))
+    request = bench.request(Env=['A=b "c" $d', 'E='], User='1000', WorkingDir='/tmp', HostConfig={'Tmpfs': {'/run': 'size=1m'}})
+    bench.engine.start(bench.engine.create(request, 'm1', NO))
+    first = bench.engine.inspect(bench.name)
     image = bench.engine.image(first['Image'])
     assert unsupported_options(first) == []
     again = request_of(first, image)
-    bench.engine.remove(bench.name)
+    bench.remove_all()
     second = bench.engine.inspect(bench.engine.create(again, 'm2', NO))
     assert differences(again, request_of(second, image)) == ()
     assert LABEL_MOVE not in again['config']['Labels']
+
+
+def test_docker_fills_in_options_and_drops_those_that_its_cgroup_lacks(bench):
+    is_v1 = bench.info()[0] == 1
+    request = bench.request(WorkingDir='/www/', HostConfig={'MemorySwappiness': 10, 'PidsLimit': -1})
+    made = bench.engine.inspect(bench.engine.create(request, 'm', NO))
+    expected = {'CgroupnsMode': 'host' if is_v1 else 'private', 'IpcMode': 'private', 'Runtime': 'runc', 'ShmSize': 64 << 20,
+                'MemorySwappiness': 10 if is_v1 else None, 'OomKillDisable': False, 'PidsLimit': None}
+    assert ({key: made['HostConfig'][key] for key in expected}, made['Config']['WorkingDir']) == (expected, '/www')
+    assert differences(request, request_of(made, {})) == ()
+    bench.engine.start(bench.name)
+    assert bench.engine.inspect(bench.name)['HostConfig']['OomKillDisable'] is (False if is_v1 else None)
+
+
+def test_a_memory_limit_is_kept_or_the_container_is_refused(bench):
+    request = bench.request(HostConfig={'Memory': 64 << 20})
+    if bench.info()[1]:
+        made = bench.engine.inspect(bench.engine.create(request, 'm', NO))
+        assert made['HostConfig']['Memory'] == 64 << 20
+        assert differences(request, request_of(made, {})) == ()
+    else:
+        with pytest.raises(EngineError, match='does not support memory limit'):
+            bench.engine.create(request, 'm', NO)
+        assert bench.name not in [each.name for each in bench.engine.containers()]
 
 
 def test_a_copied_file_is_reported_as_a_change_with_a_time_in_whole_seconds(bench):

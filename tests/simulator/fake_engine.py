@@ -14,6 +14,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.errors import Conta
 from ansible_collections.ringfleet.core.plugins.module_utils.mesh.routes import published
 from ansible_collections.ringfleet.core.plugins.module_utils.names import LABEL_HELPER, LABEL_MOVE, UP
 
+from simulator.docker_defaults import drop_unsupported, fill_in
 from simulator.fake_health import FakeHealth
 from simulator.fake_images import FakeImages
 from simulator.fake_resources import FakeResources, id_of, time_of
@@ -36,13 +37,14 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
 
     ``boxes``: {id: inspection of a container}, with a few keys of the fake itself. ``refuses_start``: names of containers that cannot start.
     ``commands``: {shell command: function that does its work}. Others fail. ``devices``: those of its host.
-    ``locked``: names of containers from which ``docker cp`` is copying.
+    ``locked``: names of containers from which ``docker cp`` is copying. ``log_options``: "log-opts" of its daemon.json.
 
-    :param health_s: seconds from the start of a container until its health check passes.
+    :param health_s: seconds from the start of a container until its health check passes. :param cgroup: its host's version of cgroup, 1 or 2.
     """
 
-    def __init__(self, host, clock, health_s=1.0):
+    def __init__(self, host, clock, health_s=1.0, cgroup=2):
         self.host = host
+        self.cgroup, self.log_options = cgroup, {}
         self.clock = clock
         self.health_s = health_s
         super().__init__()
@@ -149,9 +151,11 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
         self.created += 1
         ident = id_of('%s %s %d' % (self.host, name, self.created))
         config = dict({'Hostname': ident[:12], 'Cmd': None, 'Entrypoint': None}, **copy.deepcopy(config))
+        host_config = copy.deepcopy(host_config)
+        fill_in(config, host_config, self.cgroup, self.log_options)
         self.boxes[ident] = {
             'Id': ident, 'Created': CREATED, 'Name': '/' + name, 'Image': image['Id'], 'Config': config,
-            'HostConfig': copy.deepcopy(host_config), 'Mounts': self.mounts_of(ident, config, host_config), 'RestartCount': 0, 'SizeRw': 0,
+            'HostConfig': host_config, 'Mounts': self.mounts_of(ident, config, host_config), 'RestartCount': 0, 'SizeRw': 0,
             'NetworkSettings': {'Networks': copy.deepcopy(networks or {}), 'Ports': {}},
             'State': {'Status': 'created', 'Pid': 0, 'StartedAt': _NEVER, 'FinishedAt': _NEVER, 'ExitCode': 0}, 'since': None, 'log': [],
             'manual': False, 'halted': False, 'changes': []}
@@ -240,6 +244,7 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
             raise EngineError('Docker refused: cannot start a paused container, try unpause instead')
         if box['State']['Status'] in UP:
             return
+        drop_unsupported(box['HostConfig'], self.cgroup)
         if box['Name'].lstrip('/') in self.refuses_start or box['Config']['Cmd'] == [NOWHERE]:
             box['State'].update(Error='driver failed programming external connectivity', ExitCode=128)
             raise EngineError('Docker refused: %s' % box['State']['Error'])

@@ -113,7 +113,8 @@ class SimulatedHost:
         self.number = number
         self.address = '10.0.0.%d' % number
         self.clock = VirtualClock(fleet.time, skew_ms=number * 37)
-        self.engine = FakeEngine(name, self.clock)
+        # As in the lab, so that workloads move within cgroup v2 and between the versions.
+        self.engine = FakeEngine(name, self.clock, cgroup=1 if number % 3 == 1 else 2)
         self.docker = EngineSocket(self.engine)
         self.host_files = FakeHostFiles(self.clock)
         self.netfilter = FakeNetfilter()

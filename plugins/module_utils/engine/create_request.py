@@ -10,6 +10,7 @@ an empty entrypoint, the daemon's defaults and the network settings of one insta
 from __future__ import annotations
 
 import copy
+import posixpath
 
 from ..devices.shared import pinning
 from ..names import LABEL_IMAGE, LABEL_MOVE, LABEL_STANDBY_AFTER, LABEL_STANDBY_BEFORE
@@ -39,10 +40,14 @@ PREDEFINED_NETWORKS = ('default', 'bridge', 'none', 'host')
 _MAC_OF_ENDPOINT = (1, 44)
 # Since this version, one network of a container can be chosen for its default route.
 _PRIORITY = (1, 48)
-# Warnings that are true on every host. The original runs in spite of them.
-HARMLESS_WARNINGS = frozenset((
-    'Published ports are discarded when using host network mode',
-    'OOM killer is disabled for the container, but no memory limit is set, this can result in the system running out of resources.'))
+# Options that only tune a container, and that Docker drops if the kernel or its own version lacks them. cgroup v2 never has the first two.
+# Docker also fills in OomKillDisable and MemorySwap, so nobody may have chosen them. Limits that protect the host are not on this list.
+_TUNING = frozenset(('OomKillDisable', 'MemorySwappiness', 'MemorySwap', 'MemoryReservation', 'CpuShares', 'BlkioWeight',
+                     'StartInterval', 'CreateMountpoint'))
+# Lists to which Docker adds the entries of the image or the defaults of its host.
+_EXTENDED = frozenset(('Env', 'Ulimits', 'SecurityOpt'))
+# Words in the warnings of "docker create" after which a container would run without its limits, without a network, or on the wrong processor.
+_SERIOUS = ('support memory limit', 'support PIDs limit', 'support CPU CFS', 'IPv4 forwarding is disabled', "image's platform")
 
 
 def _is_default(key, value):
@@ -177,21 +182,35 @@ def unsupported_options(inspected):
     return found + pinning(host)
 
 
+def serious_warnings(warnings):
+    """Those warnings of Docker about a new container with which it must not run. Whatever else Docker has dropped shows in ``differences``."""
+    return [each for each in warnings or () if any(words in each for words in _SERIOUS)]
+
+
 def differences(request, other, ignore=()):
-    """Names of the options in which two creation requests differ. Values are left out because they may be secret.
+    """Names of the options of a creation request that its container lacks or has with another value. Values are left out because they may be secret.
+
+    Only Docker can have added what the request does not have, so that is no difference. Neither is a dropped option that only tunes the container.
 
     :param request: what was wanted. :param other: what a container has. :param ignore: options that may differ, such as ``HostConfig.RestartPolicy``.
     """
-    first, second = _flat(request), _flat(other)
-    return tuple(sorted(key for key in set(first) | set(second)
-                        if key not in ignore and not _is_same(key, _normalized(first.get(key)), _normalized(second.get(key)))))
+    found = _flat(other)
+    return tuple(sorted(key for key, wanted in _flat(request).items()
+                        if key not in ignore and not _is_default(key, wanted) and not _is_kept(key.rpartition('.')[2], wanted, found.get(key))))
 
 
-def _is_same(key, wanted, found):
-    if key == 'HostConfig.Ulimits':
-        # Docker adds the default limits of its host.
-        return all(each in (found or ()) for each in wanted or ())
-    return wanted == found
+def _is_kept(key, wanted, found):
+    """Whether a container has what was wanted for an option or a field of an option."""
+    if key in _TUNING and found in (None, 0, -1):
+        return True
+    if key in _EXTENDED and isinstance(wanted, list):
+        return all(each in (found or ()) for each in wanted)
+    if isinstance(wanted, dict) and isinstance(found, dict):
+        return all(value in (None, False, []) or _is_kept(name, value, found.get(name)) for name, value in wanted.items())
+    if isinstance(wanted, list) and isinstance(found, list) and len(wanted) == len(found):
+        return all(_is_kept('', *pair) for pair in zip(wanted, found))
+    # Docker stores an empty entrypoint as none.
+    return wanted == found or wanted == [''] and not found
 
 
 def _flat(request):
@@ -205,12 +224,10 @@ def _flat(request):
     if flat.get('HostConfig.NetworkMode') == 'default':
         # Docker 26 and newer show the default network by its name.
         flat['HostConfig.NetworkMode'] = 'bridge'
+    if flat.get('WorkingDir'):
+        # Docker 26 and newer keep the "/app/" of an image, but store that of a request as "/app".
+        flat['WorkingDir'] = posixpath.normpath(flat['WorkingDir'])
     return flat
-
-
-def _normalized(value):
-    """None for every form in which the API returns an unset value: absent, null or empty."""
-    return None if value in (None, '', [], {}, ['']) else value
 
 
 def masked(request):

@@ -16,7 +16,7 @@ from ..lib.shared_call import SharedCall
 from ..names import LABEL_HELPER, LABEL_MOVE
 from .connection import DaemonInfo, connect, query, translated as _translated, walked
 from .containerd import Containerd, disk_of
-from .create_request import HARMLESS_WARNINGS, with_endpoints
+from .create_request import serious_warnings, with_endpoints
 from .daemon import shutdown, startup
 from .daemon.container_locks import ContainerLocks
 from .interface import LIFE, STATE, Engine, Event, summary_of, without_helpers
@@ -154,7 +154,7 @@ class DockerEngine(Engine):
         with _translated(NoSuchImage):
             config = with_endpoints(config, endpoints, self._client.api_version)
             made = self._client.create_container_from_config(config, request['name'])
-        ignored = [each for each in made.get('Warnings') or () if each not in HARMLESS_WARNINGS]
+        ignored = serious_warnings(made.get('Warnings'))
         if ignored:
             self.remove(made['Id'])
             raise EngineError('Docker would ignore part of the configuration of container %s: %s' % (request['name'], '; '.join(ignored)))

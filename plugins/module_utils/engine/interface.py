@@ -132,7 +132,7 @@ class Engine(ABC):
         """Create a container from a creation request, and attach it to its networks. Returns its id.
 
         :param move: id of the move, stored as a label of the new container. :param restart: Docker's restart policy at first.
-        :raises EngineError: also if the engine only warns, because an ignored option would change the container silently.
+        :raises EngineError: also if the engine only warns that the container would lack a limit or its network.
         """
 
     @abstractmethod

@@ -76,6 +76,38 @@ def test_default_limits_of_the_new_host_are_no_difference():
     assert create_request.differences(made, wanted) == ('HostConfig.Ulimits',)
 
 
+def compared(option, wanted, found):
+    """The differences between a request and a container that have these values for an option."""
+    part = 'config' if option in INSPECT['Config'] or option == 'Healthcheck' else 'host'
+    return create_request.differences(*(create_request.request_of(inspected(**{part: {option: each}}), IMAGE) for each in (wanted, found)))
+
+
+VOLUME = {'Type': 'volume', 'Source': 'files', 'Target': '/files'}
+BIND = {'Type': 'bind', 'Source': '/srv', 'Target': '/srv'}
+
+
+@pytest.mark.parametrize('option, wanted, found', [
+    ('OomKillDisable', None, False), ('OomKillDisable', False, None), ('OomKillDisable', True, False), ('MemorySwappiness', 10, None),
+    ('MemorySwap', 128 << 20, -1), ('MemorySwap', 0, 128 << 20), ('PidsLimit', -1, None), ('BlkioWeight', 300, 0), ('CgroupnsMode', '', 'private'),
+    ('SecurityOpt', ['no-new-privileges'], ['no-new-privileges', 'label=disable']), ('WorkingDir', '/app/', '/app'),
+    ('LogConfig', {'Type': 'json-file', 'Config': {}}, {'Type': 'json-file', 'Config': {'max-size': '10m'}}),
+    ('PortBindings', {'80/tcp': []}, {'80/tcp': [{'HostIp': '', 'HostPort': ''}]}),
+    ('Healthcheck', {'Test': ['CMD', 'true'], 'StartInterval': 10 ** 9}, {'Test': ['CMD', 'true']}),
+    ('Mounts', [dict(BIND, BindOptions={'CreateMountpoint': True})], [dict(BIND, BindOptions={})])])
+def test_what_docker_fills_in_or_drops_is_no_difference(option, wanted, found):
+    assert compared(option, wanted, found) == ()
+
+
+@pytest.mark.parametrize('option, wanted, found', [
+    ('Memory', 64 << 20, 0), ('PidsLimit', 50, None), ('CpuQuota', 50000, 0), ('MemorySwap', 128 << 20, 256 << 20), ('ReadonlyRootfs', True, False),
+    ('SecurityOpt', ['no-new-privileges'], ['label=disable']), ('Tmpfs', {'/run': ''}, {'/tmp': ''}), ('WorkingDir', '/app/', '/'),
+    ('Cmd', ['a', 'b'], ['b', 'a']), ('Cmd', ['a'], ['a', 'b']), ('Entrypoint', [''], ['/init']),
+    ('LogConfig', {'Type': 'json-file', 'Config': {'max-size': '1m'}}, {'Type': 'json-file', 'Config': {'max-size': '10m'}}),
+    ('Mounts', [dict(VOLUME, VolumeOptions={'Subpath': 'public'})], [dict(VOLUME, VolumeOptions={})])])
+def test_a_chosen_option_that_is_lost_or_changed_is_a_difference(option, wanted, found):
+    assert [each.rpartition('.')[2] for each in compared(option, wanted, found)] == [option]
+
+
 def test_endpoints_keep_what_the_user_chose():
     chosen = {'Aliases': ['db', 'database'], 'IPAMConfig': {'IPv4Address': '10.9.0.5'}}
     found = inspected(NetworkSettings={'Networks': {'back': dict(chosen, Aliases=['database', ID[:12], 'db'], IPAddress='10.9.0.5', Links=None), 'bridge': {}}})
@@ -128,8 +160,8 @@ def test_a_custom_hostname_is_kept_but_not_in_the_network_of_the_host():
 
 
 def test_differences_contain_keys_but_no_values():
-    one = create_request.request_of(inspected(config={'Env': ['PASSWORD=hunter2']}), IMAGE)
-    two = create_request.request_of(inspected(config={'Env': ['PASSWORD=other']}, host={'Memory': 5}), IMAGE)
+    one = create_request.request_of(inspected(config={'Env': ['PASSWORD=hunter2']}, host={'Memory': 5}), IMAGE)
+    two = create_request.request_of(inspected(config={'Env': ['PASSWORD=other']}), IMAGE)
     assert create_request.differences(one, two) == ('Env', 'HostConfig.Memory')
     assert create_request.differences(one, two, ('Env', 'HostConfig.Memory')) == ()
     spelled = create_request.request_of(inspected(host={'CapAdd': []}), IMAGE)

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -34,17 +35,27 @@ def request(**host: Any) -> dict[str, Any]:
     }
 
 
-def test_leftover_ports_on_the_network_of_the_host_are_harmless(api: DockerApi) -> None:
-    api.answers["POST /containers/create"] = {"Id": "abc", "Warnings": [ON_HOST]}
+@pytest.mark.parametrize("warning", [
+    ON_HOST, "Your kernel does not support OomKillDisable. OomKillDisable discarded.",
+    "Your kernel does not support swap limit capabilities or the cgroup is not mounted. Memory limited without swap.",
+    "Your kernel does not support memory swappiness capabilities or the cgroup is not mounted. Memory swappiness discarded.",
+    "This option is deprecated and will be removed in a future release."])
+def test_other_warnings_are_harmless(api: DockerApi, warning: str) -> None:
+    api.answers["POST /containers/create"] = {"Id": "abc", "Warnings": [warning]}
     assert DockerEngine(api.url).create(request(NetworkMode="host"), "move-1", NO) == "abc"
     assert [each[:2] for each in api.seen if each[0] == "DELETE"] == []
 
 
-def test_any_other_warning_refuses_the_container(api: DockerApi) -> None:
-    warnings = [ON_HOST, "Your kernel does not support cpuset. Cpuset discarded."]
-    api.answers["POST /containers/create"] = {"Id": "abc", "Warnings": warnings}
+@pytest.mark.parametrize("warning", [
+    "Your kernel does not support memory limit capabilities or the cgroup is not mounted. Limitation discarded.",
+    "Your kernel does not support PIDs limit capabilities or the cgroup is not mounted. PIDs limit discarded.",
+    "Your kernel does not support CPU CFS scheduler. CPU period/quota discarded.",
+    "IPv4 forwarding is disabled. Networking will not work.",
+    "The requested image's platform (linux/arm64) does not match the detected host platform (linux/amd64)"])
+def test_a_serious_warning_refuses_the_container(api: DockerApi, warning: str) -> None:
+    api.answers["POST /containers/create"] = {"Id": "abc", "Warnings": [ON_HOST, warning]}
     api.answers["DELETE /containers/abc"] = {}
-    with pytest.raises(EngineError, match="container web: Your kernel does not support cpuset"):
+    with pytest.raises(EngineError, match="container web: " + re.escape(warning)):
         DockerEngine(api.url).create(request(NetworkMode="host"), "move-1", NO)
     assert [each[1].partition("?")[0] for each in api.seen if each[0] == "DELETE"] == [
         "/containers/abc"
