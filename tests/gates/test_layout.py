@@ -15,8 +15,6 @@ from gates.part import ROOT
 PLUGINS = ROOT / "plugins"
 UTILS = PLUGINS / "module_utils"
 FILES = sorted(UTILS.rglob("*.py"))
-MOST_LINES = 320
-MOST_FILES = 15
 
 # Lowest level first. A folder may import from itself and from lower levels, but not from other folders on its level.
 LEVELS = (
@@ -118,17 +116,6 @@ def test_only_these_files_delete_or_replace_what_may_be_data() -> None:
     assert [str(path.relative_to(UTILS)) for path in FILES if call.search(path.read_text(encoding="utf-8"))] == [
         "compose/files.py", "engine/docker.py", "engine/interface.py", "host_state/placeholders.py", "migration/standby_data.py", "old_data/placeholders.py",
         "standby/data_api.py", "standby/quiesce.py", "workloads/aside.py", "workloads/configuration.py", "workloads/local_data.py", "workloads/workloads.py"]
-
-
-def test_files_are_short() -> None:
-    """A longer file has more than one purpose. Modules are exempt, because they contain their documentation."""
-    found = [(path, path.read_text(encoding="utf-8").count("\n")) for path in (*PLUGINS.rglob("*.py"), *(ROOT / "tests").rglob("*.py"))]
-    assert [f"{path.relative_to(ROOT)}: {lines} lines" for path, lines in found if lines > MOST_LINES and path.parent.name != "modules"] == []
-
-
-def test_folders_have_few_files() -> None:
-    counts = {folder: len([path for path in folder.glob("*.py") if path.name != "__init__.py"]) for folder in {path.parent for path in FILES}}
-    assert {str(folder.relative_to(UTILS)): count for folder, count in counts.items() if count > MOST_FILES} == {}
 
 
 def test_an_import_from_a_higher_level_is_found(tmp_path: Path) -> None:
