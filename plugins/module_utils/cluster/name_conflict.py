@@ -14,9 +14,12 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any, Protocol
 
+from ..engine.interface import Summary
 from ..errors import EngineError
-from ..names import LABEL_PROJECT
-from ..workloads.data import data_in
+from ..model import WorkloadRow
+from ..names import LABEL_PROJECT, UP
+from ..workloads.data import Data, data_in
+from ..workloads.file_versions import is_below
 from ..workloads.workload import Workload
 from .spec_store import kept
 
@@ -27,6 +30,7 @@ class Deployed(Protocol):
     """What this file needs of reconcile.adoption.LocalWorkload."""
 
     name: str
+    running: bool
     exclusive: bool
     replaces: bool
 
@@ -36,11 +40,16 @@ class Rival:
     """The workload on the other host.
 
     ``folder``: that of its Compose project; '' if it is a single container, None if it is not
-    known. ``has_data``: whether it has volumes or folders with data.
+    known. ``data``: its volumes and folders with data.
     """
 
     folder: str | None = None
-    has_data: bool = False
+    data: tuple[Data, ...] = ()
+
+    @property
+    def has_data(self) -> bool:
+        """Whether it has volumes or folders with data."""
+        return bool(self.data)
 
 
 def rival_of(store: Any, key: bytes, row: Any) -> Rival:
@@ -51,7 +60,7 @@ def rival_of(store: Any, key: bytes, row: Any) -> Rival:
         spec = None
     if spec is None:
         return Rival()
-    return Rival(str(spec.labels.get(_FOLDER, '')), bool(data_in(spec.request)))
+    return Rival(str(spec.labels.get(_FOLDER, '')), data_in(spec.request))
 
 
 def is_same_project(labels: Mapping[str, str], rival: Rival) -> bool | None:
@@ -64,8 +73,50 @@ def is_same_project(labels: Mapping[str, str], rival: Rival) -> bool | None:
     return here == rival.folder if here and rival.folder else None
 
 
-def advice(here: Deployed, workload: Workload, row: Any, rival: Rival) -> str:
-    """What the user can do about a workload that has the name of one on another host."""
+def is_stray(here: Deployed, workload: Workload, rival: Rival) -> bool:
+    """Whether a workload must leave its name to the host on which its rival was taken down.
+
+    That host may deploy it again at any time, and still has its data. What a failed or stopped
+    "docker compose up" has left elsewhere does not run, or runs without the services with data.
+    """
+    written = [each for each in rival.data if not each.read_only]
+    is_project = LABEL_PROJECT in workload.labels
+    if not written or not is_project or is_same_project(workload.labels, rival) is False:
+        return not here.running
+    running = [each for each in workload.containers if each.state in UP]
+    return not any(_mounts(container, data) for container in running for data in written)
+
+
+def _mounts(container: Summary, data: Data) -> bool:
+    """Whether a container has the place that this data has on another host."""
+    if data.volume:
+        return any(path.endswith('/volumes/%s/_data' % data.volume) for path in container.mounts)
+    if data.container:
+        return bool(container.name == data.container)
+    return any(is_below(path, (data.path,)) for path in container.mounts)
+
+
+def stray_advice(workload: Workload, row: WorkloadRow) -> str:
+    """What the user can do about a workload for which ``is_stray`` is true."""
+    if workload.state in UP:
+        cause = 'its services with data do not run here'
+        remedy = 'start them, or hand it over with the module ringfleet.core.workload'
+    else:
+        cause, remedy = 'it does not run here', 'start it'
+    return (
+        'Workload %s is not adopted: it was last on %s, and %s. Deploy it on %s, and remove this '
+        'copy. To use it here without the data of %s, %s'
+        % (workload.name, row.previous, cause, row.previous, row.previous, remedy)
+    )
+
+
+def was_taken_from(row: WorkloadRow, host: str) -> bool:
+    """Whether the owner has got a workload from ``host`` without a move, so without its data."""
+    return bool(row.previous == host and not row.moved_at)
+
+
+def advice(here: Deployed, workload: Workload, row: Any, rival: Rival, host: str) -> str:
+    """What the user can do about a workload of ``host`` that has the name of one elsewhere."""
     labels = workload.labels
     if is_same_project(labels, rival) is False:
         return (
@@ -79,6 +130,11 @@ def advice(here: Deployed, workload: Workload, row: Any, rival: Rival) -> str:
         row.owner,
         row.epoch,
     )
+    if rival.has_data and was_taken_from(row, host):
+        return (
+            '%s, but never got the data of this host. Remove the copy with the wrong data, '
+            'and the fleet manages the other' % problem
+        )
     if rival.has_data or any(each.mounts for each in workload.containers):
         return (
             '%s and has its data. Remove this one. To run it here with its data: ringfleet move %s'

@@ -14,6 +14,8 @@ VERSION = 'new version'
 COPY = 'copy of a move'
 # Another host owns the workload of this name.
 DUPLICATE = 'duplicate'
+# It was last on another host, and what is here does not run or lacks its data.
+STRAY = 'stray copy'
 # The user recreated the workload during a move.
 MOVING = 'moving'
 # It used to be the workload of this name, which now runs on another host.

@@ -13,6 +13,7 @@ from ..cluster.host_states import DOWN, LEFT, describe
 from ..cluster.lookups import hosts_of, is_docker_silent
 from ..cluster.name_conflict import rival_of
 from ..cluster.spec_store import kept
+from ..cluster.workload_status import STRAY
 from ..errors import EngineError, EngineUnavailable, FilesError, NotPermitted, StateRefused
 from ..model import HostRow, WorkloadRow
 from ..names import check_workload_name
@@ -92,7 +93,8 @@ class ComposeApi:
     def _owner(self, row: WorkloadRow, folder: str) -> str:
         if row.owner:
             return str(row.owner)
-        is_new = self._is_here(row.name) or self._other_folder(row, folder)
+        is_stray = self._core.reconciler.view.statuses.get(row.name) == STRAY
+        is_new = (self._is_here(row.name) and not is_stray) or self._other_folder(row, folder)
         return self._core.host if is_new else str(row.previous)
 
     def _is_here(self, name: str) -> bool:

@@ -12,7 +12,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ..cluster.host_states import DRAINED, LEFT
-from ..cluster.name_conflict import advice
+from ..cluster.name_conflict import advice, is_stray, stray_advice
 from ..engine.interface import STATE
 from ..engine.labels import is_exclusive
 from ..errors import ContainerLocked, EngineError, EngineUnavailable, LabelError
@@ -21,7 +21,7 @@ from ..migration.state_machine import took_effect
 from ..model import RUNNING, STOPPED, WorkloadRow, HostRow, Placement
 from ..names import LABEL_MANAGED, LABEL_MOVE, LABEL_PROJECT, UP, has_leftover_name, workload_of
 from ..scheduler.placement_labels import priority, replaces
-from ..cluster.workload_status import ADOPT, COPY, DUPLICATE, OURS, REFUSED, REPLACES, LEFTOVER, VERSION
+from ..cluster.workload_status import ADOPT, COPY, DUPLICATE, OURS, REFUSED, REPLACES, LEFTOVER, STRAY, VERSION
 from . import adoption
 from .adoption import DesiredState
 from .snapshot import Snapshot, inspected_in, managed_of, missing_in, with_unknown
@@ -148,6 +148,11 @@ class Reconciler:
         elif status == COPY and self._lost_its_first(summary, rows[name]) and not self._is_failed_copy(local):
             local = replace(local, move='')
             status = adoption.status_of(local, rows[name], self._host, placements.get(name))
+        if status == ADOPT and adoption.was_elsewhere(local, rows.get(name), self._host, placements.get(name)):
+            if not (self._inspector.knows_rival(rows[name]) or self.time.take()):
+                self._arriving.append(name)
+                return
+            status = STRAY if is_stray(local, summary, self._inspector.rival(rows[name])) else status
         if status in (ADOPT, VERSION, REPLACES):
             # Store the creation request before the row names the workload. If this host died in between, no other host could create it.
             found = self._inspector.of(summary)
@@ -167,7 +172,9 @@ class Reconciler:
         if status == OURS:
             self._update(local, summary, rows, problems)
         elif status == DUPLICATE and (self._inspector.knows_rival(rows[name]) or self.time.take()):
-            problems.setdefault(name, advice(local, summary, rows[name], self._inspector.rival(rows[name])))
+            problems.setdefault(name, advice(local, summary, rows[name], self._inspector.rival(rows[name]), self._host))
+        elif status == STRAY:
+            problems[name] = stray_advice(summary, rows[name])
         elif status == REFUSED:
             problems[name] = adoption.REFUSAL % (name, self._host, self._host)
 
