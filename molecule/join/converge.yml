@@ -71,8 +71,6 @@
         pull: never
         published_ports:
           - "8081:80"
-        memory: 64m
-        cpus: 0.5
         labels:
           ringfleet.managed: "true"
         restart_policy: always

@@ -60,8 +60,11 @@ class Containers:
 
     @staticmethod
     def host(what):
-        """The number of the host on which it runs. The unhealthy container is apart from the busy ones, which could explain its state."""
-        return 1 if what == 'sick' else 2
+        """The number of the host on which it runs. The unhealthy container is apart from the busy ones, which could explain its state.
+
+        Only the first host has limits on every machine.
+        """
+        return 2 if what == 'sick' else 1
 
     def assert_idle(self, number):
         """Assert that the load of a host cannot be the cause of an anomaly. Returns True."""
@@ -117,7 +120,7 @@ def test_an_overloaded_host_is_a_mild_anomaly_and_severe_with_log_errors(contain
 
 
 def test_an_exit_is_an_anomaly_unless_the_user_stopped_the_container(containers, name):
-    containers.fleet[2].docker('stop', '-t', '0', containers.name('throttled'))
+    containers.fleet[1].docker('stop', '-t', '0', containers.name('throttled'))
     containers.fleet.until(lambda: containers.fleet.row(containers.name('throttled'))['desired_state'] == 'stopped', 'the desired state to change')
     containers.fleet[2].run(name, *SHELL, command=('-c', 'sleep 10; exit 3'))
 

@@ -9,7 +9,7 @@ import pytest
 WEB_CHECK = ('--health-cmd', 'wget -q -O /dev/null http://127.0.0.1/', '--health-interval', '1s')
 OPTIONS = {
     'quoting': ('-e', 'QUOTES=it\'s "quoted" & $odd \\ back', '-e', 'EMPTY=', '-e', 'LINES=one\ntwo', '--label', 'json={"a": "b"}'),
-    'limits': ('--memory', '64m', '--memory-swap', '128m', '--cpus', '0.25', '--pids-limit', '50', '--cpu-shares', '512'),
+    'resolver': ('--dns-search', 'example.com', '--dns-option', 'ndots:2', '--oom-score-adj', '500'),
     'health': (*WEB_CHECK, '--health-retries', '5', '--health-timeout', '2s', '--label', 'ringfleet.mode=start-first'),
     'tmpfs': ('--tmpfs', '/scratch:size=1m,mode=1777', '--read-only', '--shm-size', '32m'),
     'port': ('-p', '8095:80', '-p', '127.0.0.1:8096:80', '--expose', '9000'),

@@ -57,6 +57,16 @@ def _base(number: int) -> str:
     return newest.ensure() if number % 3 == 2 else image.ensure(image.SUITE if number % 3 else image.NEWER_SUITE)
 
 
+def _cgroup(number: int, mixed: bool) -> str:
+    """The control groups of a host: "v2", or "machine" for those of this machine, which are the only ones with limits if it has v1."""
+    return "machine" if os.environ.get("LAB_CGROUP") == "machine" or mixed and number % 3 == 1 else "v2"
+
+
+def has_limits(host: str) -> bool:
+    """Whether the containers of a host can have limits of memory, CPU and processes."""
+    return run("docker", "exec", host, "docker", "info", "-f", "{{.MemoryLimit}}").strip() == "true"
+
+
 def existing() -> list[str]:
     """The names of all hosts, running or not, sorted by number."""
     names = run("docker", "ps", "-a", "--filter", f"name=^{PREFIX}[0-9]+$", "--format", "{{.Names}}").split()
@@ -64,36 +74,37 @@ def existing() -> list[str]:
 
 
 def up(count: int, web_on: str = "all", mixed: bool = True) -> list[str]:
-    """Start the hosts 1 to ``count`` and return their names. Running hosts stay as they are, unless one has another image: then all are replaced.
+    """Start the hosts 1 to ``count`` and return their names. Running hosts stay as they are, unless one is of another kind: then all are replaced.
 
     :param web_on: which hosts get the test image: "all", "none", or one name, so that a move has to copy the image.
-    :param mixed: False gives a new lab Debian 12 on all hosts, which saves building two images."""
+    :param mixed: False gives a new lab Debian 12 and cgroup v2 on all hosts, which saves building two images."""
     with concurrent.futures.ThreadPoolExecutor() as pool:
         # Download while the image is built. The inventory needs the archive.
         downloads = [pool.submit(jars.archive), pool.submit(compose.plugin)]
-        names = _up(count, web_on, mixed or len(set(_images().values())) > 1)
+        names = _up(count, web_on, mixed)
         for each in downloads:
             each.result()
     return names
 
 
-def _images() -> dict[str, str]:
-    """{host: its image}."""
-    return {host: run("docker", "inspect", "-f", "{{.Config.Image}}", host).strip() for host in existing()}
+def _kinds() -> dict[str, tuple[str, ...]]:
+    """{host: (its image, its control groups)}."""
+    return {host: tuple(run("docker", "inspect", "-f", '{{.Config.Image}} {{index .Config.Labels "rflab.cgroup"}}', host).split()) for host in existing()}
 
 
 def _up(count: int, web_on: str, mixed: bool) -> list[str]:
     numbers = range(1, count + 1)
     with concurrent.futures.ThreadPoolExecutor() as pool:
         bases = list(pool.map(_base, numbers)) if mixed else [image.ensure()] * count
-    images = _images()
-    if any(images.get(name(number), base) != base for number, base in zip(numbers, bases, strict=True)):
+    wanted = {number: (base, _cgroup(number, mixed)) for number, base in zip(numbers, bases, strict=True)}
+    kinds = _kinds()
+    if any(kinds.get(name(number), kind) != kind for number, kind in wanted.items()):
         # Replacing only some hosts would leave a ring without a quorum.
         down()
     web_image = web.ensure()
     _network()
-    for number, base in zip(numbers, bases, strict=True):
-        _start(number, base)
+    for number, kind in wanted.items():
+        _start(number, *kind)
     with concurrent.futures.ThreadPoolExecutor(max_workers=4) as pool:
         list(pool.map(lambda number: _ready(name(number)), numbers))
         chosen = [name(n) for n in numbers if web_on in ("all", name(n))]
@@ -149,7 +160,7 @@ def _network() -> None:
             "--opt", f"com.docker.network.bridge.name={NETWORK}", NETWORK)
 
 
-def _start(number: int, base: str) -> None:
+def _start(number: int, base: str, cgroup: str) -> None:
     """Start a host. Creates it if it is missing."""
     host = name(number)
     if succeeds("docker", "container", "inspect", host):
@@ -158,7 +169,7 @@ def _start(number: int, base: str) -> None:
     say(f"starting {host} at {address(number)}")
     run("docker", "run", "-d", "--name", host, "--hostname", host, "--network", NETWORK, "--ip", address(number),
         "--ip6", address6(number), "--sysctl", "net.ipv6.conf.all.forwarding=1",
-        "--cpus", CPUS, "--memory", MEMORY, "--memory-swap", MEMORY, "--cgroupns=private",
+        "--cpus", CPUS, "--memory", MEMORY, "--memory-swap", MEMORY, "--cgroupns=private", "-e", f"LAB_CGROUP={cgroup}", "--label", f"rflab.cgroup={cgroup}",
         *(word for capability in CAPABILITIES for word in ("--cap-add", capability)),
         "--security-opt", "seccomp=unconfined", "--security-opt", "apparmor=unconfined", "--device-cgroup-rule", "a *:* rwm",
         "-v", "/var/lib/docker", "-v", "/var/lib/containerd", "--label", "rflab=host", base)

@@ -23,8 +23,8 @@ REPOSITORY = "rflab-base"
 PULL_TIMEOUT = 20
 PACKAGES = (
     "busybox-static", "ca-certificates", "conntrack", "curl", "dbus", "docker-compose", "docker.io", "haproxy", "iproute2", "iptables",
-    "keepalived", "nftables", "openssh-client", "openssh-server", "procps", "python3", "python3-requests", "rsync", "systemd", "systemd-sysv",
-    "wireguard-go", "wireguard-tools",
+    "keepalived", "nftables", "openssh-client", "openssh-server", "procps", "python3", "python3-requests", "rsync", "sudo", "systemd",
+    "systemd-sysv", "wireguard-go", "wireguard-tools",
 )
 
 

@@ -1,9 +1,9 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The quick start of README.md, as written, on bare hosts: from the built collection to a host that loses power.
+"""The quick start of README.md, as written, on bare hosts with cgroup v2: from the git URL to a host that loses power.
 
-Only the addresses, the image and the source of Cassandra differ, because the lab has no internet access."""
+Only the URL, the addresses, the image and the source of Cassandra differ, because the lab has no internet access."""
 from __future__ import annotations
 
 import json
@@ -45,12 +45,14 @@ def run(tmp_path):
 
 @pytest.fixture
 def bare(tmp_path):
-    """New hosts without ringfleet. Root of this machine can log in to them."""
+    """New hosts without ringfleet. Their user admin has sudo and the key of the test."""
     hosts.down()
-    made = Fleet(hosts.up(3))
+    made = Fleet(hosts.up(3, mixed=False))
     sh('ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', str(tmp_path / 'key'))
     for host in made.hosts:
-        host.sh('sh', '-c', 'mkdir -p -m 700 /root/.ssh && cat >> /root/.ssh/authorized_keys', text=(tmp_path / 'key.pub').read_text(encoding='utf-8'))
+        host.sh('sh', '-c', 'useradd -m -p "*" admin && echo "admin ALL=NOPASSWD: ALL" > /etc/sudoers.d/admin')
+        host.sh('runuser', '-u', 'admin', '--', 'sh', '-c', 'mkdir -m 700 ~admin/.ssh && cat > ~admin/.ssh/authorized_keys',
+                text=(tmp_path / 'key.pub').read_text(encoding='utf-8'))
     yield made
     # No other test can use this fleet, because it knows its hosts by other names than the lab.
     hosts.down()
@@ -70,10 +72,13 @@ def answers(port):
 
 def test_the_quick_start_works_as_written(bare, run, tmp_path):
     (_sh, install), (_yaml, listed), (_sh, join), (_yaml, project) = blocks()
-    make, galaxy = install.splitlines()
-    assert make == 'make build'
-    run('ansible-galaxy collection build --output-path dist %s' % ROOT)
-    run(galaxy)
+    assert [host.engine('info')['CgroupVersion'] for host in bare.hosts] == ['2', '2', '2']
+    # A repository with the files of this checkout, also those that are not committed yet.
+    run('git -C %s ls-files -coz --exclude-standard | rsync -a --from0 --ignore-missing-args --files-from=- %s/ origin/' % (ROOT, ROOT))
+    run('cd origin && git init -q && git add -A && git -c user.name=test -c user.email=test@example.com commit -q -m test')
+    install, urls = re.subn(r'git\+https://\S+', 'git+file://%s' % (tmp_path / 'origin'), install)
+    assert (urls, len(install.splitlines())) == (1, 1)
+    run(install)
     archive = jars.archive()
     (tmp_path / 'hosts.yml').write_text(re.sub(r'10\.0\.0\.1(\d)', lambda found: hosts.address(int(found.group(1))), listed), encoding='utf-8')
     (tmp_path / 'group_vars').mkdir()
@@ -88,6 +93,9 @@ def test_the_quick_start_works_as_written(bare, run, tmp_path):
     bare[1].sh('sh', '-c', 'mkdir -p /srv/shop && cat > /srv/shop/compose.yaml', text=project.replace('nginx', IMAGE))
     bare[1].sh('docker', 'compose', '--project-directory', '/srv/shop', 'up', '-d')
     bare.until(lambda: answers(8080) == [1, 2, 3], 'port 8080 on all hosts')
-    sh('docker', 'kill', bare[1].name)
-    bare.until(lambda: answers(8080) == [2, 3], 'port 8080 on the other hosts')
-    assert 'is down' in bare[2].sh('ringfleet', 'status', check=False)
+    bare[3].sh('ringfleet', 'move', 'shop', 'h2')
+    assert [bool(host.inspect('shop-web-1')) for host in bare.hosts] == [False, True, False]
+    bare.until(lambda: answers(8080) == [1, 2, 3], 'port 8080 on all hosts after the move')
+    sh('docker', 'kill', bare[2].name)
+    bare.until(lambda: answers(8080) == [1, 3], 'port 8080 on the other hosts')
+    assert 'is down' in bare[3].sh('ringfleet', 'status', check=False)

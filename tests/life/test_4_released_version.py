@@ -61,11 +61,14 @@ def _start_applications(fleet: Fleet) -> None:
         host.docker("run", "-d", "--name", GUEST, "--network", NETWORK, IMAGE)
     fleet[1].run("up-web", "-p", "8080:80", "--network", NETWORK)
     fleet[2].run("up-files", "-v", "up-files:/data", "--label", "ringfleet.standby=1m")
-    fleet[3].run("up-moved", "-v", "up-moved:/data")
+    # On cgroup v2, that version moves only containers that have never run.
+    fleet[3].docker("run", "--rm", "-v", "up-moved:/data", IMAGE, "sh", "-c", "echo the data of up-moved > /data/file")
+    fleet[3].docker("create", "--name", "up-moved", "--label", "ringfleet.managed=true", "-v", "up-moved:/data", IMAGE)
     fleet.wait_for_adoption(*APPLICATIONS)
     _write(fleet[2], "up-files")
-    _write(fleet[3], "up-moved")
     fleet.until(lambda: fleet[3].sh("ringfleet", "move", "up-moved", fleet[1].name), "the move")
+    fleet[1].docker("start", "up-moved")
+    fleet.until(lambda: fleet.row("up-moved")["desired_state"] == "running", "the start")
     fleet.until(lambda: fleet[1].sh("ringfleet", "lock", "up-web", "nightly backup", "--for", "5h"),
                 "the lock")
     fleet.until(lambda: len(_copies(fleet)) == 2, "the copies of the data", 300)
@@ -158,3 +161,6 @@ def test_an_upgrade_of_the_released_version_loses_nothing(old_fleet: Fleet) -> N
     old_fleet.until(lambda: _answers_by_name(old_fleet[2]), "an answer by name on another host")
     code, output = old_fleet.playbook("upgrade")
     assert (code, set(old_fleet.changes(output).values())) == (0, {0}), output
+    # The old version could not move it, because its host has cgroup v2.
+    old_fleet.move("up-files", old_fleet[3])
+    assert old_fleet[3].run_in("up-files", "cat /data/file") == "the data of up-files\n"

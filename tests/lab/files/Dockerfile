@@ -2,6 +2,7 @@ ARG BASE
 FROM ${BASE}
 ENV container=docker PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 COPY entry.sh /usr/local/sbin/lab-entry
+COPY cpu_time.py /usr/local/sbin/lab-cpu-time
 # Units that make no sense in a container are masked; the machine id and the ssh host keys are each host's own.
 RUN chmod 0755 /usr/local/sbin/lab-entry \
  && systemctl mask dev-hugepages.mount sys-fs-fuse-connections.mount sys-kernel-config.mount sys-kernel-debug.mount \

@@ -4,16 +4,24 @@
 set -e
 mount -o remount,rw /sys
 mount -o remount,bind,rw /proc/sys
-for d in /sys/fs/cgroup/*; do
-    if [ -d "$d" ]; then mount -o remount,bind,rw "$d" 2>/dev/null || true; fi
-done
-if [ ! -f /sys/fs/cgroup/cgroup.controllers ]; then
-    # cgroup v1: Docker mounts only the v1 controllers; the pressure files (PSI) are in the unified tree.
+if [ -f /sys/fs/cgroup/cgroup.controllers ]; then
+    mount -o remount,bind,rw /sys/fs/cgroup
+elif [ "${LAB_CGROUP:-}" = v2 ]; then
+    umount -R /sys/fs/cgroup
+    mount -t cgroup2 none /sys/fs/cgroup
+    # The controllers stay with the machine's v1. The host cannot see its limits, so it reads its load from /proc, which must not be the machine's.
+    for each in cpu io memory; do
+        mount --bind "/sys/fs/cgroup/$each.pressure" "/proc/pressure/$each"
+    done
+    python3 /usr/local/sbin/lab-cpu-time
+else
+    for d in /sys/fs/cgroup/*; do
+        if [ -d "$d" ]; then mount -o remount,bind,rw "$d" 2>/dev/null || true; fi
+    done
+    # Docker mounts only the v1 controllers; the pressure files (PSI) are in the unified tree.
     mount -o remount,rw /sys/fs/cgroup
     mkdir -p /sys/fs/cgroup/unified
     mountpoint -q /sys/fs/cgroup/unified || mount -t cgroup2 none /sys/fs/cgroup/unified
-else
-    mount -o remount,bind,rw /sys/fs/cgroup
 fi
 # As udev would make it. WireGuard outside of the kernel needs it.
 mkdir -p /dev/net

@@ -11,8 +11,4 @@ services:
     image: rflab-web:1
     deploy:
       replicas: 3
-      resources:
-        limits:
-          cpus: "0.5"
-          memory: 64M
     expose: ["80"]

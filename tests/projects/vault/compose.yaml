@@ -5,7 +5,6 @@ services:
     image: rflab-web:1
     cap_add: [NET_BIND_SERVICE]
     cap_drop: [ALL]
-    cpus: 0.5
     domainname: example.com
     environment:
       PORT: 8080
@@ -13,8 +12,6 @@ services:
     hostname: vault
     labels:
       ringfleet.managed: "true"
-    mem_limit: 64m
-    pids_limit: 50
     read_only: true
     security_opt: [no-new-privileges:true]
     shm_size: 8m
