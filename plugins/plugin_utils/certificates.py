@@ -11,11 +11,12 @@ from __future__ import annotations
 import dataclasses
 import datetime
 import hashlib
-import inspect
 import ipaddress
+import sys
 
 try:
     from cryptography import x509
+    from cryptography.exceptions import UnsupportedAlgorithm
     from cryptography.hazmat.primitives import hashes, serialization
     from cryptography.hazmat.primitives.asymmetric import ec, rsa
     from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
@@ -31,6 +32,9 @@ NOT_AFTER = datetime.datetime(2054, 1, 1, tzinfo=datetime.timezone.utc)
 # A name in every host's certificate. Clients verify it instead of an address, because any node of the ring may answer.
 COMMON_NAME = "ringfleet-node"
 _ORDER = 0xFFFFFFFF00000000FFFFFFFFFFFFFFFFBCE6FAADA7179E84F3B9CAC2FC632551
+# The AlgorithmIdentifier ecdsa-with-SHA256 (RFC 5758), in DER.
+_ECDSA_WITH_SHA256 = bytes.fromhex("300a06082a8648ce3d040302")
+_SEQUENCE, _BIT_STRING = 0x30, 0x03
 
 
 @dataclasses.dataclass(frozen=True)
@@ -50,8 +54,11 @@ def require() -> None:
     """Check that cryptography is installed and can sign deterministically. :raises TrustError: it cannot."""
     if CRYPTOGRAPHY_ERROR is not None:
         raise TrustError(f"the Python package cryptography (43 or newer) is missing on the controller: {CRYPTOGRAPHY_ERROR}")
-    if "ecdsa_deterministic" not in inspect.signature(x509.CertificateBuilder.sign).parameters:
-        raise TrustError("the Python package cryptography on the controller is too old. Install version 43 or newer")
+    try:
+        ec.ECDSA(hashes.SHA256(), deterministic_signing=True)
+    except (TypeError, UnsupportedAlgorithm) as error:
+        raise TrustError("the Python package cryptography on the controller is too old: version 43 with OpenSSL 3.2 is the minimum. "
+                         f"Run '{sys.executable} -m pip install --upgrade cryptography', or install ansible-core with pipx") from error
 
 
 def authority(secret: object, given_certificate: str | None = None, given_key: str | None = None) -> Authority:
@@ -137,6 +144,17 @@ def _usage(sign_certificates: bool) -> object:
 
 
 def _sign(builder: object, private: object) -> object:
-    # RSA signatures with PKCS1 v1.5 are always deterministic, and cryptography refuses the flag for them.
-    deterministic = True if isinstance(private, ec.EllipticCurvePrivateKey) else None
-    return builder.sign(private, hashes.SHA256(), ecdsa_deterministic=deterministic)
+    certificate = builder.sign(private, hashes.SHA256())
+    if not isinstance(private, ec.EllipticCurvePrivateKey):
+        # RSA signatures with PKCS1 v1.5 are always deterministic.
+        return certificate
+    # Before cryptography 45 the builder can only make random ECDSA signatures, so replace the signature (RFC 5280, 4.1).
+    content = certificate.tbs_certificate_bytes
+    signature = private.sign(content, ec.ECDSA(hashes.SHA256(), deterministic_signing=True))
+    return x509.load_der_x509_certificate(_der(_SEQUENCE, content + _ECDSA_WITH_SHA256 + _der(_BIT_STRING, b"\0" + signature)))
+
+
+def _der(tag: int, content: bytes) -> bytes:
+    """A DER element: tag, length and content."""
+    length = len(content).to_bytes((len(content).bit_length() + 7) // 8, "big")
+    return bytes([tag] if len(content) < 0x80 else [tag, 0x80 | len(length)]) + length + content

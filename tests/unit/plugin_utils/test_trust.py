@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import base64
+import hashlib
 
 import pytest
 from ansible.errors import AnsibleFilterError
@@ -49,9 +50,17 @@ def test_the_filter_raises_an_ansible_error() -> None:
         derived_password.derived_password("short", "user")
 
 
-def test_the_same_input_gives_an_identical_certificate() -> None:
-    first, second = (certificates.host_certificate(SECRET, certificates.authority(SECRET), "h1", "10.0.0.1") for again in range(2))
-    assert first == second
+# The digests are those of version 1.4.0. Any other certificate would restart the ring nodes of existing fleets.
+@pytest.mark.parametrize(("host", "address", "digest"), [
+    ("h1", "10.0.0.1", "5c03348625abccc228847264cb39b1b68bc3c21d19d43c75fdeab7da1d72f726"),
+    ("h2", "fd00::2", "cdd531a7659cb98df2135110cfb4c42b1d0742b6c7837bdf97040bb8b0e22f05"),
+    ("h" * 64, "10.0.0.3", "3764bdf058008c76d4ddea4ee63703ca0a84455d0ef6db497c54116e42ed0709"),
+])
+def test_certificates_never_change_and_need_only_the_builder_of_cryptography_43(monkeypatch: pytest.MonkeyPatch, host: str, address: str, digest: str) -> None:
+    sign = x509.CertificateBuilder.sign
+    monkeypatch.setattr(x509.CertificateBuilder, "sign", lambda builder, key, algorithm: sign(builder, key, algorithm, None))
+    made = certificates.host_certificate(SECRET, certificates.authority(SECRET), host, address)
+    assert hashlib.sha256((made["key"] + made["certificate"] + made["ca"]).encode()).hexdigest() == digest
 
 
 def test_a_host_certificate_is_valid_for_its_authority_names_and_key() -> None:
