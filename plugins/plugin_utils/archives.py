@@ -11,6 +11,7 @@ import contextlib
 import fcntl
 import gzip
 import hashlib
+import importlib.util
 import io
 import os
 import pathlib
@@ -89,9 +90,27 @@ def fetch(source: str, checksum: str, cache: pathlib.Path) -> pathlib.Path:
 
 def pip_options(python: Python) -> list[str]:
     """Options of pip for wheels of another Python and machine than the controller's."""
-    platforms = [f"manylinux_2_{minor}_{python.architecture}" for minor in GLIBC_MINORS] + [f"manylinux2014_{python.architecture}", "any"]
     return ["--quiet", "--disable-pip-version-check", "--no-deps", "--only-binary", ":all:", "--implementation", "cp", "--python-version", python.series,
-            *[word for platform in platforms for word in ("--platform", platform)]]
+            *[word for platform in _platforms(python) for word in ("--platform", platform)]]
+
+
+def require_pip() -> None:
+    """Check that the Python of Ansible has pip. :raises AnsibleError: it has none."""
+    if importlib.util.find_spec("pip") is None:
+        command = "sudo apt install python3-pip" if sys.prefix == sys.base_prefix else f"{sys.executable} -m ensurepip"
+        raise AnsibleError(f"The controller needs pip to download the Python packages for the hosts. Run '{command}', "
+                           "or set ringfleet_wheels to a folder with their wheels")
+
+
+def has_wheels(cache: pathlib.Path) -> bool:
+    """Whether the cache has the wheels for any kind of host."""
+    return any(cache.glob("wheels-*"))
+
+
+def _platforms(python: Python) -> list[str]:
+    """The platforms of the wheels that run on the host. The first one is preferred."""
+    architecture = python.architecture
+    return [f"manylinux_2_{minor}_{architecture}" for minor in GLIBC_MINORS] + [f"manylinux{year}_{architecture}" for year in (2014, 2010, 1)] + ["any"]
 
 
 @contextlib.contextmanager
@@ -119,15 +138,50 @@ def _wheels(python: Python, packages: list[str], cache: pathlib.Path, wheels: st
     folder = cache / f"wheels-{recipe}"
     if not folder.exists():
         work = tempfile.mkdtemp(dir=cache)
-        source = ["--no-index", "--find-links", wheels] if wheels else []
-        done = subprocess.run([sys.executable, "-m", "pip", "download", *pip_options(python), "--dest", work, *source, *packages],
-                              capture_output=True, text=True, check=False)
-        if done.returncode:
-            shutil.rmtree(work)
-            raise AnsibleError(f"The controller cannot get the Python packages for Python {python.series} on {python.architecture}. Put their wheels into a "
-                               f"folder and set ringfleet_wheels to it. pip said: {done.stderr.strip()[-1500:]}")
-        os.rename(work, folder)
+        try:
+            if wheels and "://" not in wheels:
+                for wheel in _fitting_wheels(python, packages, pathlib.Path(wheels).expanduser()):
+                    shutil.copyfile(wheel, os.path.join(work, wheel.name))
+            else:
+                _download(python, packages, wheels, work)
+            os.rename(work, folder)
+        finally:
+            shutil.rmtree(work, ignore_errors=True)
     return folder
+
+
+def _download(python: Python, packages: list[str], url: str, folder: str) -> None:
+    """Download the wheels into the folder, from the page at this URL or by default from pip's index."""
+    require_pip()
+    source = ["--no-index", "--find-links", url] if url else []
+    done = subprocess.run([sys.executable, "-m", "pip", "download", *pip_options(python), "--dest", folder, *source, *packages],
+                          capture_output=True, text=True, check=False)
+    if done.returncode:
+        raise AnsibleError(f"The controller cannot get the Python packages for Python {python.series} on {python.architecture}. Put their wheels into a "
+                           f"folder and set ringfleet_wheels to it. pip said: {done.stderr.strip()[-1500:]}")
+
+
+def _fitting_wheels(python: Python, packages: list[str], folder: pathlib.Path) -> list[pathlib.Path]:
+    """The wheel of each package that fits the host best. :raises AnsibleError: the folder has none for some package."""
+    # ansible-core depends on packaging, but ansible-test imports plugins without it.
+    from packaging import requirements, tags, utils
+
+    series, interpreter = tuple(int(part) for part in python.series.split(".")), "cp" + python.series.replace(".", "")
+    supported = [*tags.cpython_tags(series, [interpreter], _platforms(python)), *tags.compatible_tags(series, interpreter, _platforms(python))]
+    found = []
+    for path in sorted(folder.glob("*.whl")):
+        with contextlib.suppress(ValueError):
+            name, version, _build, offered = utils.parse_wheel_filename(path.name)
+            found += [(name, version, -supported.index(tag), path) for tag in offered if tag in supported]
+    best = {}
+    for package in packages:
+        wanted = requirements.Requirement(package)
+        best[package] = max((each for each in found if each[0] == utils.canonicalize_name(wanted.name) and each[1] in wanted.specifier), default=None)
+    missing = [package for package, each in best.items() if each is None]
+    if missing:
+        raise AnsibleError(f"The folder {folder} (ringfleet_wheels) has no wheel of {', '.join(missing)} for Python {python.series} on {python.architecture}. "
+                           f"Download them into it with: pip download {' '.join([*pip_options(python), *missing])}")
+    return [each[-1] for each in best.values()]
 
 
 def _environment(python: Python, code: dict[str, bytes], wheels: pathlib.Path) -> bytes:

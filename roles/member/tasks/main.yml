@@ -3,6 +3,13 @@
 - name: Check the host
   ansible.builtin.import_tasks: check.yml
 
+# Before Java is installed, so that a missing wheel leaves the host unchanged.
+- name: Pack the program on the controller
+  ansible.builtin.set_fact:
+    member_program: >-
+      {{ lookup('ringfleet.core.program', python=member_checked.python, architecture=member_checked.architecture, packages=member_packages,
+                wheels=member_wheels, cache=member_cache) }}
+
 - name: Determine who creates or joins a ring
   ansible.builtin.import_tasks: plan.yml
 

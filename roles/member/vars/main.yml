@@ -20,9 +20,6 @@ member_guard_orders: /var/lib/ringfleet/guard/orders.json
 member_guard_receipt: /run/ringfleet-guard/receipt.json
 
 member_certificate: "{{ member_secret | ringfleet.core.host_certificate(inventory_hostname, member_address, member_ca_certificate, member_ca_key) }}"
-member_program: >-
-  {{ lookup('ringfleet.core.program', python=member_checked.python, architecture=member_checked.architecture, packages=member_packages,
-            wheels=member_wheels, cache=member_cache) }}
 
 # All members have the same seeds. After a power cut of the whole fleet, nodes that are seeds can start without others.
 member_seeds: "{{ (member_hosts.values() | list)[:3] }}"

@@ -22,8 +22,10 @@ HOST = archives.Python("/usr/bin/python3.11", "3.11", "x86_64")
 
 
 @pytest.fixture
-def wheels(tmp_path: pathlib.Path) -> str:
-    """A folder with a wheel of the package tool."""
+def wheels(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> str:
+    """A folder with a wheel of the package tool, on a controller without pip."""
+    monkeypatch.setitem(sys.modules, "pip", None)
+    monkeypatch.setattr(archives, "subprocess", None)
     folder = tmp_path / "wheels"
     folder.mkdir()
     with zipfile.ZipFile(folder / "tool-1.0-py3-none-any.whl", "w") as wheel:
@@ -68,9 +70,37 @@ def test_another_program_or_python_has_another_key(tmp_path: pathlib.Path, monke
 
 
 def test_the_error_for_missing_wheels_names_the_variable_to_set(tmp_path: pathlib.Path, wheels: str) -> None:
-    with pytest.raises(AnsibleError, match="ringfleet_wheels"):
-        archives.program(HOST, ["no-such-package==0"], tmp_path / "cache", wheels)
+    with pytest.raises(AnsibleError, match="ringfleet_wheels.* no wheel of tool==2.0, other==1.0 for Python 3.11 on x86_64"):
+        archives.program(HOST, ["tool==2.0", "other==1.0"], tmp_path / "cache", wheels)
     assert [path.name for path in (tmp_path / "cache").iterdir()] == ["lock"]
+
+
+@pytest.mark.parametrize(("series", "architecture", "wanted"), [
+    ("3.11", "x86_64", "1.0-cp311-cp311-manylinux_2_28_x86_64"),
+    ("3.11", "aarch64", "1.0-cp311-cp311-manylinux2014_aarch64.manylinux_2_17_aarch64"),
+    ("3.13", "x86_64", "1.0-cp311-abi3-manylinux_2_34_x86_64"),
+    ("3.13", "aarch64", "1.0-py2.py3-none-any"),
+])
+def test_only_the_wheel_that_fits_the_host_best_is_packed(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch, wheels: str,
+                                                          series: str, architecture: str, wanted: str) -> None:
+    source(tmp_path, monkeypatch, "A = 1\n")
+    for name in ("1.0-cp311-cp311-manylinux_2_28_x86_64", "1.0-cp311-cp311-manylinux2014_aarch64.manylinux_2_17_aarch64", "1.0-py2.py3-none-any",
+                 "1.0-cp311-abi3-manylinux_2_34_x86_64", "1.0-cp313-cp313-manylinux_2_39_x86_64", "1.0-cp313-cp313t-manylinux_2_28_x86_64",
+                 "1.0-cp313-cp313-musllinux_1_2_aarch64", "2.0-cp313-cp313-manylinux_2_28_aarch64", "unfinished"):
+        with zipfile.ZipFile(f"{wheels}/my_lib-{name}.whl", "w") as wheel:
+            wheel.writestr(f"{name}.txt", "")
+    _key, path = archives.program(archives.Python("/usr/bin/python3", series, architecture), ["My-Lib==1.0"], tmp_path / "cache", wheels)
+    with tarfile.open(path) as tar:
+        assert [name.rpartition("/")[2] for name in tar.getnames() if name.endswith((".txt", "tool.py"))] == [f"{wanted}.txt"]
+
+
+def test_only_a_download_needs_pip(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch, wheels: str) -> None:
+    source(tmp_path, monkeypatch, "A = 1\n")
+    with pytest.raises(AnsibleError, match="needs pip"):
+        archives.program(HOST, ["tool==1.0"], tmp_path / "cache")
+    archives.program(HOST, ["tool==1.0"], tmp_path / "cache", wheels)
+    source(tmp_path, monkeypatch, "A = 2\n")
+    assert archives.program(HOST, ["tool==1.0"], tmp_path / "cache")[1].exists()
 
 
 def test_a_file_with_a_wrong_checksum_is_refused(tmp_path: pathlib.Path) -> None:
