@@ -4,6 +4,11 @@
   hosts: "{{ ringfleet_hosts | default('ringfleet') }}"
   gather_facts: false
   tasks:
+    - name: Check the controller
+      ansible.builtin.import_role:
+        name: ringfleet.core.fleet
+        tasks_from: controller
+
     - name: Check the applications of the host
       ringfleet.core.workload_check:
       register: check_result

@@ -4,6 +4,8 @@
   hosts: "{{ ringfleet_hosts | default('ringfleet') }}"
   gather_facts: false
   any_errors_fatal: true
+  vars:
+    fleet_installs: true
   roles:
     - role: ringfleet.core.fleet
 

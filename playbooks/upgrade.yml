@@ -6,6 +6,7 @@
   any_errors_fatal: true
   vars:
     fleet_playbook: upgrade
+    fleet_installs: true
   tasks:
     - name: Check the variables
       ansible.builtin.import_role:
