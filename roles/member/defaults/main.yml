@@ -54,7 +54,7 @@ member_cache: ""
 member_start_timeout: 180
 member_join_timeout: 1800
 member_max_skew: 2.0
-member_min_memory_mb: 2048
+member_min_memory_mb: 1500
 member_min_disk_mb: 4096
 member_systems:
   debian: ["12", "13"]

@@ -200,9 +200,9 @@ argument_specs:
         type: float
         default: 2.0
       member_min_memory_mb:
-        description: MiB of memory that a host must have.
+        description: MiB of memory that a host must have, as MemTotal shows it. A server with 2 GB has enough, even if it reserves some for a crash kernel.
         type: int
-        default: 2048
+        default: 1500
       member_min_disk_mb:
         description: MiB of disk space that must be free.
         type: int

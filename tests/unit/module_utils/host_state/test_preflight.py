@@ -9,6 +9,7 @@ import pathlib
 import socket
 
 import pytest
+import yaml
 
 from ansible_collections.ringfleet.core.plugins.module_utils.host_state import preflight
 
@@ -75,6 +76,13 @@ def test_an_ipv6_address_for_published_ports_must_exist_and_needs_forwarding() -
     assert "fd00::1 is not an address of this host, which has 127.0.0.1, 10.0.0.1. Correct ringfleet_more_addresses" in missing
     (alone,) = preflight.problems({**SUITABLE, "addresses": ["10.0.0.1", "fd00::1"], "forwards_ipv6": False}, {**WANTED, "more_addresses": ["fd00::1"]})
     assert "Set net.ipv6.conf.all.forwarding=1" in alone
+
+
+# MemTotal of a virtual machine with 2 GiB, of one with 2 GB and a crash kernel of 320 MiB, and of one with 1.5 GiB.
+@pytest.mark.parametrize(("memory_mb", "accepted"), [(1977, True), (1520, True), (1460, False)])
+def test_a_server_that_is_sold_with_2_gb_is_accepted(memory_mb: int, accepted: bool) -> None:
+    defaults = yaml.safe_load((pathlib.Path(__file__).resolve().parents[4] / "roles" / "member" / "defaults" / "main.yml").read_text(encoding="utf-8"))
+    assert (preflight.problems({**SUITABLE, "memory_mb": memory_mb}, {**WANTED, "memory_mb": defaults["member_min_memory_mb"]}) == []) == accepted
 
 
 def test_all_problems_are_reported_at_once() -> None:
