@@ -1,4 +1,4 @@
-# Every task of a developer. Each target installs what it needs; root on a fresh Debian is enough.
+# Every task of a developer. Each target but "build" installs what it needs; root on a fresh Debian is enough.
 ROOT := $(CURDIR)
 export ANSIBLE_COLLECTIONS_PATH := $(ROOT)/.cache:$(ROOT)/.cache/vendor
 export ANSIBLE_HOME := $(ROOT)/.cache/ansible
@@ -80,8 +80,9 @@ distclean: clean ## remove the lab and every cache
 fmt: bootstrap ## format the Python files
 	@black -q plugins tests molecule
 
-build: bootstrap ## build the collection's archive in dist/
-	@ansible-galaxy collection build --force --output-path dist .
+# Without ANSIBLE_HOME, because .cache belongs to root after the tests.
+build: ## build the collection's archive in dist/; needs only Ansible, and no root
+	@env -u ANSIBLE_HOME ansible-galaxy collection build --force --output-path dist .
 
 constraints: bootstrap ## update tests/constraints.txt from the current environment
 	@{ sed -n '/^#/p' tests/constraints.txt; $(PY) -m pip freeze; } > .cache/constraints.txt && mv .cache/constraints.txt tests/constraints.txt
