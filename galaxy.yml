@@ -1,7 +1,7 @@
 ---
 namespace: ringfleet
 name: core
-version: 1.4.0
+version: 1.5.0
 readme: README.md
 authors:
   - the ringfleet.core authors (https://github.com/ringfleet)
@@ -40,6 +40,9 @@ build_ignore:
   - examples
   - molecule
   - pyproject.toml
+  # The quick start creates it beside the inventory, which may be in a clone.
+  - ringfleet-secret
+  - "*/ringfleet-secret"
   - tests
   - "*.tar.gz"
   - "*.pyc"

@@ -709,3 +709,50 @@ releases:
           name: seconds
           namespace: null
     release_date: '2026-12-30'
+  1.5.0:
+    changes:
+      bugfixes:
+        - A folder in ``ringfleet_wheels`` is read without pip. A missing wheel is
+          reported before Java is installed on the host.
+        - A server with 2 GB of memory can join. The default of ``member_min_memory_mb``
+          is now 1500, because the kernel reserves a part of the memory.
+        - After ``docker compose down``, containers that a failed or stopped deployment
+          has left on another host no longer take the application. The fleet then
+          stopped the real database as a duplicate. Another host now adopts the application
+          only if it runs there, a Compose project only with one of its volumes or
+          folders. Until then its status on that host is ``stray copy``.
+        - An application moves to a host that lacks an option that only tunes it,
+          such as ``mem_swappiness``, and runs there without the option. Limits of
+          memory, CPU and processes are never dropped.
+        - Every playbook first checks the controller. It names the command to run
+          if ansible-core is older than 2.19, or if a download needs pip and there
+          is none.
+        - Moves, failovers, drains and replicas work on hosts with cgroup v2, and
+          between v1 and v2. They failed with ``differs from the original in HostConfig.OomKillDisable``.
+        - Other options that Docker fills in or changes no longer stop a move, such
+          as the ``log-opts`` of the new host or an image's working folder that ends
+          with a slash.
+        - The collection can be built with ``make build`` without root, and without
+          the packages that the tests need.
+        - The controller works with cryptography 43, which Debian 13 has. The certificates
+          of existing fleets stay the same.
+        - The file ``ringfleet-secret`` is left out when the collection is built or
+          installed from a clone.
+        - The fleet no longer stops an application on its last host in favour of a
+          deployment elsewhere that never got its data. It reports both copies.
+      minor_changes:
+        - The collection's archive contains the contributors' pages, to which the
+          manual links.
+      release_summary: Applications move and fail over on hosts with cgroup v2, and
+        the collection installs with one command. The tables keep version 10. A host
+        with cgroup v2 needs this version to receive applications, and so does a host
+        that receives them from one.
+    fragments:
+      - installation.yml
+      - release.yml
+    plugins:
+      filter:
+        - description: Check the machine that runs Ansible
+          name: controller_problems
+          namespace: null
+    release_date: '2026-12-30'
