@@ -30,7 +30,6 @@ class WorkloadRow(FromDict):
     keeps its row and epoch. If its user released it without removing it, it also keeps its instance, and ``previous`` is its host. ``stopped``: names of
     containers that their user stopped while others of the workload run. ``ports``: those that answer on every host, as ``80/tcp``. ``move``: id of the
     open move, ``move_to``: its target. ``previous``: the owner before the last move, which took effect at ``moved_at`` and had the trigger ``moved_for``.
-    Without ``moved_at``, the workload came from there by a deployment, which brings no data.
     ``automatic_moves``: number in a row. ``exclusive``: it runs only under its owner's lease. Locked ``locked_by`` a user, ``locked_until``, ``locked_for``.
     """
     name: str

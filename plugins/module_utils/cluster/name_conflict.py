@@ -11,15 +11,17 @@ are the same application only if their files are in the same folder of their hos
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, Protocol
 
 from ..engine.interface import Summary
 from ..errors import EngineError
 from ..model import WorkloadRow
 from ..names import LABEL_PROJECT, UP
+from ..scheduler.placement_labels import replaces
 from ..workloads.data import Data, data_in
 from ..workloads.file_versions import is_below
+from ..workloads.tracking.places import Places
 from ..workloads.workload import Workload
 from .spec_store import kept
 
@@ -60,7 +62,11 @@ def rival_of(store: Any, key: bytes, row: Any) -> Rival:
         spec = None
     if spec is None:
         return Rival()
-    return Rival(str(spec.labels.get(_FOLDER, '')), data_in(spec.request))
+    # The data of a volume with the option "bind" is a folder, but Docker lists the volume.
+    bound = {each['DriverOpts'].get('device'): each['Name'] for each in spec.request['volumes']}
+    data = tuple(each if each.container else replace(each, volume=bound.get(each.path, ''))
+                 for each in data_in(spec.request))
+    return Rival(str(spec.labels.get(_FOLDER, '')), data)
 
 
 def is_same_project(labels: Mapping[str, str], rival: Rival) -> bool | None:
@@ -79,6 +85,8 @@ def is_stray(here: Deployed, workload: Workload, rival: Rival) -> bool:
     That host may deploy it again at any time, and still has its data. What a failed or stopped
     "docker compose up" has left elsewhere does not run, or runs without the services with data.
     """
+    if any(each.state == 'created' and each.mounts for each in workload.containers):
+        return True
     written = [each for each in rival.data if not each.read_only]
     is_project = LABEL_PROJECT in workload.labels
     if not written or not is_project or is_same_project(workload.labels, rival) is False:
@@ -110,13 +118,22 @@ def stray_advice(workload: Workload, row: WorkloadRow) -> str:
     )
 
 
-def was_taken_from(row: WorkloadRow, host: str) -> bool:
-    """Whether the owner has got a workload from ``host`` without a move, so without its data."""
-    return bool(row.previous == host and not row.moved_at)
+def has_own_data(workload: Workload, places: Places, row: WorkloadRow, host: str) -> bool:
+    """Whether ``host`` has data of a workload that its next owner did not get, so that it may be
+    the only real data. After a failover the data is still here too, but it is outdated.
+
+    A deployment that asks to replace the owner's gets the owner's data. Its own empty volumes are
+    recorded while it waits, so the record proves nothing for it.
+    """
+    has_left = row.previous == host and row.moved_at
+    return not has_left and not replaces(workload.labels) and places.is_intact(row.name)
 
 
-def advice(here: Deployed, workload: Workload, row: Any, rival: Rival, host: str) -> str:
-    """What the user can do about a workload of ``host`` that has the name of one elsewhere."""
+def advice(here: Deployed, workload: Workload, row: Any, rival: Rival, own_data: bool) -> str:
+    """What the user can do about a workload that has the name of one on another host.
+
+    :param own_data: as returned by ``has_own_data``.
+    """
     labels = workload.labels
     if is_same_project(labels, rival) is False:
         return (
@@ -130,7 +147,7 @@ def advice(here: Deployed, workload: Workload, row: Any, rival: Rival, host: str
         row.owner,
         row.epoch,
     )
-    if rival.has_data and was_taken_from(row, host):
+    if own_data:
         return (
             '%s, but never got the data of this host. Remove the copy with the wrong data, '
             'and the fleet manages the other' % problem

@@ -92,8 +92,9 @@ def _status_without_owner(local, row, outdated):
 
 
 def was_elsewhere(local, row, host, placement):
-    """Whether a workload without an owner was last on another host, and no one has handed this instance over to the fleet."""
-    return row is not None and row.previous not in ('', host) and not (placement is not None and placement.instance == local.instance)
+    """Whether a workload without an owner was last on another host, and no one has handed this instance over to the fleet. A replica never was."""
+    handed_over = placement is not None and placement.instance == local.instance
+    return row is not None and row.previous not in ('', host) and not handed_over and not is_replica(local.name)
 
 
 class Adoption:
@@ -113,7 +114,7 @@ class Adoption:
         should_run = local.running or is_replica(local.name) and bool(local.move)
         after = WorkloadRow(name=local.name, owner=self._host, epoch=(row.epoch if row else 0) + 1,
                             instance=local.instance, spec_hash=local.spec_hash, image=local.image,
-                            previous=row.previous if row and row.previous != self._host else '', locked_by=locked_by, locked_for=locked_for, locked_until=locked_until,
+                            locked_by=locked_by, locked_for=locked_for, locked_until=locked_until,
                             desired_state=RUNNING if should_run else STOPPED, priority=local.priority, exclusive=local.exclusive)
         made = self._swap(row, after)
         if made is not None:

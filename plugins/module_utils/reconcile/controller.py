@@ -12,7 +12,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ..cluster.host_states import DRAINED, LEFT
-from ..cluster.name_conflict import advice, is_stray, stray_advice
+from ..cluster.name_conflict import advice, has_own_data, is_stray, stray_advice
 from ..engine.interface import STATE
 from ..engine.labels import is_exclusive
 from ..errors import ContainerLocked, EngineError, EngineUnavailable, LabelError
@@ -148,7 +148,8 @@ class Reconciler:
         elif status == COPY and self._lost_its_first(summary, rows[name]) and not self._is_failed_copy(local):
             local = replace(local, move='')
             status = adoption.status_of(local, rows[name], self._host, placements.get(name))
-        if status == ADOPT and adoption.was_elsewhere(local, rows.get(name), self._host, placements.get(name)):
+        was_elsewhere = adoption.was_elsewhere(local, rows.get(name), self._host, placements.get(name))
+        if status == ADOPT and was_elsewhere and not self._has_own_data(summary, rows[name]):
             if not (self._inspector.knows_rival(rows[name]) or self.time.take()):
                 self._arriving.append(name)
                 return
@@ -172,7 +173,7 @@ class Reconciler:
         if status == OURS:
             self._update(local, summary, rows, problems)
         elif status == DUPLICATE and (self._inspector.knows_rival(rows[name]) or self.time.take()):
-            problems.setdefault(name, advice(local, summary, rows[name], self._inspector.rival(rows[name]), self._host))
+            problems.setdefault(name, advice(local, summary, rows[name], self._inspector.rival(rows[name]), self._has_own_data(summary, rows[name])))
         elif status == STRAY:
             problems[name] = stray_advice(summary, rows[name])
         elif status == REFUSED:
@@ -222,6 +223,9 @@ class Reconciler:
             problems[local.name] = 'Workload %s is exclusive and not adopted yet: %s' % (local.name, reason)
             self.dirty = True
         return bool(reason)
+
+    def _has_own_data(self, summary, row):
+        return has_own_data(summary, self._workloads.data.places, row, self._host)
 
     def _is_failed_copy(self, local):
         """Whether a move that never took effect created a workload. It must not replace a workload that its user removed meanwhile."""

@@ -8,7 +8,7 @@ a Compose project whose files are not in the same folder as those on the other h
 """
 from __future__ import annotations
 
-from ..cluster.name_conflict import is_same_project, rival_of, was_taken_from
+from ..cluster.name_conflict import has_own_data, is_same_project, rival_of
 from ..cluster.workload_status import DUPLICATE
 from ..errors import NoSuchContainer
 from ..model import WorkloadRow
@@ -75,8 +75,7 @@ class Duplicates:
         # Its user may be about to move it here by hand: without a copy on its owner, this one has the data.
         if row is None or row.owner != owner or core.replica_check.unverified_reason(row):
             return
-        # It was deployed over there while it was down here. The data of this host may be the only real data.
-        if was_taken_from(row, core.host):
+        if has_own_data(workload, core.workloads.data.places, row, core.host):
             return
         try:
             if not is_same_project(workload.labels, rival_of(core.store, core.key, row)) or not any(map(_has_data, core.workloads.inspect(workload.id))):

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
-from simulator.fixtures.project import FOLDER, SHOP, states, up
+from simulator.fixtures.project import FOLDER, SHOP, fleet_with_project, states, up
 from simulator.fleet import Fleet
 
 ROWS = "/var/lib/docker/volumes/shop_db/_data/rows"
@@ -104,14 +104,63 @@ def test_a_version_without_the_data_can_be_handed_over(fleet):
     assert fleet.row("shop").owner == "h3"
 
 
-def test_the_real_database_is_not_stopped_for_one_that_never_got_its_data(fleet):
-    take_down(fleet, fleet["h2"])
+def test_a_project_whose_database_did_not_start_is_not_adopted():
+    services = {"web": ("web:1", "", {"Binds": ["shop_cache:/cache"]}), "db": SERVICES["db"]}
+    fleet = fleet_with_project(services)
+    take_down(fleet, fleet["h1"])
+    fleet["h3"].engine.refuses_start = {"shop-db-1"}
+    with pytest.raises(EngineError):
+        up(fleet["h3"], services)
+    fleet.run(10)
+    assert fleet.row("shop").owner == ""
+
+
+def test_a_project_whose_volume_is_a_folder_is_adopted_on_another_host():
+    fleet = Fleet()
+    for host in fleet.hosts.values():
+        host.host_files.write("/data/db/PG_VERSION", "16")
+        host.engine.create_volume({"Name": "shop_db", "Driver": "local", "Labels": {},
+                                   "DriverOpts": {"type": "none", "o": "bind", "device": "/data/db"}})
+    fleet["h1"].host_files.write("/data/db/rows", "x" * (20 << 20))
+    up(fleet["h1"], SERVICES)
+    fleet.run(20)
+    take_down(fleet, fleet["h1"])
+    up(fleet["h3"], SERVICES)
+    fleet.run(10)
+    assert fleet.row("shop").owner == "h3"
+
+
+def deploy_on_h3(fleet):
     up(fleet["h3"], SERVICES)
     fleet.run_until(lambda: fleet.row("shop").owner == "h3")
     fleet.run(10)
+
+
+def deploy_on_h3_twice(fleet):
+    deploy_on_h3(fleet)
+    take_down(fleet, fleet["h3"])
+    deploy_on_h3(fleet)
+
+
+@pytest.mark.parametrize("mistake", [deploy_on_h3, deploy_on_h3_twice])
+def test_the_real_database_is_not_stopped_for_one_that_never_got_its_data(fleet, mistake):
+    take_down(fleet, fleet["h2"])
+    mistake(fleet)
     up(fleet["h2"], SERVICES)
     fleet.run(30)
     assert states(fleet["h2"])["shop-db-1"] == "running"
     assert "never got the data of this host. Remove the copy with the wrong data" in problem(fleet["h2"])
+    for name in states(fleet["h2"]):
+        fleet["h2"].engine.stop(name, 1)
     take_down(fleet, fleet["h3"])
     assert fleet.row("shop").owner == "h2"
+
+
+def test_a_host_whose_data_was_deleted_stops_its_duplicate(fleet):
+    take_down(fleet, fleet["h2"])
+    fleet["h2"].engine.remove_volume("shop_db")
+    fleet["h2"].host_files.delete("/var/lib/docker/volumes/shop_db")
+    deploy_on_h3(fleet)
+    up(fleet["h2"], SERVICES)
+    fleet.run(30)
+    assert states(fleet["h2"])["shop-db-1"] == "exited"

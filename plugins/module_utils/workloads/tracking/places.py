@@ -104,6 +104,13 @@ class Places:
             {text: place for text, place in places.items() if text in set(map(str, data))}
         )
 
+    def is_intact(self, name: str) -> bool:
+        """Whether the data that a workload last used here is still in its place. A move puts it
+        aside, and "docker compose down -v" deletes it.
+        """
+        places = self._record.entries().get(name, {'places': {}})['places']
+        return any(identity for _path, identity in places.values()) and not self._missing(places)
+
     def _missing(self, places: dict[str, list[str]]) -> list[str]:
         found = []
         for text, (path, identity) in sorted(places.items()):
