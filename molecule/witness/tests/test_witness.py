@@ -30,7 +30,8 @@ def running(members: dict[str, Host]) -> dict[str, list[str]]:
 def states(host: Host) -> dict[str, str]:
     """{host: its state}."""
     found = rows(host, "SELECT host, state FROM ringfleet.hosts")
-    return {each["host"]: each["state"] for each in found if each["state"] != "left"}
+    # The contract tests leave rows without a state.
+    return {each["host"]: each["state"] for each in found if each["state"] not in ("left", "", None)}
 
 
 def is_ready(host: Host) -> bool:
