@@ -31,7 +31,8 @@ def states(host: Host) -> dict[str, str]:
     """{host: its state}."""
     found = rows(host, "SELECT host, state FROM ringfleet.hosts")
     # The contract tests leave rows without a state.
-    return {each["host"]: each["state"] for each in found if each["state"] not in ("left", "", None)}
+    members = (each for each in found if each["state"] not in ("left", "", None))
+    return {each["host"]: each["state"] for each in members}
 
 
 def is_ready(host: Host) -> bool:
