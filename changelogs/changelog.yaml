@@ -744,9 +744,8 @@ releases:
         - The collection's archive contains the contributors' pages, to which the
           manual links.
       release_summary: Applications move and fail over on hosts with cgroup v2, and
-        the collection installs with one command. The tables keep version 10. A host
-        with cgroup v2 needs this version to receive applications, and so does a host
-        that receives them from one.
+        the collection installs with one command. The tables keep version 10. The
+        applications of a host with cgroup v2 can leave it as soon as it is upgraded.
     fragments:
       - installation.yml
       - release.yml

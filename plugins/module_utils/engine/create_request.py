@@ -90,6 +90,8 @@ def request_of(inspected, image, names=None):
         config['Entrypoint'] = ['']
     config['Labels'] = {key: value for key, value in labels_of(inspected).items() if key != LABEL_MOVE}
     config['HostConfig'] = {key: copy.deepcopy(host[key]) for key in _HOST if host.get(key) is not None}
+    # With cgroup v2, Docker drops this default at the start. Without it, each move between v1 and v2 would store a new specification.
+    config['HostConfig'].setdefault('OomKillDisable', False)
     config['HostConfig'].update((key, copy.deepcopy(host[key])) for key in _DEVICES if host.get(key))
     for key in _NAMESPACES:
         if str(host.get(key)).startswith(_SHARED):

@@ -76,6 +76,16 @@ def test_default_limits_of_the_new_host_are_no_difference():
     assert create_request.differences(made, wanted) == ('HostConfig.Ulimits',)
 
 
+def test_the_request_is_the_same_on_both_versions_of_cgroup():
+    assert create_request.request_of(inspected(host={'OomKillDisable': None}), IMAGE) == create_request.request_of(inspected(), IMAGE)
+
+
+def test_a_request_that_an_older_version_stored_on_cgroup_v2_fits_a_new_container():
+    old, new = (create_request.request_of(inspected(), IMAGE) for _each in range(2))
+    del old['config']['HostConfig']['OomKillDisable']
+    assert create_request.differences(old, new) == ()
+
+
 def compared(option, wanted, found):
     """The differences between a request and a container that have these values for an option."""
     part = 'config' if option in INSPECT['Config'] or option == 'Healthcheck' else 'host'
@@ -87,7 +97,7 @@ BIND = {'Type': 'bind', 'Source': '/srv', 'Target': '/srv'}
 
 
 @pytest.mark.parametrize('option, wanted, found', [
-    ('OomKillDisable', None, False), ('OomKillDisable', False, None), ('OomKillDisable', True, False), ('MemorySwappiness', 10, None),
+    ('OomKillDisable', True, False), ('MemorySwappiness', 10, None),
     ('MemorySwap', 128 << 20, -1), ('MemorySwap', 0, 128 << 20), ('PidsLimit', -1, None), ('BlkioWeight', 300, 0), ('CgroupnsMode', '', 'private'),
     ('SecurityOpt', ['no-new-privileges'], ['no-new-privileges', 'label=disable']), ('WorkingDir', '/app/', '/app'),
     ('LogConfig', {'Type': 'json-file', 'Config': {}}, {'Type': 'json-file', 'Config': {'max-size': '10m'}}),
