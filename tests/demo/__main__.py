@@ -109,6 +109,8 @@ def _tell() -> None:
     on(first, "ringfleet", "move", "shop")
     second = runs_on()
     print(visitors.leave())
+    if second in ("", first):
+        raise LabError(f"the shop has not moved from {first}")
     print(f"The database has gone on from row {before} to row {rows(second)}.")
 
     wait_for("new copies of the data", lambda: _copies(second) == 2, 180, 0.5)

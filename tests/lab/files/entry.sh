@@ -9,11 +9,13 @@ if [ -f /sys/fs/cgroup/cgroup.controllers ]; then
 elif [ "${LAB_CGROUP:-}" = v2 ]; then
     umount -R /sys/fs/cgroup
     mount -t cgroup2 none /sys/fs/cgroup
-    # The controllers stay with the machine's v1. The host cannot see its limits, so it reads its load from /proc, which must not be the machine's.
-    for each in cpu io memory; do
-        mount --bind "/sys/fs/cgroup/$each.pressure" "/proc/pressure/$each"
-    done
-    python3 /usr/local/sbin/lab-cpu-time
+    # The controllers stay with the machine's v1. The watcher sees no limits of its host, so it reads the load from /proc, which must not be the machine's.
+    python3 /usr/local/sbin/lab-cpu-time /dev/lab-stat
+    mkdir -p /etc/systemd/system/ringfleet-watcher.service.d
+    {
+        printf '[Service]\nBindReadOnlyPaths=/dev/lab-stat:/proc/stat\n'
+        for each in cpu io memory; do echo "BindReadOnlyPaths=/sys/fs/cgroup/$each.pressure:/proc/pressure/$each"; done
+    } > /etc/systemd/system/ringfleet-watcher.service.d/lab.conf
 else
     for d in /sys/fs/cgroup/*; do
         if [ -d "$d" ]; then mount -o remount,bind,rw "$d" 2>/dev/null || true; fi
