@@ -104,7 +104,9 @@ def _released(fleet, row, kind):
     for host, box in (each for name in kind.containers(row.name) for each in fleet.copies(name)):
         if not host.alive or host.draining:
             continue
-        if _managed(box) and box['Id'] not in fleet.safety.instances:
+        # A stopped duplicate must leave the name to the host that has the data.
+        is_stray = row.previous not in ('', host.name) and box['State']['Status'] not in UP
+        if _managed(box) and box['Id'] not in fleet.safety.instances and not is_stray:
             yield 'workload %s on %s is not adopted' % (row.name, host.name)
         elif box['State']['Status'] in UP and box['Id'] in fleet.safety.instances:
             yield 'workload %s runs on %s but has no owner' % (row.name, host.name)
