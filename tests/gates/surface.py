@@ -22,7 +22,7 @@ from gates.part import ROOT
 
 # {name: what is known about it}. A name begins with its kind, such as "module migrate option host".
 Surface = dict[str, dict[str, Any]]
-_PLUGINS = {"modules": "module", "inventory": "inventory", "filter": "filter", "lookup": "lookup"}
+_PLUGINS = {"modules": "module", **{kind: kind for kind in ("action", "inventory", "filter", "lookup")}}
 # {function that makes a metric: (prefix of its name, position of the name, position of the labels)}
 _METRICS = {"Gauge": ("", 0, 2), "GaugeMetricFamily": ("", 0, None), "_made": ("ringfleet_", 1, 3)}
 _PART = re.compile(r"(?: option \S+| argument \d+| -\S+)$")
@@ -78,8 +78,7 @@ def ansible_surface(tree: Path = ROOT) -> Surface:
                 documents = _documents(path)
                 options = documents.get("DOCUMENTATION", {}).get("options")
                 found.update(_options(f"{kind} {path.stem}", options))
-                if kind == "module":
-                    found.update(_returned(f"{kind} {path.stem}", documents.get("RETURN")))
+                found.update(_returned(f"{kind} {path.stem}", documents.get("RETURN")))
     found.update(_redirected(tree, found))
     found.update({f"playbook {path.stem}": {} for path in (tree / "playbooks").glob("*.yml")})
     for path in (tree / "roles").glob("*/meta/argument_specs.yml"):
