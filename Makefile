@@ -23,7 +23,7 @@ RELEASE ?=
 FAULTS ?=
 
 .DEFAULT_GOAL := help
-.PHONY: help bootstrap test test-extended fast parts simulate lab demo molecule bench chaos endure five mutants clean distclean fmt shell build constraints
+.PHONY: help bootstrap test test-share test-all fast parts simulate lab demo molecule bench chaos endure mutants clean distclean fmt shell build constraints
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -31,14 +31,18 @@ help: ## list the targets
 bootstrap: ## create .cache/venv, install missing system packages and vendored collections
 	@PYTHONPATH= $(ROOT)/tests/gates/bootstrap.sh
 
-test: bootstrap ## run the tests for every change and print a summary (PARTS="a b": only these; KEEP=1: leave the lab running)
+test: ## run the tests for every change and print a summary (PARTS="a b": only these; KEEP=1: leave the lab running)
+	@PYTHONPATH= $(ROOT)/tests/gates/bootstrap.sh $(if $(PARTS),,lab)
 	@$(PY) -m gates $(PARTS)
 
-test-extended: bootstrap ## run the slower tests, as CI does after make test (MINUTES=20: start no part after that time)
-	@$(PY) -m gates --extended $(if $(MINUTES),--minutes $(MINUTES))
+test-share: bootstrap ## run this commit's share of the other tests, as CI does after make test (SHARE=1 to 5: that one)
+	@$(PY) -m gates --share $(SHARE)
 
-fast: bootstrap ## run the tests that need no lab
-	@$(PY) -m gates --cheap
+test-all: bootstrap ## run make test and all shares (three hours)
+	@$(PY) -m gates --all
+
+fast: bootstrap ## run the quick checks, the unit tests and the simulator
+	@$(PY) -m gates --fast
 
 parts: bootstrap ## list all parts of the tests
 	@$(PY) -m gates --list
@@ -64,9 +68,6 @@ chaos: bootstrap ## inject faults on real hosts and check the fleet after each o
 
 endure: bootstrap ## disturb databases on real hosts for half an hour, and look for every row (MINUTES=30 SEED=1)
 	@$(PY) -m endure --minutes $(or $(MINUTES),30) $(if $(SEED),--seed $(SEED))
-
-five: bootstrap ## run the tests that need five real hosts (half an hour, not part of make test)
-	@$(PY) -m pytest -q --durations=10 tests/five
 
 mutants: bootstrap ## plant errors and show which of them the tests notice (SEED=1 COUNT=20)
 	@$(PY) -m mutants $(if $(SEED),--seed $(SEED)) --count $(or $(COUNT),10)

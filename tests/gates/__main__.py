@@ -1,88 +1,99 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""``python -m gates [--cheap | --extended | --list | PART ...]``: run the parts of the test suite and print a summary."""
+"""``python -m gates [--fast | --share [N] | --all | --list | PART ...]``: run tests and print a summary. Without arguments, those of make test."""
 
 from __future__ import annotations
 
 import argparse
-import math
+import subprocess
 import sys
 import time
 from collections.abc import Sequence
 
 from gates import lab, parts
-from gates.part import LOGS, Outcome, Part
+from gates.part import LOGS, ROOT, Plan
 from gates.running import Run, interrupt_on_sigterm
 
 
-def table(chosen: list[Part], done: dict[str, tuple[Outcome, float]]) -> str:
-    """The summary: one line per part, including parts that did not run."""
-    lines = [f"{'part':<13}{'passed':>7}{'failed':>7}{'time':>8}  "]
-    for part in chosen:
-        if part.name not in done:
-            lines.append(f"{part.name:<13}{'-':>7}{'-':>7}{'-':>8}  not run")
+def summary(plan: Plan, run: Run, seconds: float) -> str:
+    """One line per part, including parts that did not run."""
+    lines = [f"{plan.name}: {seconds // 60:.0f} min {seconds % 60:.0f} s", f"{'part':<14}{'passed':>7}{'failed':>7}{'time':>8}"]
+    for part in plan.parts:
+        if part.name not in run.done:
+            lines.append(f"{part.name:<14}{'-':>7}{'-':>7}{'-':>8}  not run")
             continue
-        outcome, seconds = done[part.name]
-        lines.append(f"{part.name:<13}{outcome.passed:>7}{outcome.failed:>7}{seconds:>7.0f}s  {outcome.detail or part.what}")
+        outcome, took_s = run.done[part.name]
+        lines.append(f"{part.name:<14}{outcome.passed:>7}{outcome.failed:>7}{took_s:>7.0f}s  {outcome.detail or part.what}")
     return "\n".join(lines)
 
 
-def main() -> int:
-    """Run the selected parts. Returns 0 only if all of them passed, apart from those for which ``--minutes`` left no time."""
-    names = [part.name for part in parts.PARTS]
+def turn(commits: int) -> Plan:
+    """The share of a commit that is number ``commits`` of its branch."""
+    return parts.SHARES[commits % len(parts.SHARES)]
+
+
+def of_parts(names: Sequence[str]) -> Plan:
+    """A plan with these parts, each in the stage that it has in its own plan."""
+    stages = {stage: tuple({part.name: part for plan in parts.PLANS for part in getattr(plan, stage) if part.name in names}.values())
+              for stage in ("early", "background", "setup")}
+    # In the order of the names, because a part may remove the fleet.
+    on_lab = {part.name: part for plan in parts.PLANS for part in plan.on_lab}
+    return Plan(" ".join(names), **stages, on_lab=tuple(on_lab[name] for name in dict.fromkeys(names) if name in on_lab))
+
+
+def _chosen() -> Sequence[Plan]:
+    """The plans that the command line asks for."""
+    names = list(dict.fromkeys(part.name for plan in parts.PLANS for part in plan.parts))
     parser = argparse.ArgumentParser(prog="gates", description=__doc__)
     parser.add_argument("parts", nargs="*", metavar="PART", help=f"one of: {' '.join(names)}")
-    parser.add_argument("--extended", action="store_true", help="run the parts of make test-extended instead of those of make test")
-    parser.add_argument("--minutes", type=float, default=math.inf, help="start no further part on the lab after this time")
-    parser.add_argument("--cheap", action="store_true", help="run only the parts that need no lab")
+    parser.add_argument("--fast", action="store_true", help="run the parts of make fast")
+    parser.add_argument("--share", type=int, nargs="?", const=0, choices=range(len(parts.SHARES) + 1), metavar="N",
+                        help=f"run share 1 to {len(parts.SHARES)}; without a number, the one whose turn this commit is")
+    parser.add_argument("--all", action="store_true", help="run make test and every share")
     parser.add_argument("--list", action="store_true", help="list the parts")
     options = parser.parse_args()
     unknown = sorted(set(options.parts) - set(names))
     if unknown:
         parser.error(f"unknown part: {' '.join(unknown)}. The parts are: {' '.join(names)}")
-
-    usual = parts.EARLY + parts.BACKGROUND + parts.LAB_SETUP + parts.ON_LAB
-    extended = parts.EXTENDED_BACKGROUND + parts.LAB_SETUP[:1] + parts.EXTENDED_ON_LAB
-    wanted = options.parts or [part.name for part in (parts.PARTS if options.list else extended if options.extended else usual)]
-
-    def selected(group: tuple[Part, ...]) -> list[Part]:
-        return [part for part in group if part.name in wanted]
-
-    early, background = selected(parts.EARLY), selected(parts.BACKGROUND + parts.EXTENDED_BACKGROUND)
-    # The parts that remove the hosts or their fleet come last.
-    on_lab = sorted(selected(parts.ON_LAB + parts.EXTENDED_ON_LAB + parts.ON_DEMAND), key=lambda part: part.name in parts.LAST)
-    lab_setup, on_lab = ([], []) if options.cheap else (selected(parts.LAB_SETUP), on_lab)
-    chosen = early + background + lab_setup + on_lab
     if options.list:
-        print("\n".join(f"{part.name:<13}{part.what}" for part in chosen))
-        return 0
+        print("\n\n".join("\n".join([plan.name, *(f"  {part.name:<14}{part.what}" for part in plan.parts)]) for plan in parts.PLANS))
+        parser.exit()
+    if options.all:
+        return [parts.TEST, *parts.SHARES, *[parts.WITH_REGISTRY] * lab.has_registry()]
+    if options.share == 0:
+        return [turn(int(subprocess.check_output(["git", "rev-list", "--count", "--first-parent", "HEAD"], cwd=ROOT)))]
+    if options.share:
+        return [parts.SHARES[options.share - 1]]
+    return [of_parts(options.parts) if options.parts else parts.FAST if options.fast else parts.TEST]
 
+
+def main() -> int:
+    """Run the chosen plans. Returns 0 only if all their parts have run and passed."""
+    plans = _chosen()
     LOGS.mkdir(parents=True, exist_ok=True)
     interrupt_on_sigterm()
-    run, deadline = Run(), time.monotonic() + options.minutes * 60
-    late: Sequence[Part] = ()
-    try:
-        if run.until_failure(early):
-            if lab_setup or on_lab:
-                with run.in_background(background):
-                    if run.until_failure(lab_setup):
-                        late = run.run_all(on_lab, deadline)
-            else:
-                run.run_all(background)
-    finally:
-        if "lab" in run.done:
-            lab.down()
-    print(f"\n{table(chosen, run.done)}\n")
-    if late:
-        print(f"no time was left for: {' '.join(part.name for part in late)}")
+    runs, summaries = [Run() for _plan in plans], []
+    for plan, run in zip(plans, runs, strict=True):
+        begun = time.monotonic()
+        try:
+            run.follow(plan)
+        finally:
+            if "lab" in run.done:
+                lab.down()
+        summaries.append(summary(plan, run, time.monotonic() - begun))
+    print("", *summaries, sep="\n\n", end="\n\n")
+    ran = {part.name for plan in plans for part in plan.parts}
+    others = [plan.name for plan in parts.PLANS if not ran >= {part.name for part in plan.parts}]
+    if others:
+        print(f"not in this run: {', '.join(others)} (see make parts)")
+    outcomes = [outcome for run in runs for outcome, _seconds in run.done.values()]
     # Print the failures last: a long log is read from its end.
-    for name in [name for outcome, _seconds in run.done.values() for name in outcome.names]:
+    for name in [name for outcome in outcomes for name in outcome.names]:
         print(f"did not pass: {name}")
-    passed = sum(outcome.passed for outcome, _seconds in run.done.values())
-    failed = sum(outcome.failed for outcome, _seconds in run.done.values())
-    print(f"{passed} passed, {failed} failed")
-    return 0 if run.done and failed == 0 and len(run.done) + len(late) == len(chosen) else 1
+    failed = sum(outcome.failed for outcome in outcomes)
+    print(f"{sum(outcome.passed for outcome in outcomes)} passed, {failed} failed")
+    return 0 if failed == 0 and len(outcomes) == sum(len(plan.parts) for plan in plans) else 1
 
 
 if __name__ == "__main__":

@@ -5,7 +5,8 @@
 #
 # Prepares a bare Debian: installs missing system packages, creates the virtual environment, links the collection into
 # Ansible's path and unpacks the vendored collections. If nothing is missing, it ends after a tenth of a second.
-# With the argument "demo", it leaves out the packages that only tests need, and builds the image of the hosts meanwhile.
+# With the argument "lab", it builds the images of the lab meanwhile.
+# With "demo", it leaves out the packages that only tests need, and builds the one image that the demo needs.
 set -eu
 cd "$(dirname "$0")/../.."
 mkdir -p .cache
@@ -52,10 +53,11 @@ python=$(find_python)
 [ -n "$python" ] || { say "Python 3.11 or newer was not found. Set PYTHON to its path."; exit 1; }
 "$python" -c 'import ensurepip, venv' 2> /dev/null || apt_install python3-venv
 
-if [ "$purpose" = demo ]; then
-    # The demo waits for the lock of the image, and builds it again if this has failed.
-    PYTHONPATH=tests env --default-signal=INT "$python" -m lab image 9>&- &
-fi
+# Whoever needs an image waits for its lock, and builds it again if this has failed.
+case $purpose in
+    demo) PYTHONPATH=tests env --default-signal=INT "$python" -m lab image 9>&- & ;;
+    lab) PYTHONPATH=tests env --default-signal=INT "$python" -m lab images > .cache/images.log 2>&1 9>&- & ;;
+esac
 
 want=$({ "$python" --version; cat tests/requirements.txt tests/constraints.txt; } | sha256sum | cut -c1-16)
 if [ "$(cat .cache/venv/made-from 2> /dev/null)" != "$want" ]; then

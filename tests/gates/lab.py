@@ -6,8 +6,11 @@
 from __future__ import annotations
 
 import os
+import subprocess
 import sys
 from collections.abc import Callable
+
+from lab import inventory
 
 from gates import counting
 from gates.part import CACHE, ROOT, Log, Outcome
@@ -29,6 +32,17 @@ def up(log: Log) -> Outcome:
         if code:
             return Outcome(0, 1, f"{' '.join(command[1:])}: exit code {code}", tuple(log.read().strip().splitlines()[-1:]))
     return Outcome(HOSTS, 0, f"{HOSTS} hosts")
+
+
+def join(log: Log) -> Outcome:
+    """Let the hosts join. Counts as one test."""
+    code = log.run(["ansible-playbook", "-i", str(inventory.FILE), "ringfleet.core.join"])
+    return Outcome(0, 1, f"exit code {code}") if code else Outcome(1, 0)
+
+
+def has_registry() -> bool:
+    """Whether Docker Hub answers."""
+    return not subprocess.run(["timeout", "20", "docker", "manifest", "inspect", "debian:12"], capture_output=True, check=False).returncode
 
 
 def molecule(scenario: str, *steps: str) -> Callable[[Log], Outcome]:

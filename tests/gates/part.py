@@ -100,3 +100,22 @@ class Part:
     name: str
     what: str
     run: Callable[[Log], Outcome]
+
+
+@dataclass(frozen=True)
+class Plan:
+    """Parts that run together, on one lab.
+
+    The first failure in ``early`` or in ``setup`` leaves out the later parts, apart from those that have begun in the ``background``.
+    All parts ``on_lab`` run, even if one fails."""
+
+    name: str
+    early: tuple[Part, ...] = ()
+    background: tuple[Part, ...] = ()
+    setup: tuple[Part, ...] = ()
+    on_lab: tuple[Part, ...] = ()
+
+    @property
+    def parts(self) -> tuple[Part, ...]:
+        """All its parts."""
+        return self.early + self.background + self.setup + self.on_lab

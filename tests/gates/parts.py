@@ -1,70 +1,104 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""All parts of ``make test``, in groups. running.py runs them."""
+"""All parts of the tests, and the plans that run them: ``make fast``, ``make test`` and the five shares of the rest."""
 
 from __future__ import annotations
 
 import os
 
 from gates import importer, lab, lint, newer_files, sanity
-from gates.part import IDLE_MINUTES, Part
-from gates.tests import pytest
+from gates.part import IDLE_MINUTES, Part, Plan
+from gates.tests import Pytest
 
 # Worker processes for tests that share no state, lab or fixed port.
 CORES = os.cpu_count() or 1
-_USUAL, _EXTENDED = "not extended and not on_demand", "extended and not on_demand"
+_UPGRADE = "tests/life/test_4_released_version.py::test_an_upgrade_loses_nothing"
+# The shares that run simulated variants beside the lab. The tests of the last share need idle hosts.
+SLICES = 4
 
-# Take seconds each. The first failure ends the run.
-EARLY = (
-    Part("gates", "rules of this repository", pytest("tests/gates")),
-    Part("lint", "yamllint, ansible-lint (production)", lint.ansible),
+
+def _without_lab(name: str, what: str, *paths: str, marker: str = "not extended", options: tuple[str, ...] = ()) -> Part:
+    return Part(name, what, Pytest(paths, f"not lab and {marker}", IDLE_MINUTES, CORES, options))
+
+
+def _on_lab(name: str, what: str, *paths: str, marker: str = "not registry") -> Part:
+    return Part(name, what, Pytest(paths, marker, minutes=40))
+
+
+def _variants(number: int) -> Part:
+    return _without_lab(f"variants-{number}", "more seeds, crashes and simulated rings; broken rules are found",
+                        "tests/unit", "tests/lab", "tests/simulation", "tests/contract",
+                        marker="extended", options=("-p", "gates.slices", f"--slice={number}/{SLICES}"))
+
+
+_QUICK = (
+    Part("gates", "rules of this repository", Pytest(("tests/gates",))),
     Part("python", "ruff, mypy and flake8 on new files", newer_files.run),
     Part("shell", "shellcheck", lint.shell),
     Part("changelog", "changelog fragments", lint.changelog),
 )
-# Take minutes of CPU time but need no lab. They run while the lab parts wait. Those with several workers come last, when more cores are free.
-BACKGROUND = (
-    Part("sanity", "ansible-test sanity", sanity.run),
-    Part("units", "single files and roles", pytest("tests/unit", "tests/lab", marker=_USUAL, minutes=IDLE_MINUTES, workers=CORES)),
-    Part("simulator", "simulated fleets; contract tests on the fakes",
-         pytest("tests/simulation", "tests/contract", marker=f"not lab and {_USUAL}", minutes=IDLE_MINUTES, workers=CORES)),
+_ANSIBLE = ("tests/unit/playbooks", "tests/unit/roles")
+_UNITS = _without_lab("units", "single files", "tests/unit", "tests/lab", options=tuple(f"--ignore={each}" for each in _ANSIBLE))
+_SIMULATOR = _without_lab("simulator", "simulated fleets; contract tests on the fakes", "tests/simulation", "tests/contract")
+_LAB = Part("lab", "create three hosts", lab.up)
+_FLEET = Part("fleet", "bare hosts join", lab.join)
+
+FAST = Plan("make fast", early=(*_QUICK, _UNITS, _SIMULATOR))
+TEST = Plan(
+    "make test",
+    early=_QUICK,
+    # Those with several workers come last, when more cores are free.
+    background=(
+        Part("lint", "yamllint, ansible-lint (production)", lint.ansible),
+        Part("sanity", "ansible-test sanity", sanity.run),
+        _UNITS,
+        _without_lab("playbooks", "roles and playbooks on simulated fleets", *_ANSIBLE),
+        _SIMULATOR,
+    ),
+    setup=(_LAB, _on_lab("upgrade", "a fleet of 91df784 with data, copies and a lock is upgraded", f"{_UPGRADE}[91df784]")),
+    on_lab=(
+        Part("members", "the hosts and their ring, checked from outside", lab.molecule("join", "converge")),
+        _on_lab("story", "PostgreSQL behind Traefik is drained, moves and survives its host", "tests/integration/story"),
+        _on_lab("contract", "contract tests on real Cassandra and Docker", "tests/contract", marker="lab"),
+    ),
 )
-# All later parts on the lab need these two. Without the second, the first of them joins the hosts.
-LAB_SETUP = (
-    Part("lab", "create three hosts", lab.up),
-    Part("join", "bare hosts join; joining again changes nothing", lab.molecule("join", "converge", "idempotence")),
+# Each takes at most half an hour. A part that removes the fleet is the last of its share.
+SHARES = (
+    Plan("share 1", background=(_variants(1),), setup=(_LAB, _FLEET), on_lab=(
+        _on_lab("projects", "Compose projects move and fail over as a whole, or are refused", "tests/projects"),
+        _on_lab("quick-start", "the quick start of the README", "tests/life/test_3_quick_start.py"),
+    )),
+    Plan("share 2", background=(_variants(2),), setup=(_LAB, _FLEET), on_lab=(
+        _on_lab("modules", "modules, commands, secrets and signals", "tests/integration/modules"),
+        _on_lab("moves", "moves with crashes, full disks and slow links", "tests/integration/moves"),
+        _on_lab("deploying", "new versions, replicas, restarts of Docker", "tests/integration/deploying"),
+        _on_lab("uninstall", "an upgrade to a newer version, and uninstalling", "tests/life/test_1_newer_version.py", "tests/life/test_2_uninstall.py"),
+    )),
+    Plan("share 3", background=(_variants(3),),
+         setup=(_LAB, _on_lab("upgrade-first", "a fleet of f63470f is upgraded", f"{_UPGRADE}[f63470f]")), on_lab=(
+        _on_lab("network", "ports, the tunnel, shared networks and firewalls", "tests/integration/network"),
+        _on_lab("proxies", "the examples for HTTPS", "tests/integration/proxies"),
+        _on_lab("formats", "fleets with tables of version 6 are upgraded", "tests/life/test_5_first_format.py"),
+    )),
+    Plan("share 4", background=(Part("importer", "galaxy-importer", importer.run), _variants(4)), setup=(_LAB, _FLEET), on_lab=(
+        Part("failover", "a host is killed and returns", lab.molecule("failover", "converge")),
+        _on_lab("failures", "hosts freeze, shut down and lose their power or their Docker", "tests/integration/failures"),
+        _on_lab("ring", "hosts join, reboot and are lost for good; the ring is lost", "tests/integration/ring"),
+    )),
+    Plan("share 5", setup=(_LAB, Part("join", "bare hosts join after a failure; joining again changes nothing",
+                                      lab.molecule("join", "converge", "idempotence"))), on_lab=(
+        _on_lab("load", "anomalies of containers and hosts", "tests/integration/load"),
+        Part("balance", "a container leaves an overloaded host", lab.molecule("balance", "converge")),
+        Part("rebalance", "a crowded host shares its load", lab.molecule("rebalance", "converge")),
+        Part("drain", "a host is drained and used again", lab.molecule("drain", "converge")),
+        Part("exit", "a host leaves the fleet and joins again", lab.molecule("exit", "converge")),
+        Part("witness", "two hosts and a witness: each of them is lost", lab.molecule("witness", "converge")),
+        _on_lab("five", "five hosts", "tests/five"),
+    )),
 )
-ON_LAB = (
-    Part("failover", "a host is killed and returns", lab.molecule("failover", "converge")),
-    Part("contract", "contract tests on real Cassandra and Docker", pytest("tests/contract", marker="lab")),
-    Part("projects", "some Compose projects move as a whole, others are refused with a reason",
-         pytest("tests/projects", marker="not on_demand", minutes=30)),
-    Part("integration", "modules, data, ports, proxies and replicas", pytest("tests/integration", marker=_USUAL, minutes=40)),
-    Part("life", "fleets of both released versions are upgraded", pytest("tests/life", marker=_USUAL, minutes=30)),
-)
-# "make test-extended", which CI runs after "make test".
-EXTENDED_BACKGROUND = (
-    Part("importer", "galaxy-importer", importer.run),
-    Part("histories", "more seeds, crashes and roles; broken rules are found",
-         pytest("tests/unit", "tests/simulation", marker=_EXTENDED, minutes=IDLE_MINUTES, workers=CORES)),
-)
-EXTENDED_ON_LAB = (
-    Part("drain", "a host is drained and used again", lab.molecule("drain", "converge")),
-    Part("balance", "a container leaves an overloaded host", lab.molecule("balance", "converge")),
-    Part("rebalance", "a crowded host shares its load", lab.molecule("rebalance", "converge")),
-    Part("exit", "a host leaves the fleet and joins again", lab.molecule("exit", "converge")),
-    Part("witness", "two hosts and a witness: each of them is lost", lab.molecule("witness", "converge")),
-    Part("faults", "hosts freeze, shut down and are lost for good; firewalls, slow links", pytest("tests/integration", marker=_EXTENDED, minutes=40)),
-    Part("uninstall", "upgrade to a newer version, uninstall, the quick start", pytest("tests/life", marker=_EXTENDED, minutes=30)),
-)
-# Takes too long for every change. Runs only if it is named.
-ON_DEMAND = (
-    Part("rings", "simulated rings of up to five nodes grow and shrink; more simulated moves",
-         pytest("tests/unit", "tests/simulation", marker="on_demand", minutes=30, workers=CORES)),
-    Part("formats", "three hosts with tables of version 6 are upgraded", pytest("tests/life", marker="on_demand", minutes=30)),
-    Part("data", "all Compose projects, with databases; a host with data is lost; more crashes; reboot, AWX, a fourth host",
-         pytest("tests/projects", "tests/integration", marker="on_demand", minutes=70)),
-)
-LAST = ("life", "uninstall", "formats")
-PARTS = EARLY + BACKGROUND + EXTENDED_BACKGROUND + LAB_SETUP + ON_LAB + EXTENDED_ON_LAB + ON_DEMAND
+# In no share, because CI has no registry.
+WITH_REGISTRY = Plan("with a registry", setup=(_LAB, _FLEET), on_lab=(
+    _on_lab("originals", "nginx-proxy and Nginx Proxy Manager from Docker Hub", "tests/integration", marker="registry"),
+))
+PLANS = (TEST, *SHARES, WITH_REGISTRY)

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import contextlib
 import fcntl
-import math
 import os
 import signal
 import threading
@@ -17,7 +16,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from gates.part import LOGS, Log, Outcome, Part, kill_all
+from gates.part import LOGS, Log, Outcome, Part, Plan, kill_all
 
 # With 1 the kernel compares priorities only within a session, and each worker process of Ansible creates a session of its own.
 SESSION_PRIORITIES = Path("/proc/sys/kernel/sched_autogroup_enabled")
@@ -29,19 +28,25 @@ class Run:
 
     done: dict[str, tuple[Outcome, float]] = field(default_factory=dict)
 
+    def follow(self, plan: Plan) -> None:
+        """Run the parts of a plan."""
+        if not self.until_failure(plan.early):
+            return
+        if not plan.setup + plan.on_lab:
+            self.run_all(plan.background)
+            return
+        with self.in_background(plan.background):
+            if self.until_failure(plan.setup):
+                self.run_all(plan.on_lab)
+
     def until_failure(self, parts: Sequence[Part]) -> bool:
         """Run parts until one fails. Returns whether all passed."""
         return all(self._run(part) for part in parts)
 
-    def run_all(self, parts: Sequence[Part], deadline: float = math.inf) -> Sequence[Part]:
-        """Run all parts, even after a failure: these runs are slow, so one run should show every problem.
-
-        Returns the parts that were not started, because the monotonic second ``deadline`` had passed."""
-        for number, part in enumerate(parts):
-            if time.monotonic() >= deadline:
-                return parts[number:]
+    def run_all(self, parts: Sequence[Part]) -> None:
+        """Run all parts, even after a failure: these runs are slow, so one run should show every problem."""
+        for part in parts:
             self._run(part)
-        return ()
 
     @contextlib.contextmanager
     def in_background(self, parts: Sequence[Part]) -> Iterator[None]:

@@ -15,7 +15,7 @@ import pytest
 
 from gates import __main__ as runner
 from gates import parts, running
-from gates.part import Log, Outcome, Part
+from gates.part import Log, Outcome, Part, Plan
 from lab.shell import wait_for
 
 
@@ -26,25 +26,21 @@ def gates(monkeypatch: pytest.MonkeyPatch, tmp_path: Path):
     monkeypatch.setattr(running, "LOGS", tmp_path)
     monkeypatch.setattr("sys.argv", ["gates"])
 
-    def run(**groups: list[Outcome]) -> int:
-        made = {
-            name: tuple(Part(f"{name}{number}", "", lambda _log, outcome=outcome: outcome) for number, outcome in enumerate(groups.get(name, [])))
-            for name in ("early", "background", "lab_setup", "on_lab")
-        }
-        for name, group in made.items():
-            monkeypatch.setattr(parts, name.upper(), group)
-        monkeypatch.setattr(parts, "PARTS", tuple(part for group in made.values() for part in group))
+    def run(**stages: list[Outcome]) -> int:
+        made = {name: tuple(Part(f"{name}{number}", "", lambda _log, outcome=outcome: outcome) for number, outcome in enumerate(outcomes))
+                for name, outcomes in stages.items()}
+        monkeypatch.setattr(parts, "TEST", Plan("make test", **made))
         return runner.main()
 
     return run
 
 
 def test_the_summary_adds_up_all_groups(gates, capsys: pytest.CaptureFixture[str]) -> None:
-    assert gates(early=[Outcome(3, 0)], background=[Outcome(1, 0)], lab_setup=[Outcome(2, 0)], on_lab=[Outcome(4, 0)]) == 0
+    assert gates(early=[Outcome(3, 0)], background=[Outcome(1, 0)], setup=[Outcome(2, 0)], on_lab=[Outcome(4, 0)]) == 0
     assert capsys.readouterr().out.splitlines()[-1] == "10 passed, 0 failed"
 
 
-@pytest.mark.parametrize("group", ["early", "lab_setup"])
+@pytest.mark.parametrize("group", ["early", "setup"])
 def test_a_failure_in_a_required_group_ends_the_run_and_the_rest_is_listed_as_not_run(gates, capsys: pytest.CaptureFixture[str], group: str) -> None:
     assert gates(on_lab=[Outcome(4, 0)], **{group: [Outcome(3, 0), Outcome(0, 0), Outcome(5, 0)]}) == 1
     out = capsys.readouterr().out
@@ -53,14 +49,27 @@ def test_a_failure_in_a_required_group_ends_the_run_and_the_rest_is_listed_as_no
 
 
 def test_a_failed_lab_part_does_not_stop_the_others(gates, capsys: pytest.CaptureFixture[str]) -> None:
-    assert gates(background=[Outcome(1, 1), Outcome(2, 0)], lab_setup=[Outcome(1, 0)], on_lab=[Outcome(3, 1), Outcome(4, 0)]) == 1
+    assert gates(background=[Outcome(1, 1), Outcome(2, 0)], setup=[Outcome(1, 0)], on_lab=[Outcome(3, 1), Outcome(4, 0)]) == 1
     assert capsys.readouterr().out.splitlines()[-1] == "11 passed, 2 failed"
 
 
-def test_parts_without_time_are_named(gates, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
-    monkeypatch.setattr("sys.argv", ["gates", "--minutes", "0"])
-    assert gates(lab_setup=[Outcome(1, 0)], on_lab=[Outcome(3, 0), Outcome(4, 0)]) == 0
-    assert capsys.readouterr().out.splitlines()[-2:] == ["no time was left for: on_lab0 on_lab1", "1 passed, 0 failed"]
+def test_the_summary_names_its_share_and_what_it_leaves_out(gates, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+    shares = tuple(Plan(f"share {number}", on_lab=(Part(f"part{number}", "", lambda _log: Outcome(1, 0)),)) for number in (1, 2, 3))
+    monkeypatch.setattr(parts, "SHARES", shares)
+    monkeypatch.setattr(parts, "PLANS", shares)
+    monkeypatch.setattr("sys.argv", ["gates", "--share", "2"])
+    assert gates() == 0
+    out = capsys.readouterr().out
+    assert "\nshare 2: 0 min" in out
+    assert out.splitlines()[-2:] == ["not in this run: share 1, share 3 (see make parts)", "1 passed, 0 failed"]
+
+
+def test_a_failure_in_one_plan_fails_a_run_of_all(gates, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+    monkeypatch.setattr(parts, "SHARES", (Plan("share 1", on_lab=(Part("last", "", lambda _log: Outcome(2, 0)),)),))
+    monkeypatch.setattr(runner.lab, "has_registry", lambda: False)
+    monkeypatch.setattr("sys.argv", ["gates", "--all"])
+    assert gates(early=[Outcome(1, 1)]) == 1
+    assert capsys.readouterr().out.splitlines()[-1] == "3 passed, 1 failed"
 
 
 def test_background_parts_run_at_idle_priority(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:

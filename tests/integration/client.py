@@ -40,15 +40,15 @@ def connect(address: str, port: int, tls: ssl.SSLContext | None) -> socket.socke
 class Requests:
     """Repeats a request while the context is open. ``failed``: the errors. ``answers``: the different pages."""
 
-    def __init__(self, request: Callable[[], str]) -> None:
+    def __init__(self, request: Callable[[], str], pause_s: float = 0.05) -> None:
         self.failed: list[str] = []
         self.answers: set[str] = set()
-        self._request = request
+        self._request, self._pause_s = request, pause_s
         self._ending = threading.Event()
         self._client = threading.Thread(target=self._run)
 
     def _run(self) -> None:
-        while not self._ending.wait(0.05):
+        while not self._ending.wait(self._pause_s):
             began = time.strftime("%X")
             try:
                 self.answers.add(self._request())

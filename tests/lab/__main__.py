@@ -1,14 +1,14 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Command line of the lab: `PYTHONPATH=tests python -m lab up|down|inventory|load|engine|dockerd|image|databases|archive`."""
+"""Command line of the lab: `PYTHONPATH=tests python -m lab up|down|inventory|load|engine|dockerd|image|images|databases|archive`."""
 
 from __future__ import annotations
 
 import argparse
 import sys
 
-from . import databases, engine, hosts, image, inventory, jars
+from . import databases, engine, hosts, image, inventory, jars, proxies
 from .newest import dockerd
 from .shell import LabError, say
 
@@ -30,6 +30,7 @@ def main(argv: list[str] | None = None) -> int:
     commands.add_parser("dockerd", help="build the engine of Docker 29 for the host with the newest Docker, and print its path")
     command = commands.add_parser("image", help="build the base image and print its name")
     command.add_argument("--suite", default=image.SUITE, choices=image.SUITES, help="release of Debian")
+    commands.add_parser("images", help="build and download everything that make test needs for the lab")
     commands.add_parser("databases", help="build the image with databases and print its name")
     commands.add_parser("archive", help="build the Cassandra archive and print its path")
     options = parser.parse_args(argv)
@@ -64,6 +65,10 @@ def _do(options: argparse.Namespace) -> None:
         print(dockerd.build())
     elif options.command == "databases":
         print(databases.ensure())
+    elif options.command == "images":
+        hosts.prepare(3)
+        databases.ensure()
+        proxies.ensure("traefik")
     elif options.command == "image":
         print(image.ensure(options.suite))
     else:

@@ -78,13 +78,18 @@ def up(count: int, web_on: str = "all", mixed: bool = True) -> list[str]:
 
     :param web_on: which hosts get the test image: "all", "none", or one name, so that a move has to copy the image.
     :param mixed: False gives a new lab Debian 12 and cgroup v2 on all hosts, which saves building two images."""
+    return _up(prepare(count, mixed), web_on, mixed)
+
+
+def prepare(count: int, mixed: bool = True) -> list[str]:
+    """Build and download what these hosts need, and return the image of each."""
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        # Download while the image is built. The inventory needs the archive.
+        # Download while the images are built. The inventory needs the archive.
         downloads = [pool.submit(jars.archive), pool.submit(compose.plugin)]
-        names = _up(count, web_on, mixed)
+        bases = list(pool.map(_base, range(1, count + 1))) if mixed else [image.ensure()] * count
         for each in downloads:
             each.result()
-    return names
+    return bases
 
 
 def _kinds() -> dict[str, tuple[str, ...]]:
@@ -92,10 +97,8 @@ def _kinds() -> dict[str, tuple[str, ...]]:
     return {host: tuple(run("docker", "inspect", "-f", '{{.Config.Image}} {{index .Config.Labels "rflab.cgroup"}}', host).split()) for host in existing()}
 
 
-def _up(count: int, web_on: str, mixed: bool) -> list[str]:
-    numbers = range(1, count + 1)
-    with concurrent.futures.ThreadPoolExecutor() as pool:
-        bases = list(pool.map(_base, numbers)) if mixed else [image.ensure()] * count
+def _up(bases: list[str], web_on: str, mixed: bool) -> list[str]:
+    numbers = range(1, len(bases) + 1)
     wanted = {number: (base, _cgroup(number, mixed)) for number, base in zip(numbers, bases, strict=True)}
     kinds = _kinds()
     if any(kinds.get(name(number), kind) != kind for number, kind in wanted.items()):

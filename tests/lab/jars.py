@@ -15,7 +15,7 @@ import tarfile
 import tempfile
 
 from .engine import install
-from .shell import LAB_CACHE, digest, run, say
+from .shell import LAB_CACHE, digest, lock, run, say
 
 VERSION = "5.0.8"
 PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies"
@@ -31,13 +31,14 @@ def archive() -> pathlib.Path:
     """Return the path of the archive, and build it if it is not cached."""
     folder = LAB_CACHE / f"cassandra-{digest(POM, PLUGIN, *OTHER_PLATFORMS)}"
     target = folder / f"apache-cassandra-{VERSION}-ringfleet.tar.gz"
-    if not target.exists():
-        folder.mkdir(parents=True, exist_ok=True)
-        with tempfile.TemporaryDirectory(dir=folder) as work:
-            _fetch(pathlib.Path(work))
-            partial = folder / "partial"
-            pack(pathlib.Path(work) / "lib", partial)
-            partial.rename(target)
+    with lock("cassandra"):
+        if not target.exists():
+            folder.mkdir(parents=True, exist_ok=True)
+            with tempfile.TemporaryDirectory(dir=folder) as work:
+                _fetch(pathlib.Path(work))
+                partial = folder / "partial"
+                pack(pathlib.Path(work) / "lib", partial)
+                partial.rename(target)
     return target
 
 

@@ -13,7 +13,7 @@ import subprocess
 import tarfile
 
 from . import image
-from .shell import LabError, digest, run, say, succeeds
+from .shell import LabError, digest, lock, run, say, succeeds
 
 NAME = "rflab-web:1"
 KEY_LABEL = "rflab.recipe"
@@ -53,6 +53,11 @@ FILES = {
 def ensure() -> str:
     """Return the name of the image, and build it unless Docker has it from this recipe."""
     base = image.ensure()
+    with lock("web"):
+        return _build(base)
+
+
+def _build(base: str) -> str:
     key = digest(*APPLETS, repr(FILES), image.SUITE)
     if succeeds("docker", "image", "inspect", NAME) and key == run(
             "docker", "image", "inspect", "-f", f'{{{{index .Config.Labels "{KEY_LABEL}"}}}}', NAME).strip():

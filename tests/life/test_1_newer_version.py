@@ -6,12 +6,9 @@
 Newer tables cannot be downgraded, so the fleet must be uninstalled after this test. test_2_uninstall.py does that."""
 from __future__ import annotations
 
-import pytest
 from chaos.ring import Ring
 
 from life import newer
-
-pytestmark = pytest.mark.extended
 
 
 def versions(fleet):

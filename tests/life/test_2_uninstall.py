@@ -6,11 +6,8 @@ from __future__ import annotations
 
 from concurrent.futures import ThreadPoolExecutor
 
-import pytest
 from integration.fleet import IMAGE
 from lab import inventory
-
-pytestmark = pytest.mark.extended
 
 FOLDERS = ('/var/lib/ringfleet', '/etc/ringfleet', '/opt/ringfleet')
 

@@ -18,8 +18,6 @@ from gates.part import ROOT
 from integration.fleet import IMAGE, Fleet, sh
 from lab import hosts, inventory, jars
 
-pytestmark = pytest.mark.extended
-
 BLOCK = re.compile(r'^   ```(sh|yaml)\n(.*?)^   ```$', re.MULTILINE | re.DOTALL)
 
 

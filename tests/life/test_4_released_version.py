@@ -1,10 +1,10 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A fleet of the released version is upgraded host by host while people use its applications.
+"""A fleet of a released version is upgraded host by host while people use its applications.
 
 Nothing is lost, no container is restarted, and no request fails. Before its upgrade, the first host
-works together with newer ones for $MIXED_MINUTES."""
+works together with newer ones for $MIXED_MINUTES. The fleet stays for later tests."""
 
 from __future__ import annotations
 
@@ -18,13 +18,16 @@ from typing import Any
 import pytest
 from integration.fleet import IMAGE, Fleet
 from lab import engine, hosts, inventory
+from lab.shell import succeeds
 
 from ansible_collections.ringfleet.core.plugins.module_utils.version import VERSION
 
 from life.released import unpack
 from life.visitors import Visitors
 
-RELEASED = "f63470f"
+RELEASES = ("91df784", "f63470f")
+# A firewall that does not know the tunnel, which f63470f does not have.
+NO_TUNNEL = ("INPUT", "-p", "udp", "--dport", "9045:9046", "-j", "DROP")
 MIXED_S = 60 * float(os.environ.get("MIXED_MINUTES", "0"))
 APPLICATIONS = ("up-web", "up-files", "up-moved")
 # A network on which each host has a container that the fleet does not manage.
@@ -35,16 +38,18 @@ KEPT = ("owner", "epoch", "instance", "desired_state", "move", "moved_at", "prev
 
 
 @pytest.fixture
-def old_fleet(tmp_path: Path) -> Iterator[Fleet]:
-    """New hosts that have joined with the released version."""
+def old_fleet(release: str, tmp_path: Path) -> Iterator[Fleet]:
+    """Bare hosts that have joined with the released version."""
     engine.ensure()
-    hosts.down()
+    if not all(succeeds("docker", "exec", host, "test", "!", "-e", "/etc/ringfleet") for host in hosts.existing()):
+        hosts.down()
     names = hosts.up(3)
     inventory.write(names)
     fleet = Fleet(names)
-    code, output = fleet.playbook("join", collections=unpack(RELEASED, tmp_path / "released"))
+    code, output = fleet.playbook("join", collections=unpack(release, tmp_path / "released"))
     assert code == 0, output
     yield fleet
+    fleet[3].sh("iptables", "-D", *NO_TUNNEL, check=False)
     fleet.remove(*APPLICATIONS, GUEST)
     for host in fleet.hosts:
         host.relay.close()
@@ -61,7 +66,7 @@ def _start_applications(fleet: Fleet) -> None:
         host.docker("run", "-d", "--name", GUEST, "--network", NETWORK, IMAGE)
     fleet[1].run("up-web", "-p", "8080:80", "--network", NETWORK)
     fleet[2].run("up-files", "-v", "up-files:/data", "--label", "ringfleet.standby=1m")
-    # On cgroup v2, that version moves only containers that have never run.
+    # On cgroup v2, these versions move only containers that have never run.
     fleet[3].docker("run", "--rm", "-v", "up-moved:/data", IMAGE, "sh", "-c", "echo the data of up-moved > /data/file")
     fleet[3].docker("create", "--name", "up-moved", "--label", "ringfleet.managed=true", "-v", "up-moved:/data", IMAGE)
     fleet.wait_for_adoption(*APPLICATIONS)
@@ -139,10 +144,11 @@ def _work_together(fleet: Fleet, seconds: float) -> None:
 
 
 @pytest.mark.timeout(1500 + MIXED_S)
-def test_an_upgrade_of_the_released_version_loses_nothing(old_fleet: Fleet) -> None:
+@pytest.mark.parametrize("release", RELEASES)
+def test_an_upgrade_loses_nothing(old_fleet: Fleet, release: str) -> None:
     _start_applications(old_fleet)
-    # A firewall that does not know the tunnel of the new version.
-    old_fleet[3].sh("iptables", "-I", "INPUT", "-p", "udp", "--dport", "9045:9046", "-j", "DROP")
+    if release == "f63470f":
+        old_fleet[3].sh("iptables", "-I", *NO_TUNNEL)
     before = old_fleet.until(lambda: _state(old_fleet), "answers of all hosts")
     assert before["put aside"]["up-moved"] == before["data"]["up-moved"] == "the data of up-moved\n"
     urls = [f"http://{hosts.address(number)}:8080/" for number in (1, 2, 3)]

@@ -55,7 +55,7 @@ def _install(host: Any) -> None:
         host.sh("sh", "-c", "ln -s /usr/lib/jvm/java-17-*/bin/java /usr/bin/java")
 
 
-@pytest.fixture(params=[1, pytest.param(3, marks=pytest.mark.on_demand)])
+@pytest.fixture(params=[1, 3])
 def old_fleet(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Fleet]:
     """Hosts that have joined with that version, with a container and a project that are locked."""
     engine.ensure()

@@ -15,9 +15,6 @@ from projects.project import Project, names
 
 # Projects that are tested at the same time. Most of the time is spent waiting for health checks and moves.
 WORKERS = 4
-# Projects that move after every change: with dependencies, fixed addresses, profiles, and a job that ends before the others start; with neighbours on
-# two shared networks, and as their reverse proxy.
-MOVED = ('blog', 'dns', 'mail', 'tickets', 'booking', 'edge')
 
 
 @pytest.fixture(scope='session')
@@ -32,12 +29,7 @@ def runs(request, fleet):
         pool.shutdown(cancel_futures=True)
 
 
-def is_quick(project):
-    """Whether a project is tested after every change: those that are refused, and some that move."""
-    return 'refused' in project.test or project.source.name in MOVED
-
-
-@pytest.mark.parametrize('folder', [pytest.param(each, marks=[] if is_quick(Project(each)) else [pytest.mark.on_demand]) for each in names()])
+@pytest.mark.parametrize('folder', names())
 def test_project(runs, folder):
     runs[folder].result()
 

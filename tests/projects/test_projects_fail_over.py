@@ -37,7 +37,6 @@ def place(fleet, project, host):
         start(fleet, project, host, fleet[1])
 
 
-@pytest.mark.on_demand
 def test_projects_of_a_killed_host_run_on_the_others(fleet, projects):
     lost, wanted, waiting = fleet[3], {each.name for each in projects}, {each.name for each in projects if each.test.get('waits')}
 

@@ -11,7 +11,7 @@ from .. import image
 from ..shell import LAB_CACHE, digest, lock, run, succeeds
 
 NAME = "rflab-databases:1"
-PACKAGES = ("mariadb-client-core", "mariadb-server-core", "postgresql-15", "redis-server", "sqlite3")
+PACKAGES = ("busybox-static", "mariadb-client-core", "mariadb-server-core", "postgresql-15", "redis-server", "sqlite3")
 # Documentation, translations, and the compiler that PostgreSQL uses for long queries: half of the size.
 UNWANTED = ("usr/share/doc/*", "usr/share/locale/*", "usr/share/man/*", "usr/lib/*/libLLVM*", "usr/lib/*/libz3*", "var/lib/postgresql/15/main/*")
 
