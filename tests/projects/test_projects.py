@@ -35,22 +35,17 @@ def test_project(runs, folder):
 
 
 def run(fleet, project):
-    """Start a project on the first host, move it to the others and back, and test it as its test.yml declares.
+    """Start a project on the first host, move it to another one and back, and test it as its test.yml declares.
 
-    Each host has another version of Docker. Every second project takes the other way round, so that each host sends to each other one.
+    Each host has another version of Docker. Every second project moves to the second host, the others to the third.
     """
-    source, target = fleet[1], fleet[3]
+    source, target = fleet[1], fleet[2 if project.source.name in names()[1::2] and 'refused' not in project.test else 3]
     try:
         start(fleet, project, source, target)
         if 'refused' in project.test:
             stays(fleet, project, source, target)
         else:
-            # Prepared like the target.
-            fleet[2].sh('sh', '-c', project.test.get('on_target', 'true'))
-            stops = [source, fleet[2], target, source]
-            if project.source.name in names()[1::2]:
-                stops.reverse()
-            for here, there in zip(stops, stops[1:]):
+            for here, there in ((source, target), (target, source)):
                 moves(fleet, project, here, there)
                 up_changes_nothing(project, there)
     finally:

@@ -5,57 +5,54 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from typing import Any
+import json
 
 import pytest
 
+from integration.clerk import owner_of
+
 UNITS = ("docker.socket", "docker.service")
+CONFIGURATION = "/etc/ringfleet/watcher.json"
 
 
 @pytest.fixture
-def without_docker(fleet: Any, name: str) -> Iterator[Any]:
-    """The last host, on which the application ran until Docker was stopped."""
-    host = fleet[3]
-    host.run(name, "--restart", "unless-stopped")
-    fleet.wait_for_adoption(name)
-    fleet.until(lambda: fleet.row(name)["spec_hash"], "its spec to be stored")
-    host.sh("systemctl", "stop", *UNITS)
-    yield host
-    host.sh("systemctl", "start", *UNITS)
+def short_wait(fleet):
+    """The watchers wait 100 s for Docker instead of five minutes. The warning comes after one."""
+    def configure(host, text):
+        host.sh("sh", "-c", f"cat > {CONFIGURATION} && systemctl restart ringfleet-watcher", text=text)
+        fleet.until(lambda: host.call("watcher.status")["registered"], f"the watcher of {host.name}")
+
+    before = {host: host.sh("cat", CONFIGURATION) for host in fleet.hosts}
+    for host, text in before.items():
+        configure(host, json.dumps({**json.loads(text), "docker_wait_s": 100}))
+    yield
+    for host, text in before.items():
+        configure(host, text)
+    fleet.wait_until_alive()
 
 
-def test_its_applications_start_elsewhere(fleet: Any, name: str, without_docker: Any) -> None:
-    host = without_docker
+def test_its_applications_start_elsewhere_with_their_data(fleet, name, short_wait, request):
+    """No other host has a copy of the data. What the container wrote into itself comes along, too."""
+    host, with_data = fleet[3], f"{name}-data"
+    request.addfinalizer(lambda: fleet.remove(with_data))
 
-    def problems() -> str:
+    def problems():
         return " ".join(fleet[1].call("fleet.status")["problems"])
 
-    fleet.until(lambda: f"start on other hosts in about 4 min: {name}" in problems(), "the warning")
-    fleet.until(lambda: fleet.row(name)["owner"] != host.name and not fleet.row(name)["move"],
-                "the failover", 420)
-    fleet.assert_runs_once(name)
-    assert host.sh("systemctl", "is-active", "docker.service", check=False).strip() == "inactive"
-    new = next(each for each in fleet.hosts if each.name == fleet.row(name)["owner"])
-    host.sh("systemctl", "start", *UNITS)
-    fleet.until(lambda: host.inspect(name) and host.inspect(name)["State"]["Status"] == "exited",
-                "the old copy to stop")
-    assert new.inspect(name)["State"]["Status"] == "running"
-    fleet.until(lambda: "Docker" not in problems(), "the end of the problem")
-
-
-def test_its_data_is_sent_to_another_host(fleet: Any, name: str) -> None:
-    """No other host has a copy of the data. What the container wrote into itself comes along, too."""
-    host = fleet[3]
-    host.run(name, "--restart", "unless-stopped", "--volume", f"{name}:/data")
-    fleet.wait_for_adoption(name)
-    host.run_in(name, "echo row > /data/row; echo page > /tmp/page; sync")
-    fleet.until(lambda: fleet.row(name)["spec_hash"], "its spec to be stored")
+    host.run(name, "--restart", "unless-stopped")
+    host.run(with_data, "--restart", "unless-stopped", "--volume", f"{name}:/data")
+    host.run_in(with_data, "echo row > /data/row; echo page > /tmp/page; sync")
+    fleet.wait_for_adoption(name, with_data)
+    fleet.until(lambda: fleet.row(name)["spec_hash"] and fleet.row(with_data)["spec_hash"], "their specs to be stored")
     host.sh("systemctl", "stop", *UNITS)
     try:
-        fleet.until(lambda: fleet.row(name)["owner"] != host.name and not fleet.row(name)["move"],
-                    "the failover", 480)
-        new = next(each for each in fleet.hosts if each.name == fleet.row(name)["owner"])
-        assert new.run_in(name, "cat /data/row /tmp/page").split() == ["row", "page"]
+        fleet.until(lambda: f"start on other hosts in about 1 min: {name}" in problems(), "the warning")
+        fleet.until(lambda: all(row["owner"] != host.name and not row["move"] for row in map(fleet.row, (name, with_data))), "the failovers", 300)
+        fleet.assert_runs_once(name)
+        assert owner_of(fleet, with_data).run_in(with_data, "cat /data/row /tmp/page").split() == ["row", "page"]
+        assert host.sh("systemctl", "is-active", "docker.service", check=False).strip() == "inactive"
     finally:
         host.sh("systemctl", "start", *UNITS)
+    fleet.until(lambda: host.inspect(name) and host.inspect(name)["State"]["Status"] == "exited", "the old copy to stop")
+    assert owner_of(fleet, name).inspect(name)["State"]["Status"] == "running"
+    fleet.until(lambda: "Docker" not in problems(), "the end of the problem")
