@@ -258,16 +258,20 @@ def late_rows_that_are_overlooked(patch):
     patch.setattr(FakeHostFiles, 'was_changed', lambda self, path, at_ns: False)
 
 
+def every_move_aborted(patch):
+    """The target fails each move instead of committing it."""
+    patch.setattr(Target, '_commit', lambda self, plan, row, move, copy, why: self._fail(plan, row, move, copy, 'no reason'))
+
+
 @dataclass(frozen=True)
 class Rule:
     """A rule that is broken on purpose.
 
-    ``broken``: function that breaks it. ``about``: kinds of events in the seeds. ``at_most``: number of seeds within which a violation must occur.
-    ``words``: part of its message. ``first``: the first of these seeds.
+    ``broken``: function that breaks it. ``about``: kinds of events in the seeds. ``words``: part of the message of the violation.
+    ``first``: the seed that is tried first. It only saves time: any change of the product can change which seeds find the violation.
     """
     broken: object
     about: tuple
-    at_most: int
     words: str
     first: int = 1
 
@@ -275,43 +279,48 @@ class Rule:
         return self.broken.__name__
 
 
+# The search ends at the first violation, so a high limit costs time only if a rule is not detected.
+MOST_SEEDS = 300
 RULES = (
-    Rule(commit_without_the_nonce, ('move_and_freeze_at_call',), 100, ''),
-    Rule(settle_without_the_barrier, ('move_and_lose_answers',), 100, 'reported as not applied'),
-    Rule(claim_of_a_host_that_was_not_watched, ('loss_and_freeze_at_call',), 100, 'wrongly marked'),
-    Rule(abort_outside_the_row, ('move_and_freeze_at_call',), 100, 'before its move was aborted'),
-    Rule(loss_without_a_majority, ('halves',), 60, 'majority'),
-    Rule(veto_of_who_judges_nobody, ('loss_unobserved',), 200, 'is not marked down'),
-    Rule(loss_left_to_the_backups, ('loss_unobserved',), 100, 'is not marked down'),
-    Rule(claim_without_a_decision, ('move',), 100, 'before its request and decision were stored'),
-    Rule(no_fence, ('lease',), 40, 'runs twice'),
-    Rule(failsafe_by_a_single_promise, ('lease', 'cut'), 60, 'as expired while'),
-    Rule(mark_before_the_lease_ran_out, ('lease',), 40, 'as expired while'),
-    Rule(takeover_before_the_lease_ran_out, ('lease',), 40, 'runs twice'),
-    Rule(mark_of_a_lease_that_was_not_watched, ('lease_and_freeze_at_claim',), 40, 'as expired while'),
-    Rule(takeover_of_a_row_that_was_not_watched, ('lease_and_freeze_at_claim',), 40, 'runs twice'),
-    Rule(failed_start_left_to_docker, ('boot_and_refuse',), 40, 'does not run on'),
-    Rule(failover_that_waits_for_a_host_that_is_gone, ('loss_of_successor',), 200, 'which is dead', first=53),
-    Rule(claim_that_ignores_a_lock, ('lock',), 40, 'the container is locked'),
-    Rule(reboot_that_passes_for_a_death, ('reboot',), 40, 'it is in maintenance'),
-    Rule(exit_before_the_failover_ended, ('loss_for_good',), 100, 'is still in move', first=28),
-    Rule(container_forgotten_by_a_move, ('move',), 40, 'is missing on'),
-    Rule(start_before_the_commit, ('move',), 40, ' while copy '),
-    Rule(stop_without_the_last_copy, ('data', 'move'), 40, 'with its data of'),
-    Rule(old_data_that_is_not_put_aside, ('data', 'move'), 40, 'with its data of'),
-    Rule(empty_volume_after_a_lost_disk, ('data', 'disk_lost'), 10, 'with its data of'),
-    Rule(move_without_the_disk, ('data', 'late_disk'), 10, 'with its data of'),
-    Rule(changes_on_the_target_that_are_overlooked, ('data', 'job_on_target'), 10, 'with its data of'),
-    Rule(shared_volume_that_is_put_aside, ('data', 'neighbour'), 10, 'from another application'),
-    Rule(late_rows_that_are_overlooked, ('data', 'job'), 40, 'exists nowhere', 30),
-    Rule(deletion_without_proof, ('data', 'loss', 'move'), 40, 'has deleted the newest data', first=24))
+    Rule(commit_without_the_nonce, ('move_and_freeze_at_call',), ''),
+    Rule(settle_without_the_barrier, ('move_and_lose_answers',), 'reported as not applied'),
+    Rule(claim_of_a_host_that_was_not_watched, ('loss_and_freeze_at_call',), 'wrongly marked'),
+    Rule(abort_outside_the_row, ('move_and_freeze_at_call',), 'before its move was aborted'),
+    Rule(loss_without_a_majority, ('halves',), 'majority'),
+    Rule(veto_of_who_judges_nobody, ('loss_unobserved',), 'is not marked down'),
+    Rule(loss_left_to_the_backups, ('loss_unobserved',), 'is not marked down'),
+    Rule(claim_without_a_decision, ('move',), 'before its request and decision were stored'),
+    Rule(no_fence, ('lease',), 'runs twice'),
+    Rule(failsafe_by_a_single_promise, ('lease', 'cut'), 'as expired while'),
+    Rule(mark_before_the_lease_ran_out, ('lease',), 'as expired while'),
+    Rule(takeover_before_the_lease_ran_out, ('lease',), 'runs twice'),
+    Rule(mark_of_a_lease_that_was_not_watched, ('lease_and_freeze_at_claim',), 'as expired while'),
+    Rule(takeover_of_a_row_that_was_not_watched, ('lease_and_freeze_at_claim',), 'runs twice'),
+    Rule(failed_start_left_to_docker, ('boot_and_refuse',), 'does not run on'),
+    Rule(failover_that_waits_for_a_host_that_is_gone, ('loss_of_successor',), 'which is dead', first=53),
+    Rule(claim_that_ignores_a_lock, ('lock',), 'the container is locked'),
+    Rule(reboot_that_passes_for_a_death, ('reboot',), 'it is in maintenance'),
+    Rule(exit_before_the_failover_ended, ('loss_for_good',), 'is still in move', first=28),
+    Rule(container_forgotten_by_a_move, ('move',), 'is missing on'),
+    Rule(every_move_aborted, ('move',), 'the undisturbed move'),
+    Rule(start_before_the_commit, ('move',), ' while copy '),
+    Rule(stop_without_the_last_copy, ('data', 'move'), 'with its data of'),
+    Rule(old_data_that_is_not_put_aside, ('data', 'move'), 'with its data of'),
+    Rule(empty_volume_after_a_lost_disk, ('data', 'disk_lost'), 'with its data of'),
+    Rule(move_without_the_disk, ('data', 'late_disk'), 'with its data of'),
+    Rule(changes_on_the_target_that_are_overlooked, ('data', 'job_on_target'), 'with its data of'),
+    Rule(shared_volume_that_is_put_aside, ('data', 'neighbour'), 'from another application'),
+    Rule(late_rows_that_are_overlooked, ('data', 'job'), 'exists nowhere', first=30),
+    Rule(deletion_without_proof, ('data', 'loss', 'move'), 'has deleted the newest data', first=24))
 
 
 @pytest.mark.extended
 @pytest.mark.parametrize('rule', RULES, ids=str)
 def test_a_broken_rule_is_detected(rule, monkeypatch):
-    seeds = range(rule.first, rule.first + rule.at_most)
-    assert not any(simulate(seed, about=rule.about).problem for seed in seeds[:2])
-    rule.broken(monkeypatch)
-    problems = (simulate(seed, about=rule.about).problem for seed in seeds)
-    assert next((each for each in problems if rule.words in each and each), None) is not None
+    seeds = (rule.first, *(each for each in range(1, MOST_SEEDS + 1) if each != rule.first))
+    with monkeypatch.context() as patch:
+        rule.broken(patch)
+        problems = ((seed, simulate(seed, about=rule.about).problem) for seed in seeds)
+        found = next((seed for seed, problem in problems if problem and rule.words in problem), None)
+    assert found is not None
+    assert simulate(found, about=rule.about).problem == '', 'seed %d fails with the intact product too' % found

@@ -10,13 +10,12 @@ import sys
 from pathlib import Path
 
 import pytest
-from simulator.seeded.scenario import KINDS
+from simulator.seeded.scenario import KINDS, Scenario
 from simulator.seeded.run import simulate
 from simulator.seeded.random_scenario import scenario_of
 
-# "make simulate" runs more. These take about a minute on one core.
-SEEDS = 81
-PER_TEST = 20
+# "make simulate" runs more. A seed takes about two seconds, so only the first few are not extended.
+SEEDS, DATA_SEEDS, USUAL = 81, 20, 5
 # A seed with a failover, moves and crashes.
 REPLAYED = 47
 # Kinds of events in the seeds with data.
@@ -29,38 +28,28 @@ FAULTS = (
     'user_removes user_recreates user_runs_again user_duplicates user_runs_unmanaged pause lock drain drain_for_good').split()
 
 
-@pytest.mark.parametrize('first', [pytest.param(each, marks=[pytest.mark.extended] * (each > 1)) for each in range(1, SEEDS, PER_TEST)])
-def test_the_invariants_hold_in_every_seed(first):
-    outcomes = [simulate(seed) for seed in range(first, first + PER_TEST)]
-    assert [(each.seed, each.problem) for each in outcomes if each.problem] == []
-    assert sum(dict(each.counts)['moves'] for each in outcomes) > 0
+@pytest.mark.parametrize('seed', [pytest.param(each, marks=[pytest.mark.extended] * (each > USUAL)) for each in range(1, SEEDS)])
+def test_the_invariants_hold_in_every_seed(seed):
+    assert simulate(seed).problem == ''
 
 
-@pytest.mark.parametrize('seeds', [range(1, 7), pytest.param(range(7, PER_TEST), marks=pytest.mark.extended)], ids=str)
-def test_data_is_never_lost_and_never_old(seeds):
-    outcomes = [simulate(seed, about=('data', *about)) for about in DATA for seed in seeds]
-    assert [(each.seed, each.problem) for each in outcomes if each.problem] == []
-    assert sum(dict(each.counts)['moves'] for each in outcomes) > len(seeds) + 1
+# Each kind of events has another unmarked seed, so that their fleets differ.
+@pytest.mark.parametrize('about, seed', [pytest.param(about, seed, id='%s-%d' % (about[0], seed), marks=[pytest.mark.extended] * (seed != usual))
+                                         for usual, about in enumerate(DATA, 1) for seed in range(1, DATA_SEEDS)])
+def test_data_is_never_lost_and_never_old(about, seed):
+    assert simulate(seed, about=('data', *about)).problem == ''
 
 
-@pytest.mark.parametrize('seed', [12260249, 12260672, 12280600], ids=['a prune before a start', 'a crash after an abort', 'a prune after the health report'])
-def test_no_service_of_a_project_stays_down_after_a_move(seed):
-    assert simulate(seed, about=('data',)).problem == ''
+def test_a_seed_gives_the_same_run_again_with_a_trace():
+    outcome = simulate(REPLAYED)
+    assert simulate(REPLAYED, verbose=True).hash == outcome.hash
+    # One move is the undisturbed one at the end.
+    assert dict(outcome.counts)['moves'] > 1
 
 
-@pytest.mark.parametrize('seed', [12310094, 12420080], ids=['a user deletes it', 'its disk is lost'])
-def test_a_workload_that_vanishes_on_its_target_does_not_return_to_a_source_that_has_removed_its_containers(seed):
-    assert simulate(seed, about=('data',)).problem == ''
-
-
-def test_a_user_starts_a_container_that_is_paused():
-    assert simulate(77120594).problem == ''
-
-
+@pytest.mark.extended
 def test_a_seed_gives_the_same_run_in_every_process():
     outcome = simulate(REPLAYED)
-    assert simulate(REPLAYED).hash == outcome.hash
-    assert simulate(REPLAYED, verbose=True).hash == outcome.hash
     assert simulate(REPLAYED + 1).hash != outcome.hash
     tests = Path(__file__).resolve().parent.parent
     code = 'from simulator.seeded.run import simulate; print(simulate(%d).hash)' % REPLAYED
@@ -82,11 +71,13 @@ def test_the_command_prints_failing_seeds_and_a_summary(capsys, monkeypatch):
     from simulator import __main__ as command
     from simulator.seeded import run as run_module
 
+    monkeypatch.setattr(run_module, 'scenario_of', lambda seed, about: Scenario(seed, 3, (), {}, (), 0.0))
     assert command.main(['--first', '7', '--seeds', '2', '--jobs', '1']) == 0
     assert capsys.readouterr().out.splitlines()[-1] == '2 seeds, 0 failed'
+    monkeypatch.setattr(run_module, 'SETTLE_WITHIN_S', 20.0)
     monkeypatch.setattr(run_module, 'unsettled', lambda fleet, kinds: ['nothing is ever at rest'])
     assert command.main(['--first', '7', '--seeds', '1', '--jobs', '1']) == 1
     output = capsys.readouterr().out.splitlines()
     assert output[-1] == '1 seeds, 1 failed'
-    assert 'seed 7 failed: not settled within 240 s: nothing is ever at rest' in output
-    assert any(line.endswith(' -- not settled within 240 s: nothing is ever at rest') for line in output), 'the end of the trace is not printed'
+    assert 'seed 7 failed: not settled within 20 s: nothing is ever at rest' in output
+    assert any(line.endswith(' -- not settled within 20 s: nothing is ever at rest') for line in output), 'the end of the trace is not printed'

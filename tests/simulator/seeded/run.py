@@ -20,6 +20,7 @@ from simulator.invariants.final_state import unsettled
 from simulator.seeded.scenario import CALM_S, KINDS, Scenario
 from simulator.seeded.random_scenario import scenario_of
 from simulator.seeded.replica_history import ReplicaHistory
+from simulator.seeded.undisturbed_move import move_undisturbed
 from simulator.seeded.world import SeededFleet
 
 # The fleet must settle within this many virtual seconds after the last fault, and stay settled for a while.
@@ -91,6 +92,7 @@ def _run(fleet, faults, scenario):
     _settle(fleet, data, kinds)
     if faults.bring_back():
         _settle(fleet, data, kinds)
+    move_undisturbed(fleet, with_data=any(kind.data for kind in kinds.values()))
 
 
 def _settle(fleet, data, kinds):
