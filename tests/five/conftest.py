@@ -12,7 +12,16 @@ LAB_SIZE, SIZE = 3, 5
 
 
 @pytest.fixture(scope='session')
-def five():
+def first_nodes():
+    """A function that returns the process IDs of the ring nodes of the first three hosts, and its result before the others join."""
+    for three in join(hosts.up(LAB_SIZE)):
+        def pids(three=three):
+            return three.each(lambda host: host.sh('systemctl', 'show', '-p', 'MainPID', '--value', 'ringfleet-node.service'))
+        yield pids, pids()
+
+
+@pytest.fixture(scope='session')
+def five(first_nodes):
     """The five joined hosts."""
     names = hosts.up(SIZE)
     try:

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Scenarios that need five hosts. The tests run in this order; each continues from the state that the one before left.
 
-A coordinator fails during a failover. A dead host is removed, returns and joins again. A host gets a new address. Two hosts leave."""
+Two hosts join. A coordinator fails during a failover. A dead host is removed, returns and joins again. A host gets a new address. Two hosts leave."""
 from __future__ import annotations
 
 import json
@@ -67,6 +67,11 @@ def owner_of(host, name):
 def test_a_ring_of_five_hosts_keeps_five_copies(five):
     assert set(ring_nodes(five[1]).values()) == {'UN'}
     assert (len(ring_nodes(five[1])), replication_factor(five[1])) == (5, 5)
+
+
+def test_two_hosts_have_joined_without_a_restart_of_the_others(five, first_nodes):
+    pids, before = first_nodes
+    assert pids() == before
 
 
 def test_another_host_completes_the_failover_if_the_coordinator_fails(five, rows):
@@ -148,12 +153,14 @@ def test_join_changes_the_address_of_a_host(five, name):
 
 
 def test_two_hosts_leave_a_ring_of_five(five, name):
-    five[4].run(name)
+    five[1].run(name)
     five.until(lambda: can_fail_over(five[1], name), 'the fleet to store its spec')
+    five.move(name, five[4])
     for number in (5, 4):
         leaving = five[number].name
-        code, output = five.playbook('exit', '-e', 'ringfleet_target=%s' % leaving)
+        code, output = five.playbook('exit', '-e', 'ringfleet_target=%s' % leaving, '-e', 'ringfleet_purge=%s' % (number == 4))
         assert code == 0, output
         assert hosts_seen_by(five[1])[leaving]['state'] == 'left'
         assert (len(ring_nodes(five[1])), set(ring_nodes(five[1]).values()), replication_factor(five[1])) == (number - 1, {'UN'}, 3)
     assert owner_of(five[1], name) in {host.name for host in five.hosts[:3]}
+    assert five[4].sh('sh', '-c', 'ls -d /opt/ringfleet /etc/ringfleet /var/lib/ringfleet 2>/dev/null', check=False) == ''
