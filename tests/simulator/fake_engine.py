@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import copy
 import json
+import pickle
 
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.create_request import PREDEFINED_NETWORKS
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.interface import Change, Engine, Event, Summary
@@ -204,7 +205,8 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
         return name if self.images.get(name, {}).get('Id') == box['Image'] else box['Image']
 
     def inspect(self, ref):
-        box = copy.deepcopy(self._box(ref))
+        # Several times faster than copy.deepcopy.
+        box = pickle.loads(pickle.dumps(self._box(ref)))
         if box['State']['Status'] == 'running' and box['HostConfig'].get('PortBindings'):
             networks = {**box['NetworkSettings']['Networks'], 'bridge': {'IPAddress': '172.17.0.2'}}
             box['NetworkSettings'].update(Ports=box['HostConfig']['PortBindings'], Networks=networks)

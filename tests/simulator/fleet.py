@@ -18,6 +18,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.store.partitioner i
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.core import Outside
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.features import build
 
+from simulator import shortcuts
 from simulator.clock import VirtualClock, VirtualTime
 from simulator.engine_socket import EngineSocket
 from simulator.fake_cgroups import FakeCgroups
@@ -30,10 +31,15 @@ from simulator.fake_namespaces import FakeNamespaces
 from simulator.fake_netfilter import FakeNetfilter
 from simulator.fake_transfer import FakeTransfer, one_after_the_other
 from simulator.fake_tunnel import FakeTunnel
+from simulator.pace import ATTENTIVE_S, REST_S, Pace
+
+shortcuts.install()
 
 KEY = b'k' * 32
 TICK_S = 0.5
 _BEAT = 'direct heartbeats'
+# Threads that others would take for a failure if they paused while the fleet rests.
+_VITAL = ('heartbeats', 'lease', 'failsafe')
 # Long waits have one tick for each round of heartbeats, which halves their cost.
 _LONG_S, _LONG_TICK_S = 300, 1.0
 
@@ -154,6 +160,8 @@ class SimulatedHost:
             'disk_reserve': 0, 'prefetch_s': 0}, **self.settings))
         self.store = self.make_store()
         self.datagrams = FakeDatagrams(self)
+        # {thread of the watcher: when it runs next}, and when the loop runs next if the fleet rests.
+        self._due, self._rests_until = {}, 0.0
         self.watcher = build(self.outside(settings), self.wake)
         self._measure_less_often(self.watcher.metrics)
 
@@ -190,19 +198,25 @@ class SimulatedHost:
         return '%012x-%012x' % (clock.wall(), self.number << 32 | next(self._ids))
 
     def wake(self):
-        """Nothing to do: the watcher runs at every tick."""
+        """Run the loop at the next tick, even if the fleet rests."""
+        self._rests_until = 0.0
 
-    def cycle(self):
-        """Run the guard and the watcher once. After a crash the watcher starts again with an empty memory."""
+    def cycle(self, rests=False):
+        """Run the guard and the watcher once. After a crash the watcher starts again with an empty memory. ``rests``: see pace.py."""
         self.guard.step()
         if not self.up or not self.alive:
             return
+        now = self.fleet.time.now
         try:
             for name, call in self.watcher.loop.threads.items():
-                if name != _BEAT:
+                if name in _VITAL:
                     call()
-            if not self.hangs:
-                self.watcher.loop.cycle()
+                elif name != _BEAT and now >= self._due.get(name, now) and not (rests and now < self._rests_until):
+                    self._due[name] = now + call()
+            if not (rests and now < self._rests_until):
+                self._rests_until = now + REST_S
+                if not self.hangs:
+                    self.watcher.loop.cycle()
         except Crash:
             self.crashes += 1
             self.boot()
@@ -237,6 +251,7 @@ class Fleet:
         self.tables = Tables()
         self.files = {}
         self.hosts = {}
+        self.pace = Pace(self)
         for number in range(1, size + 1):
             name = 'h%d' % number
             self.hosts[name] = SimulatedHost(self, name, number)
@@ -252,28 +267,35 @@ class Fleet:
         return self.hosts[name]
 
     def run(self, seconds):
-        """Let virtual time pass; every host runs at each tick."""
+        """Let virtual time pass; every host runs at each tick, unless the fleet rests (pace.py)."""
         tick_s = _LONG_TICK_S if seconds >= _LONG_S else TICK_S
-        for _tick in range(int(seconds / tick_s)):
-            self.time.pass_(tick_s)
-            for host in self.hosts.values():
-                # First, because they are due more often than ticks. Otherwise those of the last host would always seem late.
-                if host.up and host.alive:
-                    host.watcher.loop.threads[_BEAT]()
-            for number, host in enumerate(self.hosts.values(), 1):
-                if host.alive and host.gossips:
-                    self.tables.endpoints[host.address] = Endpoint(host.address, 1, int(self.time.now), 'NORMAL', 'id-%d' % number,
-                                                                   tokens=tokens_of(number))
-                host.cycle()
+        with self.pace.waiting(seconds):
+            for _tick in range(int(seconds / tick_s)):
+                self.time.pass_(tick_s)
+                rests = self.pace.rests()
+                if not rests or tick_s == _LONG_TICK_S or self.time.now % _LONG_TICK_S < TICK_S:
+                    self._tick(rests)
+
+    def _tick(self, rests):
+        for host in self.hosts.values():
+            # First, because they are due more often than ticks. Otherwise those of the last host would always seem late.
+            if host.up and host.alive:
+                host.watcher.loop.threads[_BEAT]()
+        for number, host in enumerate(self.hosts.values(), 1):
+            if host.alive and host.gossips:
+                self.tables.endpoints[host.address] = Endpoint(host.address, 1, int(self.time.now), 'NORMAL', 'id-%d' % number,
+                                                               tokens=tokens_of(number))
+            host.cycle(rests)
 
     def run_until(self, condition, limit_s=300):
         """Let time pass until ``condition()`` is true. Raises AssertionError with the status of all hosts after ``limit_s``."""
         began = self.time.now
-        while not condition():
-            if self.time.now - began > limit_s:
-                raise AssertionError('the condition was not met within %d s; %s' % (limit_s, {
-                    name: host.watcher.loop.message for name, host in self.hosts.items()}))
-            self.run(TICK_S)
+        with self.pace.waiting(limit_s, ATTENTIVE_S):
+            while not condition():
+                if self.time.now - began > limit_s:
+                    raise AssertionError('the condition was not met within %d s; %s' % (limit_s, {
+                        name: host.watcher.loop.message for name, host in self.hosts.items()}))
+                self.run(TICK_S)
 
     def row(self, name):
         """The row of a container, or None."""

@@ -178,6 +178,7 @@ def test_a_host_that_stays_down_costs_few_passes(fleet):
     coordinator, looks = coordinator_of(fleet, 'h1'), []
     bring_on = coordinator.watcher.failover._fail_over
     coordinator.watcher.failover._fail_over = lambda lost: looks.append(lost) or bring_on(lost)
+    fleet.pace.may_rest = False
     fleet.run(50)
     assert 5 <= len(looks) <= 12
     assert list(coordinator.watcher.failover.pending) == ['pinned']

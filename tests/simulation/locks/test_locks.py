@@ -202,9 +202,10 @@ def test_a_leftover_copy_is_stopped_at_once_but_removed_only_after_the_lock(flee
     die(fleet, 'h1')
     fleet.run_until(lambda: fleet.row('web').owner != 'h1' and runs(fleet, 'web'))
     take(fleet, for_s=7200)
+    fleet['h1'].settings['leftover_grace_s'] = 60
     recover(fleet, 'h1')
     fleet.run_until(lambda: [each for each in fleet.copies('web') if each[0] == 'h1'][0][1] == 'exited')
-    fleet.run(3700)
+    fleet.run(160)
     assert [each[1] for each in fleet.copies('web') if each[0] == 'h1'] == ['exited']
     release(fleet)
     fleet.run(10)

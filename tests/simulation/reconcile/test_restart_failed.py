@@ -42,6 +42,7 @@ def test_the_delay_between_two_attempts_grows(monkeypatch):
     fleet, tries = booted(), []
     start = fleet['h1'].engine.start
     monkeypatch.setattr(fleet['h1'].engine, 'start', lambda ref: tries.append(fleet.time.now) or start(ref))
+    fleet.pace.may_rest = False
     fleet.run(400)
     pauses = [after - before for before, after in zip(tries, tries[1:])]
     assert [round(each, -1) for each in pauses] == [10, 20, 40] + [60] * (len(pauses) - 3)

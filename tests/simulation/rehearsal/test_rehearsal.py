@@ -57,6 +57,8 @@ CAUSES = [(take_port, 'port 8080/tcp is taken on h2 by another program'),
 def test_a_reason_is_shown_proves_true_and_its_end_starts_the_application(
         cause: Callable[[Any], Callable[[], None]], text: str) -> None:
     fleet = fleet_of(**PORTS)
+    # The last wait is shorter than the period of some checks, so their rhythm must not shift.
+    fleet.pace.may_rest = False
     assert would_wait(fleet) == ''
     undo = [cause(fleet[name]) for name in ('h2', 'h3')]
     fleet.run(130)
@@ -130,6 +132,7 @@ def test_a_quiet_fleet_reads_and_writes_nothing_for_it() -> None:
         calls.update(['run'])
 
     host.replace_task('rehearsal', counted)
+    fleet.pace.may_rest = False
     fleet.run(300)
     assert calls['run'] >= 90
     assert set(calls) == {'run'}

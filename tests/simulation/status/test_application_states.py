@@ -117,6 +117,7 @@ def test_docker_has_lost_the_container():
 def test_an_application_that_crashes_now_and_then():
     fleet = fleet_of(3)
     fleet['h1'].engine.run('leaky', 'web:1', dict(MANAGED, **{LABEL_LIFE: '120'}), None, ALWAYS)
+    fleet.pace.may_rest = False
     fleet.run(270)
     assert fleet['h2'].call('fleet.status')['problems'] == []
     fleet.run(140)
