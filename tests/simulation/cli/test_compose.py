@@ -24,6 +24,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.transfer import for
 from ansible_collections.ringfleet.core.plugins.module_utils.transfer.data_server import DataServer
 from simulator.fixtures.project import FOLDER, fleet_with_project, states, up
 from simulator.fixtures.replicas import settle
+from simulator.fixtures.variants import variants
 from simulator.fleet import Fleet
 from simulator.live_fleet import LiveFleet
 
@@ -165,7 +166,7 @@ def test_on_that_host_it_is_plain_compose(fleet: LiveFleet) -> None:
     assert (status, json.loads(out)) == (7, {"engine": "here", "words": ["ps", "-a"], "context": "other"})
 
 
-@pytest.mark.parametrize("host", ["h1", "h2"])
+@variants("host", ["h1", "h2"], regular=(1,))
 @pytest.mark.parametrize("number, status", [(signal.SIGTERM, 3), (signal.SIGKILL, -signal.SIGKILL)])
 def test_the_project_stays_on_its_host_until_compose_has_ended(fleet: LiveFleet, host: str, number: int, status: int) -> None:
     process = start(fleet, host, "run", "job")

@@ -14,6 +14,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.errors import Ringf
 from simulator.fake_images import image_of
 from simulator.fixtures import standby
 from simulator.fixtures.exclusive import cut_off, power_off, power_on
+from simulator.fixtures.variants import variants
 from simulator.fleet import Fleet
 
 
@@ -54,7 +55,7 @@ def test_nothing_moves_to_the_witness(fleet: Fleet) -> None:
     fleet.run_until(lambda: owner(fleet) == "h2")
 
 
-@pytest.mark.parametrize("lost", ["h1", "h2"])
+@variants("lost", ["h1", "h2"])
 def test_either_host_can_be_lost(fleet: Fleet, lost: str) -> None:
     fleet["h1"].call("move.ask", name="web", target=lost) if lost != "h1" else None
     fleet.run_until(lambda: owner(fleet) == lost)

@@ -11,9 +11,10 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import StoreUnavailable
 from simulator.fixtures.host_down import die, fleet_of
 from simulator.fixtures.image_copies import backups_of
+from simulator.fixtures.variants import variants
 
 # Each of the three rounds between two reads, in both halves of its second.
-phases = pytest.mark.parametrize("phase_s", [0, 0.5, 1, 1.5, 2, 2.5])
+phases = variants("phase_s", [0, 0.5, 1, 1.5, 2, 2.5], regular=(1, 4))
 
 
 def calm_fleet(size=3, phase_s=0):

@@ -12,6 +12,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.errors import Store
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
 from simulator.fixtures.host_down import fleet_of
 from simulator.fixtures.metrics import number
+from simulator.fixtures.variants import variants
 
 # Seconds until a changed clock is detected: some new heartbeats and one read.
 KNOWN_S = 2 * clock_skew.HEARTBEATS + 2
@@ -40,7 +41,7 @@ def test_no_clock_is_off_in_a_healthy_fleet(fleet):
     assert [number(fleet, 'h1', 'host_clock_ahead_seconds', host=host) for host in fleet.hosts] == [pytest.approx(0.0, abs=0.2)] * 4
 
 
-@pytest.mark.parametrize('by_s', [5, -5])
+@variants('by_s', [5, -5])
 def test_a_clock_that_is_five_seconds_off_is_reported_by_all_others(fleet, by_s):
     fleet['h3'].clock.jump(by_s * 1000)
     fleet.run(KNOWN_S + STILL_S)
@@ -60,7 +61,7 @@ def test_a_clock_that_is_five_seconds_off_is_reported_by_all_others(fleet, by_s)
     assert [each['liveness']['status'] for each in result['hosts']] == ['alive'] * 4
 
 
-@pytest.mark.parametrize('by_s', [1, -1])
+@variants('by_s', [1, -1], regular=(1,))
 def test_a_clock_that_is_one_second_off_is_not_reported(fleet, by_s):
     fleet['h3'].clock.jump(by_s * 1000)
     for _second in range(60):
@@ -68,7 +69,7 @@ def test_a_clock_that_is_one_second_off_is_not_reported(fleet, by_s):
         assert [clocks_off(fleet, by) for by in fleet.hosts] == [[]] * 4
 
 
-@pytest.mark.parametrize('by_s', [5, -5, 3600])
+@variants('by_s', [5, -5, 3600], regular=(1,))
 def test_a_corrected_clock_is_no_longer_reported(fleet, by_s):
     fleet['h3'].clock.jump(by_s * 1000)
     fleet.run(KNOWN_S + STILL_S)
@@ -84,7 +85,7 @@ def test_a_clock_that_is_an_hour_behind_is_reported_although_its_heartbeats_stop
     assert host_problems(fleet['h1'].call('host.info')) == ["the clock of host h3 is at least %.1f s behind this host's" % -clock(fleet, 'h3')['ahead_s']]
 
 
-@pytest.mark.parametrize('pause_s', [1.5, 3, 8, 60])
+@variants('pause_s', [1.5, 3, 8, 60], regular=(1,))
 def test_no_clock_is_reported_after_a_pause_of_the_watcher(fleet, pause_s):
     fleet['h1'].up = False
     fleet.run(pause_s)
@@ -98,7 +99,7 @@ def store_unavailable(*_args, **_kwargs):
     raise StoreUnavailable('The ring is out of reach: test')
 
 
-@pytest.mark.parametrize('at', ['h1', 'h3'])
+@variants('at', ['h1', 'h3'])
 def test_no_clock_is_reported_after_an_outage_of_the_store(fleet, monkeypatch, at):
     """``at`` cannot use the store for a minute. Its last heartbeat stays there."""
     for method in ('heartbeats', 'put_heartbeat'):

@@ -11,6 +11,7 @@ import pytest
 from simulator.fixtures.host_down import die, fleet_of, runs
 from simulator.fixtures.metrics import number
 from simulator.fixtures.replicas import fleet_with_replicas
+from simulator.fixtures.variants import variants
 
 
 def fleet_with(blocks_udp):
@@ -35,7 +36,7 @@ def test_silence_counts_from_the_last_direct_heartbeat():
     assert 5 <= seconds[False] <= seconds[True]
 
 
-@pytest.mark.parametrize("earlier", ["nothing", "UDP is blocked", "its watcher stops"])
+@variants("earlier", ["nothing", "UDP is blocked", "its watcher stops"], regular=(0, 1))
 def test_a_host_that_freezes_for_four_seconds_is_never_suspected(earlier):
     fleet = fleet_with(False)
     fleet["h2"].blocks_udp, fleet["h1"].up = earlier == "UDP is blocked", earlier != "its watcher stops"

@@ -10,6 +10,7 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, StoreUnavailable
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
 from simulator.fixtures.host_down import assert_no_open_moves, coordinator_of, die, fleet_of, recover, runs
+from simulator.fixtures.variants import variants
 
 
 @pytest.fixture
@@ -75,7 +76,7 @@ def failing_over_to(free):
     return fleet
 
 
-@pytest.mark.parametrize('free', ['h2', 'h3', 'h4'])
+@variants('free', ['h2', 'h3', 'h4'])
 def test_a_host_that_returns_during_its_failover_ends_up_with_one_copy(free):
     fleet = failing_over_to(free)
     assert fleet.row('web').move_to == free

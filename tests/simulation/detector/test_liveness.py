@@ -14,6 +14,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.detector.probes imp
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import StoreUnavailable
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc.client import iso_times
+from simulator.fixtures.variants import variants
 from simulator.fleet import Fleet
 
 HOST_INFO = pathlib.Path(__file__).resolve().parents[3] / 'plugins' / 'modules' / 'host_info.py'
@@ -126,7 +127,7 @@ def test_a_silent_host_is_probed_at_once(fleet):
     assert elapsed(fleet, lambda: host_info(fleet, 'h3')['probe']['error']) <= 3
 
 
-@pytest.mark.parametrize('pause_s', [3, 20])
+@variants('pause_s', [3, 20])
 def test_after_a_pause_a_watcher_suspects_nobody_before_the_full_time_has_passed(fleet, pause_s):
     fleet['h3'].alive = False
     fleet.run_until(lambda: suspects(fleet, 'h2') == ['h3'])

@@ -11,6 +11,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.detector.detector i
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import StoreUnavailable
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
 from simulator.fixtures.host_down import die, fleet_of, recover, runs
+from simulator.fixtures.variants import variants
 
 # Seconds from the death of a host until it is marked down: suspect_after_s and a few rounds of reads, probes and heartbeats.
 CLAIMED_S = 12.0
@@ -41,8 +42,8 @@ def store_unavailable(*_args, **_kwargs):
     raise StoreUnavailable('The ring is out of reach: test', 'Look at ringfleet-node.')
 
 
-@pytest.mark.parametrize('methods', [('gossip',), ('heartbeats', 'gossip')])
-@pytest.mark.parametrize('which', [0, 1])
+@variants('methods', [('gossip',), ('heartbeats', 'gossip')])
+@variants('which', [0, 1])
 def test_a_backup_whose_detector_is_suspended_has_no_veto(fleet, methods, which):
     blind = backups(fleet, 'h1')[which]
     for method in methods:

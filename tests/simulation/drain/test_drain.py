@@ -13,6 +13,7 @@ from simulator.fixtures.drain import MANAGED, NAMES, drain, wait_until_drained, 
 from simulator.fixtures.exclusive import exclusive_overlaps
 from simulator.fixtures.host_down import assert_no_open_moves, die, fleet_of, recover, runs
 from simulator.fake_images import image_of
+from simulator.fixtures.variants import variants
 from simulator.fleet import TICK_S, Fleet
 
 
@@ -50,7 +51,7 @@ def test_a_drained_host_that_becomes_an_owner_again_is_drained_again(fleet):
     assert [kind for kind in kinds(fleet) if kind in ('leaving', 'drained')] == ['leaving', 'drained', 'leaving']
 
 
-@pytest.mark.parametrize('parallel', [1, 2, 3])
+@variants('parallel', [1, 2, 3], regular=(1,))
 def test_at_most_drain_parallel_containers_move_at_a_time(parallel):
     fleet, most = filled(drain_parallel=parallel), 0
     drain(fleet)
@@ -138,7 +139,7 @@ def test_a_drain_continues_while_the_fleet_is_paused(fleet):
 
 
 @pytest.mark.parametrize('labels', [{}, {'ringfleet.exclusive': 'true'}])
-@pytest.mark.parametrize('offset_s', [0, 0.3, 0.7, 1.1, 1.5])
+@variants('offset_s', [0, 0.3, 0.7, 1.1, 1.5], regular=(2,))
 def test_a_container_that_is_started_just_before_a_drain_moves_too(offset_s, labels):
     """The host has no other container that would delay the end of the drain."""
     fleet = Fleet()
@@ -204,7 +205,7 @@ def test_a_move_to_a_host_that_starts_to_leave_is_declined(fleet):
     assert fleet.row('other').owner == 'h2'
 
 
-@pytest.mark.parametrize('when', ['leaving', 'drained'])
+@variants('when', ['leaving', 'drained'])
 def test_a_leaving_host_that_dies_is_failed_over_and_continues_when_it_returns(fleet, when):
     fleet['h1'].settings['drain_parallel'] = 1
     fleet['h1'].boot()
@@ -222,7 +223,7 @@ def test_a_leaving_host_that_dies_is_failed_over_and_continues_when_it_returns(f
     assert all(runs(fleet, name) for name in NAMES)
 
 
-@pytest.mark.parametrize('when', ['leaving', 'drained'])
+@variants('when', ['leaving', 'drained'], regular=(1,))
 def test_the_state_survives_a_restart_and_join_ends_the_drain(fleet, when):
     drain(fleet)
     fleet.run_until(lambda: host_row(fleet).state == when, 600)
@@ -297,7 +298,7 @@ def test_a_container_that_has_just_arrived_counts_before_its_host_reports_it(fle
     assert (view.promised_cpu >= 0.05, view.promised_memory >= 7000000) == (True, True)
 
 
-@pytest.mark.parametrize('bad', ['h2', 'h3'])
+@variants('bad', ['h2', 'h3'])
 def test_a_host_on_which_the_container_cannot_start_is_tried_only_once(bad):
     fleet = fleet_of(3)
     fleet[bad].engine.refuses_start.add('web')

@@ -15,6 +15,7 @@ from simulator.fixtures.host_down import ALWAYS, die, fleet_of, recover
 from simulator.fixtures.migration import fleet_with
 from simulator.fixtures.project import states
 from simulator.fixtures.project_data import fleet_with_data
+from simulator.fixtures.variants import variants
 
 NAMES = [f"app{number}" for number in range(9)]
 
@@ -46,7 +47,7 @@ def until_created(fleet, name):
 
 
 @pytest.mark.parametrize("exclusive", ["true", "false"])
-@pytest.mark.parametrize("before_s", [0, 2])
+@variants("before_s", [0, 2])
 def test_a_stop_just_before_the_drain_lasts(exclusive, before_s):
     fleet = fleet_of(3)
     fleet["h1"].engine.run("db", "web:1", {**MANAGED, "ringfleet.exclusive": exclusive})
@@ -150,7 +151,7 @@ def test_a_database_is_not_stopped_for_a_move_that_has_become_useless_during_its
     assert running(fleet, "shop-db-1") == ["h1"] and fleet["h1"].engine.inspect("shop-db-1")["State"]["StartedAt"] == before
 
 
-@pytest.mark.parametrize("after_s", [1, 2])
+@variants("after_s", [1, 2])
 def test_applications_that_have_just_arrived_start_again_after_a_reboot(after_s):
     fleet, name = queued()
     target = fleet[fleet.row(name).move_to]

@@ -9,9 +9,9 @@ import random
 from collections import Counter
 from dataclasses import replace
 
-import pytest
 from simulator.fixtures.drain import MANAGED, drain, filled, host_row
 from simulator.fixtures.migration import fleet_with
+from simulator.fixtures.variants import variants
 
 
 def brief(fleet):
@@ -35,7 +35,7 @@ def test_a_drain_of_nine_services_needs_few_requests(monkeypatch):
     assert calls.total() <= 560, calls
 
 
-@pytest.mark.parametrize("seed", range(5))
+@variants("seed", range(5))
 def test_a_drain_ends_if_half_of_the_datagrams_are_lost(seed, monkeypatch):
     fleet, chance = filled(), random.Random(seed)
     fleet.run(120)
@@ -46,7 +46,7 @@ def test_a_drain_ends_if_half_of_the_datagrams_are_lost(seed, monkeypatch):
     assert host_row(fleet).state == "drained"
 
 
-@pytest.mark.parametrize("phase_s", [0, 3, 6])
+@variants("phase_s", [0, 3, 6], regular=(1,))
 def test_the_target_soon_learns_of_a_claim_that_was_not_recorded(phase_s):
     fleet = fleet_with("stop-first", image_on_target=True)
     fleet.run(120 + phase_s)
@@ -67,7 +67,7 @@ def test_a_brief_status_shows_at_once_that_the_drain_was_undone():
     assert brief(fleet)["ended"]
 
 
-@pytest.mark.parametrize("host", ["h1", "h2"])
+@variants("host", ["h1", "h2"])
 def test_the_reconciler_sees_other_containers_at_once_during_a_drain(host):
     fleet = filled()
     fleet.run(120)

@@ -15,6 +15,7 @@ from simulator.fixtures.dead_docker import MANAGED, WAIT_S, impatient, problems,
 from simulator.fixtures.exclusive import CheckedFleet, adopted, cut_off, power_off, power_on
 from simulator.fixtures.host_down import ALWAYS, assert_no_open_moves, fleet_of, runs
 from simulator.fixtures.standby import fleet_with, read, write
+from simulator.fixtures.variants import variants
 
 
 def test_applications_start_elsewhere_after_five_minutes() -> None:
@@ -68,12 +69,13 @@ def test_containers_that_live_on_stay() -> None:
     assert runs(fleet, "web", "h1")
 
 
-@pytest.mark.parametrize(
+@variants(
     "step",
     [state_machine.PLANNED, state_machine.CLAIMED, state_machine.CREATED, state_machine.STOPPED,
      state_machine.COMMITTED, state_machine.STARTED],
+    regular=(1, 3, 4),
 )
-@pytest.mark.parametrize("policy", [ALWAYS, {"Name": "no", "MaximumRetryCount": 0}])
+@variants("policy", [ALWAYS, {"Name": "no", "MaximumRetryCount": 0}])
 def test_docker_returns_during_the_failover(step: str, policy: dict[str, Any]) -> None:
     fleet = impatient(fleet_of(3))
     fleet["h1"].engine.run("app", "web:1", MANAGED, None, policy)

@@ -17,6 +17,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRo
 from simulator.engine_socket import start_docker, stop_docker
 from simulator.fixtures.dead_docker import MANAGED, WAIT_S, impatient, problems, run_to_step, running
 from simulator.fixtures.host_down import ALWAYS, assert_no_open_moves, fleet_of, runs
+from simulator.fixtures.variants import variants
 
 ROWS = "/var/lib/docker/volumes/rows/_data/rows"
 
@@ -83,7 +84,7 @@ def test_a_long_copy_is_not_given_up() -> None:
     assert [each["source"] for each in moves] == ["h1"]
 
 
-@pytest.mark.parametrize("host", ["h1", "h3"])
+@variants("host", ["h1", "h3"], regular=(1,))
 def test_a_person_learns_why_nothing_can_be_moved_by_hand(host: str) -> None:
     fleet = with_data()
     refuse_transfers(fleet)
@@ -136,7 +137,7 @@ def test_data_that_cannot_leave_waits_for_docker(act: Callable[[Any], None], rea
         assert {fleet[name].host_files.content[ROWS] for name in ("h2", "h3")} == {"of another program"}
 
 
-@pytest.mark.parametrize("coordinator", ["h2", "h3"])
+@variants("coordinator", ["h2", "h3"])
 @pytest.mark.parametrize("labels", [{}, {"ringfleet.exclusive": "true"}])
 def test_the_coordinator_of_an_earlier_failover_does_not_act_for_a_living_host(labels: dict[str, str], coordinator: str) -> None:
     fleet = with_data(labels)

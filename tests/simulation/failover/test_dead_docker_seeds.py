@@ -54,7 +54,8 @@ def given_away(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     return found
 
 
-@pytest.mark.parametrize("about", [("engine", "move"), ("engine", "lease"), ("engine", "data")])
+@pytest.mark.parametrize("about", [
+    pytest.param(("engine", "move"), marks=pytest.mark.extended), pytest.param(("engine", "lease"), marks=pytest.mark.extended), ("engine", "data")])
 def test_no_rule_is_violated(about: tuple[str, ...], given_away: list[str]) -> None:
     outcomes = [simulate(seed, about=about) for seed in SEEDS]
     assert [(each.seed, each.problem) for each in outcomes if each.problem] == []

@@ -10,6 +10,7 @@ from simulator.engine_socket import stop_docker
 from simulator.fixtures import standby
 from simulator.fixtures.exclusive import power_off
 from simulator.fixtures.shared_networks import MANAGED, fleet_with_proxies, leads_to, run
+from simulator.fixtures.variants import variants
 
 EXCLUSIVE = {**MANAGED, "ringfleet.exclusive": "true"}
 with_new_watcher = pytest.mark.parametrize("restarts", [False, True])
@@ -39,7 +40,7 @@ def port(number):
 
 
 @with_new_watcher
-@pytest.mark.parametrize("labels", [{}, MANAGED, EXCLUSIVE, {**MANAGED, "ringfleet.log.errors": "5/m ERROR"}])
+@variants("labels", [{}, MANAGED, EXCLUSIVE, {**MANAGED, "ringfleet.log.errors": "5/m ERROR"}], regular=(3,))
 def test_its_host_takes_over_applications(labels, restarts):
     fleet = fleet_with_proxies()
     run(fleet, "h2", "wiki", labels=MANAGED)

@@ -10,11 +10,11 @@ from __future__ import annotations
 
 from typing import Any
 
-import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.model import WorkloadRow
 from simulator.engine_socket import start_docker, stop_docker
 from simulator.fixtures.host_down import ALWAYS, coordinator_of, die, fleet_of, recover
 from simulator.fixtures.slow_ring import SlowRing
+from simulator.fixtures.variants import variants
 from simulator.fleet import Fleet
 
 COUNT = 40
@@ -35,6 +35,7 @@ class FullFleet:
         self.engine = self.fleet['h1'].engine
         self.deploy('h1', labels, **config)
         self.fleet.run_until(lambda: self.owned_by('h1') == COUNT + 1)
+        self.fleet.pace.may_rest = False
         self.fleet.run(10)
 
     def deploy(self, host: str, labels: dict[str, str] | None = None, **config: Any) -> None:
@@ -86,10 +87,10 @@ def test_the_coordinator_fails_too() -> None:
     assert not full.slow(), full.slow()
 
 
-@pytest.mark.parametrize(('labels', 'config'), [
+@variants(('labels', 'config'), [
     ({}, {'Privileged': True}),
     ({'ringfleet.require': 'zone=moon'}, {}),
-], ids=['pinned', 'no host'])
+], ids=['pinned', 'no host'], regular=(1,))
 def test_no_host_can_take_the_applications(labels: dict[str, str], config: dict[str, Any]) -> None:
     full = FullFleet(3, labels, **config)
     die(full.fleet, 'h1')
@@ -107,7 +108,7 @@ def test_a_full_host_is_drained() -> None:
     assert not full.slow(), full.slow()
 
 
-@pytest.mark.parametrize('labels', [{}, EXCLUSIVE], ids=['shared', 'exclusive'])
+@variants('labels', [{}, EXCLUSIVE], ids=['shared', 'exclusive'], regular=(1,))
 def test_all_applications_are_deployed_again_on_another_host(labels: dict[str, str]) -> None:
     full = FullFleet(3, labels)
     full.deploy('h2', {'ringfleet.on_conflict': 'replace', **labels})

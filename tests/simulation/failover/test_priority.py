@@ -12,6 +12,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.failover import con
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
 from simulator.fake_images import image_of
 from simulator.fixtures.host_down import assert_no_open_moves, coordinator_of, die, runs
+from simulator.fixtures.variants import variants
 from simulator.fleet import Fleet
 
 
@@ -35,7 +36,7 @@ def waits(fleet):
     return coordinator_of(fleet, 'h1').watcher.failover.pending
 
 
-@pytest.mark.parametrize('text, expected', [(None, 0), ('7', 7), ('-1000', -1000), (' +1000 ', 1000)])
+@variants('text, expected', [(None, 0), ('7', 7), ('-1000', -1000), (' +1000 ', 1000)], regular=(0, 2))
 def test_the_priority_is_stored_at_adoption_and_with_each_new_version(fleet, text, expected):
     run(fleet, 'web', text)
     fleet.run(10)
@@ -48,7 +49,7 @@ def test_the_priority_is_stored_at_adoption_and_with_each_new_version(fleet, tex
     assert fleet.row('web').priority == 3
 
 
-@pytest.mark.parametrize('text', ['high', '', '1001', '-1001', '1.5', '--1', '10000'])
+@variants('text', ['high', '', '1001', '-1001', '1.5', '--1', '10000'], regular=(0, 2))
 def test_an_invalid_priority_is_reported(fleet, text):
     run(fleet, 'web', text)
     fleet.run(10)

@@ -13,6 +13,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import
 from simulator.fake_images import image_of
 from simulator.fixtures.exclusive import adopted, power_off, power_on
 from simulator.fixtures.host_down import assert_no_open_moves, coordinator_of, die, fleet_of, runs
+from simulator.fixtures.variants import variants
 from simulator.fleet import SimulatedHost
 
 
@@ -35,7 +36,7 @@ def test_a_host_that_joins_after_the_loss_takes_a_waiting_container():
     fleet.run_until(lambda: runs(fleet, 'web', 'h4'))
 
 
-@pytest.mark.parametrize('bad', ['h2', 'h3'])
+@variants('bad', ['h2', 'h3'])
 def test_a_host_on_which_the_container_cannot_start_is_avoided_next_time(bad):
     fleet = fleet_of(3)
     fleet[bad].engine.refuses_start.add('web')
@@ -49,12 +50,14 @@ def test_a_container_that_fails_on_every_host_is_tried_less_and_less_often(fleet
     for host in fleet.hosts.values():
         host.engine.refuses_start.add('web')
     die(fleet, 'h1')
-    fleet.run(3600)
+    fleet.run(600)
+    earlier = len(fleet.tables.moves)
+    fleet.run(720)
     assert fleet.row('web').owner == 'h1'
     tried = [each.request for each in fleet.tables.moves.values()]
     assert all(any('"target": "%s"' % name in request for request in tried) for name in ('h2', 'h3', 'h4'))
     # Every two minutes in the end.
-    assert 25 <= len(tried) <= 35
+    assert 5 <= len(tried) - earlier <= 7
     for host in fleet.hosts.values():
         host.engine.refuses_start.clear()
     fleet.run_until(lambda: fleet.row('web').owner != 'h1' and runs(fleet, 'web'), 200)
@@ -72,7 +75,7 @@ def test_waiting_for_room_creates_no_moves(fleet):
     assert len(fleet.tables.moves) == before
 
 
-@pytest.mark.parametrize('offset_s', [0.0, 0.4, 0.8, 1.2])
+@variants('offset_s', [0.0, 0.4, 0.8, 1.2], regular=(1,))
 def test_an_exclusive_container_that_fails_after_the_commit_goes_to_another_host(offset_s):
     fleet = adopted()
     fleet['h2'].engine.refuses_start.add('db')

@@ -12,6 +12,7 @@ from simulator.fake_images import image_of
 from simulator.fixtures.exclusive import LABELS, CheckedFleet, adopted, cut_off, power_off, power_on, reconnect
 from simulator.fake_guard import exit_process
 from simulator.fixtures.host_down import ALWAYS
+from simulator.fixtures.variants import variants
 
 
 @pytest.fixture
@@ -92,7 +93,7 @@ def test_a_lease_that_is_renewed_while_the_container_is_being_stopped_restarts_i
     assert fleet.settled('h1')
 
 
-@pytest.mark.parametrize('seconds', [60.0, 60.6, 61.2, 61.8])
+@variants('seconds', [60.0, 60.6, 61.2, 61.8], regular=(1,))
 def test_after_an_outage_of_the_ring_all_containers_restart_on_their_hosts(seconds):
     fleet = CheckedFleet()
     fleet['h2'].engine.run('other', 'db:1', LABELS)

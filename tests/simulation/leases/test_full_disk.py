@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import pytest
 from simulator.fixtures.exclusive import adopted, power_off, power_on
+from simulator.fixtures.variants import variants
 
 
 @pytest.fixture
@@ -39,7 +40,7 @@ def test_a_host_that_cannot_write_the_orders_of_its_guard_lets_its_lease_expire(
 
 
 # The host returns before or after its lease has expired.
-@pytest.mark.parametrize('off_s', [5, 60])
+@variants('off_s', [5, 60])
 def test_the_lease_expires_after_a_reboot_too(fleet, full, off_s):
     for name in ('h2', 'h3'):
         fleet[name].engine.refuses_start.add('db')

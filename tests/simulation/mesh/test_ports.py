@@ -9,6 +9,7 @@ from dataclasses import replace
 import pytest
 from simulator.fake_images import image_of
 from simulator.fixtures.exclusive import power_off
+from simulator.fixtures.variants import variants
 from simulator.fleet import Fleet
 
 PORTS = {'80/tcp': [{'HostIp': '', 'HostPort': '8080'}]}
@@ -45,7 +46,7 @@ def test_a_label_keeps_a_workload_out(fleet):
     assert (fleet.row('web').ports, route(fleet, 'h2')) == ((), '')
 
 
-@pytest.mark.parametrize('mode', ['start-first', 'stop-first'])
+@variants('mode', ['start-first', 'stop-first'], regular=(1,))
 def test_after_a_move_the_new_host_has_the_port(fleet, mode):
     run(fleet, 'h1', 'web', **{'ringfleet.mode': mode})
     held, load = [], fleet['h1'].netfilter.load

@@ -10,6 +10,7 @@ import pytest
 from simulator.fake_images import image_of
 from simulator.crash_injection import IDLE, WRITES
 from simulator.fixtures.migration import assert_runs_once, fleet_with, settled
+from simulator.fixtures.variants import variants
 
 # Longer than a target tries to recreate a copy.
 _LONG_S = 260
@@ -47,8 +48,8 @@ def move_info(fleet, ident):
     return fleet['h3'].call('move.info', id=ident)['moves'][0]
 
 
-@pytest.mark.parametrize('mode', ['stop-first', 'start-first'])
-@pytest.mark.parametrize('writer', ['h1', 'h2'])
+@variants('mode', ['stop-first', 'start-first'])
+@variants('writer', ['h1', 'h2'], regular=(1,))
 @pytest.mark.parametrize('hosts, images', [pytest.param(('h1',), 'kept', marks=pytest.mark.extended), pytest.param(('h2',), 'kept', marks=pytest.mark.extended),
                                            (('h1', 'h2'), 'kept'), pytest.param(('h2',), 'gone', marks=pytest.mark.on_demand),
                                            pytest.param(('h1', 'h2'), 'gone', marks=pytest.mark.extended)],

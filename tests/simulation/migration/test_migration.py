@@ -11,13 +11,14 @@ from ansible_collections.ringfleet.core.plugins.module_utils.errors import MoveR
 from ansible_collections.ringfleet.core.plugins.module_utils.model import WorkloadRow
 from ansible_collections.ringfleet.core.plugins.module_utils.store.encryption import unseal
 from simulator.fixtures.migration import IMAGE, assert_runs_once, fleet_with, settled
+from simulator.fixtures.variants import variants
 from simulator.fleet import KEY
 
 HEALTH = {'Test': ['CMD', 'true'], 'Interval': 10 ** 9, 'Timeout': 10 ** 9}
 
 
 @pytest.mark.parametrize('mode', ['start-first', 'stop-first'])
-@pytest.mark.parametrize('healthcheck', [None, HEALTH])
+@variants('healthcheck', [None, HEALTH], regular=(1,))
 def test_a_move_transfers_the_container_and_its_rows(mode, healthcheck):
     fleet = fleet_with(mode, healthcheck=healthcheck)
     ident = fleet['h3'].call('move.ask', name='web', target='h2', by='test')['id']
@@ -195,7 +196,7 @@ def test_invalid_requests_change_nothing(params, kind, words):
 
 
 @pytest.mark.parametrize('column', ['asked', 'request'])
-@pytest.mark.parametrize('text', ['{}', 'garbage', '{"jsonrpc": "2.0", "ringfleet": 99, "method": "workload.receive"}'])
+@variants('text', ['{}', 'garbage', '{"jsonrpc": "2.0", "ringfleet": 99, "method": "workload.receive"}'], regular=(1,))
 def test_an_unreadable_request_does_not_affect_other_moves(column, text):
     fleet = fleet_with('stop-first')
     fleet['h1'].store.put_move('0000-bad', **{column: text})
@@ -254,7 +255,7 @@ def _crash_points():
             for number, call in enumerate(calls):
                 for when in ('before', 'after'):
                     yield pytest.param(mode, host, (number, when), id='%s-%s-%d-%s-%s' % (mode, host, number, when, call),
-                                       marks=[pytest.mark.extended] * (when == 'before' and number > 0))
+                                       marks=[pytest.mark.extended] * (when == 'before' or number % 8 != 1))
 
 
 @pytest.mark.parametrize('mode, host, at', list(_crash_points()))

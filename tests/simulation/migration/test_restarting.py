@@ -4,13 +4,13 @@
 """Moves of containers that are restarting or paused, which Docker does not count as exited."""
 from __future__ import annotations
 
-import pytest
 from simulator.fake_engine import LABEL_LIFE
 from simulator.fixtures.migration import assert_runs_once, fleet_with, settled
+from simulator.fixtures.variants import variants
 from simulator.fleet import TICK_S
 
 
-@pytest.mark.parametrize('mode', ['start-first', 'stop-first'])
+@variants('mode', ['start-first', 'stop-first'], regular=(1,))
 def test_a_container_that_keeps_crashing_moves_and_is_not_lost(mode):
     fleet = fleet_with(mode, labels={LABEL_LIFE: '3'})
     fleet.run_until(lambda: fleet['h1'].engine.inspect('web')['State']['Status'] == 'restarting')

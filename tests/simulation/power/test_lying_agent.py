@@ -10,6 +10,7 @@ from collections.abc import Iterator
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
 from simulator.fake_power import LIES, PowerSwitch
+from simulator.fixtures.variants import variants
 from simulator.seeded.faults import Faults
 from simulator.seeded.ring import CHANNELS, DATA, GOSSIP, PROBE
 from simulator.seeded.scenario import Container, Scenario
@@ -47,7 +48,7 @@ class World:
         return not self.h1.guard.files.receipt().fenced and not self.has_expired()
 
 
-@pytest.fixture(name="world", params=[(1, 3), (2, 5)], ids=["three", "five"])
+@pytest.fixture(name="world", params=[(1, 3), pytest.param((2, 5), marks=pytest.mark.extended)], ids=["three", "five"])
 def world_fixture(request: pytest.FixtureRequest) -> Iterator[World]:
     made = World(*request.param)
     yield made
@@ -60,7 +61,7 @@ def test_the_lease_ends_eight_seconds_after_a_power_loss(world: World) -> None:
     assert world.has_expired()
 
 
-@pytest.mark.parametrize("gap_s", [2, 4, 7])
+@variants("gap_s", [2, 4, 7], regular=(1,))
 def test_links_fail_one_after_the_other(world: World, gap_s: int) -> None:
     world.cut(world.others, (DATA, GOSSIP))
     world.cut(list(world.h1.watcher.detector.observers))

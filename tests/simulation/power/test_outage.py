@@ -10,6 +10,7 @@ from simulator.fake_power import PowerSwitch
 from simulator.fixtures import standby
 from simulator.fixtures.exclusive import power_off, power_on
 from simulator.fixtures.host_down import coordinator_of
+from simulator.fixtures.variants import variants
 
 
 @pytest.fixture
@@ -33,7 +34,7 @@ def outage(fleet, others):
         power_on(fleet[name])
 
 
-@pytest.mark.parametrize("others", [("h2", "h3"), ("h3", "h2"), ("h2",), ("h3",)])
+@variants("others", [("h2", "h3"), ("h3", "h2"), ("h2",), ("h3",)], regular=(0, 2))
 def test_a_host_that_boots_late_continues_with_all_its_data(fleet, others):
     outage(fleet, others)
     fleet.run(200)
@@ -58,7 +59,7 @@ def test_a_person_can_end_the_wait(fleet):
     fleet.run_until(lambda: fleet.row("db").owner != "h1", 15)
 
 
-@pytest.mark.parametrize("others", [("h2",), ("h3",)])
+@variants("others", [("h2",), ("h3",)])
 def test_the_next_failure_of_a_host_that_has_returned_is_handled_at_once(fleet, others):
     outage(fleet, others)
     power_on(fleet["h1"])

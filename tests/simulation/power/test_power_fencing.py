@@ -14,6 +14,7 @@ from simulator.fake_power import FAILS, IGNORES, LIES, PASSWORD, PowerSwitch
 from simulator.fixtures import standby
 from simulator.fixtures.exclusive import CheckedFleet, cut_off, power_off, power_on, reconnect
 from simulator.fixtures.host_down import coordinator_of, fleet_of
+from simulator.fixtures.variants import variants
 
 
 def with_switch(fleet, on=lambda host: None):
@@ -163,7 +164,7 @@ def test_a_coordinator_that_returns_much_later_does_not_switch_it_on():
 
 
 @pytest.mark.parametrize("applied", [False, True])
-@pytest.mark.parametrize(("method", "number"), [*product(("swap", "_cas"), (1, 2)), *product(("read",), (1, 6, 7, 8, 9))])
+@variants(("method", "number"), [*product(("swap", "_cas"), (1, 2)), *product(("read",), (1, 6, 7, 8, 9))], regular=(0, 3, 4))
 def test_one_timeout_of_the_ring_cancels_nothing(monkeypatch, method, number, applied):
     step, calls = PowerFencing._step, []
 
@@ -189,7 +190,7 @@ def test_one_timeout_of_the_ring_cancels_nothing(monkeypatch, method, number, ap
     assert commands(switch) == [("off", "h1"), ("on", "h1")] and len(calls) >= number
 
 
-@pytest.mark.parametrize("seconds", [10, 60])
+@variants("seconds", [10, 60])
 def test_a_host_that_was_shut_down_during_a_pause_stays_off(seconds):
     fleet, switch = with_switch(paused(), power_on)
     power_off(fleet["h1"])

@@ -10,6 +10,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.model import Worklo
 from ansible_collections.ringfleet.core.plugins.module_utils.names import LABEL_MOVE
 from simulator.fixtures.adoption import MANAGED, fleet_of_three, set_state, recreate, run, local_status
 from simulator.fixtures.host_down import die, recover
+from simulator.fixtures.variants import variants
 
 
 @pytest.fixture
@@ -17,7 +18,7 @@ def fleet():
     return fleet_of_three()
 
 
-@pytest.mark.parametrize('asker', ['h1', 'h3'])
+@variants('asker', ['h1', 'h3'], regular=(1,))
 def test_a_released_container_keeps_running_and_is_not_adopted_again(fleet, asker):
     ident = run(fleet, 'h1', restart={'Name': 'always', 'MaximumRetryCount': 0})
     before = fleet['h1'].engine.inspect('web')
@@ -53,7 +54,7 @@ def test_a_released_container_is_neither_failed_over_nor_moved(fleet):
     assert [host for host, _state, _id in fleet.copies('web')] == ['h1']
 
 
-@pytest.mark.parametrize('asker', ['h1', 'h3'])
+@variants('asker', ['h1', 'h3'])
 def test_a_released_container_is_adopted_again_without_being_recreated(fleet, asker):
     ident = run(fleet, 'h1')
     set_state(fleet, 'h2', 'released', name='web')

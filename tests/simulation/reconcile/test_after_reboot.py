@@ -12,6 +12,7 @@ from simulator.fake_engine import LABEL_LIFE
 from simulator.fake_images import image_of
 from simulator.fixtures.exclusive import cut_off, reconnect
 from simulator.fixtures.project import fleet_with_project, states
+from simulator.fixtures.variants import variants
 from simulator.fleet import Fleet
 
 MANAGED = {'ringfleet.managed': 'true'}
@@ -45,7 +46,7 @@ def state(fleet, name='app', host='h1'):
 
 
 @pytest.mark.parametrize('hosts', [('h1',), ('h1', 'h2', 'h3')])
-@pytest.mark.parametrize('policy', ['no', 'on-failure'])
+@variants('policy', ['no', 'on-failure'])
 def test_what_ran_runs_again(hosts, policy):
     fleet = fleet_with(restart={'Name': policy, 'MaximumRetryCount': 0})
     reboot(fleet, *hosts)
@@ -89,7 +90,7 @@ def test_a_job_that_ended_before_stays_down():
     assert state(fleet) == 'exited'
 
 
-@pytest.mark.parametrize('before_s', [2, 30])
+@variants('before_s', [2, 30])
 def test_what_a_person_stopped_stays_stopped(before_s):
     fleet = fleet_with()
     fleet['h1'].engine.stop('app', 1)

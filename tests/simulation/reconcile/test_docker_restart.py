@@ -9,6 +9,7 @@ import pytest
 from simulator.engine_socket import start_docker, stop_docker
 from simulator.fixtures.drain import MANAGED
 from simulator.fixtures.host_down import fleet_of
+from simulator.fixtures.variants import variants
 
 EXCLUSIVE = {**MANAGED, "ringfleet.exclusive": "true"}
 LABELS = {"app": MANAGED, "db": EXCLUSIVE, "queue": {**EXCLUSIVE, "ringfleet.restart": "no"}}
@@ -57,7 +58,7 @@ def states(fleet):
 
 
 @pytest.mark.parametrize("has_socket_unit", [False, True])
-@pytest.mark.parametrize("shutdown_s", [2, 15, 80])
+@variants("shutdown_s", [2, 15, 80], regular=(1,))
 def test_everything_starts_again(fleet, shutdown_s, has_socket_unit):
     restart_docker(fleet, shutdown_s, has_socket_unit)
     assert states(fleet) == dict.fromkeys(LABELS, ("running", "running"))

@@ -10,6 +10,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.errors import Label
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
 from simulator.fixtures.redeploy import MANAGED, REPLACE, deploy, states, status_and_problem
 from simulator.fixtures.host_down import ALWAYS, assert_no_open_moves, die, fleet_of, recover, runs
+from simulator.fixtures.variants import variants
 
 
 @pytest.fixture
@@ -181,7 +182,7 @@ def test_a_leaving_host_does_not_take_over(fleet):
     assert fleet.row('web').owner == 'h1'
 
 
-@pytest.mark.parametrize('when', ['before', 'after'])
+@variants('when', ['before', 'after'], regular=(1,))
 def test_a_crash_at_any_write_of_a_replacement_leaves_one_copy(when):
     number = 0
     while True:
@@ -200,7 +201,7 @@ def test_a_crash_at_any_write_of_a_replacement_leaves_one_copy(when):
     assert number >= 5
 
 
-@pytest.mark.parametrize('word', ['perhaps', 'true', ''])
+@variants('word', ['perhaps', 'true', ''])
 def test_an_invalid_on_conflict_label_means_refuse(fleet, word):
     with pytest.raises(LabelError, match='Use refuse or replace'):
         words.replaces({'ringfleet.on_conflict': word})

@@ -10,6 +10,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.model import Worklo
 from simulator.fixtures.redeploy import MANAGED
 from simulator.fixtures.drain import drain, host_row
 from simulator.fixtures.host_down import ALWAYS, assert_no_open_moves, die, fleet_of, runs
+from simulator.fixtures.variants import variants
 
 EXCLUSIVE = {'ringfleet.managed': 'true', 'ringfleet.exclusive': 'true'}
 
@@ -51,7 +52,7 @@ def test_compose_v2_recreates_a_container_under_its_old_name(fleet, labels):
     assert_no_open_moves(fleet)
 
 
-@pytest.mark.parametrize('labels', [MANAGED, EXCLUSIVE], ids=['free', 'exclusive'])
+@variants('labels', [MANAGED, EXCLUSIVE], ids=['free', 'exclusive'], regular=(1,))
 def test_compose_v1_recreates_a_container_under_its_old_name(fleet, labels):
     """Compose v1 stops and renames the old container, creates and starts the new one, and removes the old one. The watcher runs between all steps."""
     engine = fleet['h1'].engine

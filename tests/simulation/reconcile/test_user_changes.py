@@ -11,6 +11,7 @@ from simulator.fixtures.redeploy import MANAGED, REPLACE, deploy, states
 from simulator.fixtures import project
 from simulator.fake_images import image_of
 from simulator.fixtures.host_down import die, fleet_of, runs
+from simulator.fixtures.variants import variants
 
 
 @pytest.fixture
@@ -127,7 +128,7 @@ def test_a_prune_of_unmanaged_containers_has_no_effect(fleet):
     assert runs(fleet, 'web', 'h1')
 
 
-@pytest.mark.parametrize('labels', [MANAGED, dict(MANAGED, **{'ringfleet.exclusive': 'true'})], ids=['free', 'exclusive'])
+@variants('labels', [MANAGED, dict(MANAGED, **{'ringfleet.exclusive': 'true'})], ids=['free', 'exclusive'], regular=(1,))
 @pytest.mark.parametrize('error', [StoreUnavailable('The ring has no quorum'), Conflict('the write was lost and can no longer apply')],
                          ids=lambda each: type(each).__name__)
 def test_a_stop_that_could_not_be_recorded_is_recorded_later(fleet, monkeypatch, labels, error):

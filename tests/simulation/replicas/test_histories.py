@@ -17,8 +17,9 @@ def problems(seeds):
     return (f"seed {seed}: {problem}" for seed in seeds if (problem := simulate(seed, about=("replicas",)).problem))
 
 
-def test_the_rules_hold():
-    assert list(problems(range(1, 13))) == []
+@pytest.mark.parametrize("seeds", [range(1, 4), pytest.param(range(4, 13), marks=pytest.mark.extended)], ids=str)
+def test_the_rules_hold(seeds):
+    assert list(problems(seeds)) == []
 
 
 def update_beside_the_old_replica(patch):

@@ -13,6 +13,7 @@ from simulator.fixtures import project
 from simulator.fixtures.exclusive import power_off, power_on
 from simulator.fixtures.metrics import number
 from simulator.fixtures.replicas import PORTS, boxes, deploy, fleet_with_replicas, healthy, rows, set_of, settle
+from simulator.fixtures.variants import variants
 from simulator.fleet import Fleet, SimulatedHost
 
 
@@ -26,7 +27,7 @@ def problems(fleet):
     return "\n".join(fleet["h2"].call("fleet.status")["problems"])
 
 
-@pytest.mark.parametrize("label", ["3", '"3"', " All "])
+@variants("label", ["3", '"3"', " All "])
 def test_the_label_starts_a_replica_on_each_of_three_hosts(label):
     fleet = fleet_with_replicas(label=label)
     assert rows(fleet) == {f"shop@{host}": host for host in fleet.hosts}
@@ -307,7 +308,7 @@ def test_the_logs_include_a_replica_that_is_not_adopted_yet(monkeypatch):
     assert fleet["h1"].call("workload.logs", name=f"shop@{free}")["text"].endswith(" UTC listening\n")
 
 
-@pytest.mark.parametrize("label", ["3", "all"])
+@variants("label", ["3", "all"])
 def test_a_dead_host_leaves_the_fleet_without_abandoning_its_replica(label):
     fleet = fleet_with_replicas(4, label)
     power_off(fleet["h1"])

@@ -11,6 +11,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.replicas.coordinato
 
 from simulator.fake_images import image_of
 from simulator.fixtures.replicas import PORTS, deploy, end_hold, fleet_with_replicas, healthy, hold, settle
+from simulator.fixtures.variants import variants
 from simulator.fleet import Fleet
 
 
@@ -48,7 +49,7 @@ def test_docker_may_deploy_on_a_host_without_a_replica(image: str, running: str)
     assert list(healthy(fleet).values()) == [running] * 2
 
 
-@pytest.mark.parametrize("label", ["3", "all"])
+@variants("label", ["3", "all"])
 def test_an_update_does_not_take_the_only_replica_that_is_left(label: str) -> None:
     fleet = with_one_replica_left(label)
     with pytest.raises(ScaleRefused, match="only one replica left.*on h2"):
@@ -56,7 +57,7 @@ def test_an_update_does_not_take_the_only_replica_that_is_left(label: str) -> No
     assert fleet["h1"].call("replicas.hold", name="shop", by="down", ends=True)["host"] == "h2"
 
 
-@pytest.mark.parametrize("label", ["3", "all"])
+@variants("label", ["3", "all"], regular=(1,))
 def test_an_update_waits_for_replicas_that_are_about_to_be_placed(label: str, monkeypatch: pytest.MonkeyPatch) -> None:
     fleet = with_one_replica_left(label)
     with monkeypatch.context() as patch:
@@ -76,7 +77,7 @@ def test_an_update_is_not_refused_because_of_an_outdated_row() -> None:
     assert fleet["h1"].call("replicas.hold", name="shop", by="up")["host"] == "h2"
 
 
-@pytest.mark.parametrize("label", ["3", "all"])
+@variants("label", ["3", "all"])
 def test_an_update_does_not_take_the_replica_that_all_other_hosts_refuse(label: str) -> None:
     fleet = Fleet()
     for host in ("h2", "h3"):

@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from typing import Any
 
-import pytest
 from simulator.fake_images import image_of
 from simulator.fixtures.host_down import ALWAYS
+from simulator.fixtures.variants import variants
 from simulator.fleet import Fleet
 
 CHECK = {"Test": ["CMD", "true"]}
@@ -167,7 +167,7 @@ def test_a_check_that_passed_only_between_two_samples_counts() -> None:
     fleet.run_until(lambda: _health(fleet) == "healthy", 30)
 
 
-@pytest.mark.parametrize("offset_s", range(5))
+@variants("offset_s", range(5))
 def test_a_container_that_its_user_stops_stays_stopped(offset_s: int) -> None:
     """Docker calls it unhealthy, and its row says for some seconds that it should run."""
     fleet = _fleet()

@@ -8,6 +8,7 @@ from __future__ import annotations
 import pytest
 from simulator.fixtures.exclusive import power_off, power_on
 from simulator.fixtures.standby import copies, fail_over, new_fleet, read
+from simulator.fixtures.variants import variants
 from simulator.fleet import Fleet
 
 VOLUME = "/var/lib/docker/volumes/rows"
@@ -30,7 +31,7 @@ def delete_volume(fleet: Fleet) -> None:
     fleet["h1"].host_files.delete(VOLUME)
 
 
-@pytest.mark.parametrize("phase_s", PHASES_S)
+@variants("phase_s", PHASES_S, regular=(0, 2))
 def test_a_database_stays_away_after_down_with_volumes(phase_s: int) -> None:
     fleet = fleet_without_delay(phase_s)
     fleet["h1"].engine.stop("db", 10)
@@ -41,7 +42,7 @@ def test_a_database_stays_away_after_down_with_volumes(phase_s: int) -> None:
     assert fleet.row("db").owner == ""
 
 
-@pytest.mark.parametrize("phase_s", PHASES_S)
+@variants("phase_s", PHASES_S, regular=(1, 3))
 def test_a_stopped_database_stays_while_its_user_replaces_the_data(phase_s: int) -> None:
     fleet = fleet_without_delay(phase_s)
     fleet["h1"].engine.stop("db", 10)

@@ -9,6 +9,7 @@ import logging
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
 from simulator.fake_images import image_of
+from simulator.fixtures.variants import variants
 from simulator.fleet import Fleet
 
 MANAGED = {'ringfleet.managed': 'true'}
@@ -29,7 +30,7 @@ def owner(fleet, name):
     return row.owner if row is not None else None
 
 
-@pytest.mark.parametrize('task', ['workloads', 'exclusive', 'balance', 'sample'])
+@variants('task', ['workloads', 'exclusive', 'balance', 'sample'])
 def test_a_bug_in_one_feature_stops_no_other(fleet, task, caplog):
     host = fleet['h1']
     host.watcher.loop._log = logging.getLogger('bugs')

@@ -16,7 +16,7 @@ LABELS = {"ringfleet.managed": "true", "simulator.cores": "0.01", "simulator.mem
 OPTIONS = {"MemorySwappiness": 0, "OomKillDisable": True, "Memory": 64 << 20}
 
 
-@pytest.fixture(params=[(1, 2), (2, 1), (2, 2)], ids="v{0[0]}-to-v{0[1]}".format)
+@pytest.fixture(params=[(1, 2), (2, 1), pytest.param((2, 2), marks=pytest.mark.extended)], ids="v{0[0]}-to-v{0[1]}".format)
 def fleet(request):
     """h1 has one version of cgroup. The others have the second, and defaults for their logs."""
     made = Fleet()
