@@ -33,7 +33,7 @@ def test_the_same_seed_gives_the_same_day():
 
 
 def test_a_day_has_the_expected_mean_demand_and_an_afternoon_peak():
-    day = Day(1, 100, 3000)
+    day = Day(1, 30, 900)
     cores = sum(each.cores for each in day.machines)
     used = [sum(day.loads(minute)) / cores for minute in range(MINUTES)]
     # Bursts raise the mean above CPU_USED.

@@ -25,7 +25,7 @@ def commands(page: pathlib.Path) -> list[str]:
     return re.findall(r"^#? *(openssl rand .*ansible-vault .*)$", page.read_text(encoding="utf-8"), re.MULTILINE)
 
 
-@pytest.mark.parametrize("page", PAGES, ids=lambda path: path.name)
+@pytest.mark.parametrize("page", [PAGES[0], *(pytest.param(each, marks=pytest.mark.extended) for each in PAGES[1:])], ids=lambda path: path.name)
 def test_the_documented_command_gives_every_host_the_secret(page: pathlib.Path, tmp_path: pathlib.Path) -> None:
     inventory = tmp_path / "inventory"
     shutil.copytree(EXAMPLE, inventory)

@@ -246,7 +246,7 @@ ConsistencyLevel = Anything
 """
 
 
-@pytest.mark.parametrize("number", [0, 1])
+@pytest.mark.parametrize("number", [0, pytest.param(1, marks=pytest.mark.extended)])
 def test_ansible_loads_each_documented_example(tmp_path: pathlib.Path, session: Session, number: int) -> None:
     """Runs ansible-inventory with a fake driver."""
     example = list(yaml.safe_load_all(ring.EXAMPLES))[number]

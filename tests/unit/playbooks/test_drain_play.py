@@ -35,22 +35,18 @@ def state(live_fleet: LiveFleet, host: str) -> str:
 
 
 def test_the_first_host_can_be_drained_while_it_is_unreachable(live_fleet: LiveFleet) -> None:
+    live_fleet.fleet.tables.rows[HostRow]["h9"] = HostRow("h9", "left", 1, address="10.0.0.9")
+    live_fleet.fleet.run(10)
     code, output = drain(live_fleet, "h1", "--check", unreachable=("h1",))
     assert code == 0, output
     assert ("h1: web -> h" in output, "h1: web: h3 has the score " in output, "h1: CPU " in output, "h3: CPU " in output) == (True, True, True, True), output
+    assert "h9: load unknown" in output, output
     assert (state(live_fleet, "h1"), "changed=1" in output) == ("normal", True)
     code, output = drain(live_fleet, "h1", unreachable=("h1",))
     assert code == 0, output
     assert (state(live_fleet, "h1"), live_fleet.fleet.row("web").owner != "h1", "the host is drained" in output) == ("drained", True, True)
     code, output = drain(live_fleet, "h1", "--limit", "h3")
     assert (code, "no container has to move" in output, "changed=0" in output) == (0, True, True), output
-
-
-def test_the_plan_lists_a_host_with_unknown_load(live_fleet: LiveFleet) -> None:
-    live_fleet.fleet.tables.rows[HostRow]["h9"] = HostRow("h9", "left", 1, address="10.0.0.9")
-    live_fleet.fleet.run(10)
-    code, output = drain(live_fleet, "h1", "--check")
-    assert (code, "h9: load unknown" in output, "h3: CPU " in output) == (0, True, True), output
 
 
 def test_without_room_the_plan_is_printed_and_nothing_is_drained(live_fleet: LiveFleet) -> None:

@@ -94,7 +94,7 @@ def test_the_ring_node_is_kept_if_hosts_fail_during_the_drain_and_quorum_would_b
 
 
 @pytest.mark.parametrize(("options", "unreachable", "message"), [
-    (["--limit", "h1,h2"], (), "h4 is not part of this run, so its services could not be stopped"),
+    pytest.param(["--limit", "h1,h2"], (), "h4 is not part of this run, so its services could not be stopped", marks=pytest.mark.extended),
     ([], ("h4",), "h4 cannot be reached, so its services could not be stopped"),
 ])
 def test_a_host_cannot_leave_if_its_services_cannot_be_stopped(leaving: Leaving, options: list, unreachable: tuple, message: str) -> None:

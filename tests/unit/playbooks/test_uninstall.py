@@ -30,7 +30,7 @@ def uninstall(tmp_path: pathlib.Path, *more: str) -> str:
     return " ".join((done.stdout + done.stderr).split())
 
 
-@pytest.mark.parametrize("confirm", [(), ("-e", "ringfleet_uninstall_confirm=another")])
+@pytest.mark.parametrize("confirm", [(), pytest.param(("-e", "ringfleet_uninstall_confirm=another"), marks=pytest.mark.extended)])
 def test_the_name_of_the_ring_must_be_confirmed(tmp_path: pathlib.Path, confirm: tuple) -> None:
     output = uninstall(tmp_path, *confirm)
     assert "Nothing was changed. This removes ringfleet from every host of the group ringfleet: h1, h2." in output
@@ -42,6 +42,7 @@ def test_the_question_warns_that_data_will_be_deleted(tmp_path: pathlib.Path) ->
     assert "and all data of the fleet are deleted" in uninstall(tmp_path, "-e", "ringfleet_purge=true")
 
 
+@pytest.mark.extended
 def test_the_name_of_another_ring_is_no_confirmation(tmp_path: pathlib.Path) -> None:
     output = uninstall(tmp_path, "-e", "ringfleet_ring=north ringfleet_uninstall_confirm=ringfleet")
     assert "-e ringfleet_uninstall_confirm=north" in output

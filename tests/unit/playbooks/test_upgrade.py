@@ -50,7 +50,7 @@ MESSAGE = "Nothing was changed. h1 cannot be reached. Repair it, or name the oth
 
 @pytest.mark.parametrize(("options", "fails", "message"), [
     ([], True, MESSAGE),
-    (["-e", "ringfleet_target=h2"], False, "ok: [h3]"),
+    pytest.param(["-e", "ringfleet_target=h2"], False, "ok: [h3]", marks=pytest.mark.extended),
     pytest.param(["-e", "ringfleet_target=h2", "--limit", "h1,h3"], True, "Nothing was changed. h2 is not part of this run", marks=pytest.mark.extended),
     pytest.param(["-e", "ringfleet_target=h2,h4"], True, "Nothing was changed. h4 has left the fleet", marks=pytest.mark.extended),
 ])
@@ -67,7 +67,8 @@ def test_the_upgrade_starts_only_if_every_named_host_is_a_reachable_member(tmp_p
 
 
 @pytest.mark.parametrize(("options", "message"), [
-    ([], ""), (["-e", "ringfleet_target=h2"], "can only be upgraded together, but h1, h3 are not part of this run")])
+    ([], ""),
+    pytest.param(["-e", "ringfleet_target=h2"], "can only be upgraded together, but h1, h3 are not part of this run", marks=pytest.mark.extended)])
 def test_hosts_that_do_not_work_with_newer_ones_are_upgraded_together(tmp_path: pathlib.Path, options: list, message: str) -> None:
     """They have another name for the heartbeat. After an interrupted upgrade, only some hosts have it."""
     fleet = fleet_of_three()

@@ -120,8 +120,8 @@ def test_a_download_needs_a_checksum_and_a_path_must_exist(tmp_path: pathlib.Pat
 
 
 # The platforms in README.md. pip only looks the packages up in the index and downloads nothing.
-@pytest.mark.parametrize(("series", "architecture"), [("3.10", "aarch64"), ("3.14", "x86_64"), *(
-    pytest.param(*each, marks=pytest.mark.extended) for each in (*((f"3.{minor}", "x86_64") for minor in range(10, 14)), ("3.13", "aarch64")))])
+@pytest.mark.parametrize(("series", "architecture"), [("3.10", "aarch64"), *(
+    pytest.param(*each, marks=pytest.mark.extended) for each in (*((f"3.{minor}", "x86_64") for minor in range(10, 15)), ("3.13", "aarch64")))])
 def test_there_are_wheels_for_every_supported_platform(tmp_path: pathlib.Path, series: str, architecture: str) -> None:
     packages = yaml.safe_load((ROOT / "roles" / "member" / "defaults" / "main.yml").read_text(encoding="utf-8"))["member_packages"]
     options = archives.pip_options(archives.Python("/usr/bin/python3", series, architecture))

@@ -208,8 +208,8 @@ def test_held_connections_wait_until_the_port_is_released():
 
 
 @pytest.mark.usefixtures('network')
-@pytest.mark.parametrize('kind', ['tcp', 'udp'])
-@pytest.mark.parametrize('version', [0, 1])
+@pytest.mark.parametrize('kind, version', [
+    ('tcp', 0), ('udp', 1), pytest.param('tcp', 1, marks=pytest.mark.extended), pytest.param('udp', 0, marks=pytest.mark.extended)])
 def test_the_first_packet_of_a_held_connection_goes_on(kind, version):
     port, address = '8080/' + kind, HOSTS['h1'][version]
     held_and_released = [tables('h1', found) for found in (Routes({}, (port,)), Routes({port: 'h2'}))]

@@ -72,7 +72,10 @@ class Pair:
         return sum(each["counter"]["packets"] for each in found if each.get("counter", {}).get("name") == "plain")
 
 
-@pytest.fixture(params=[("10.213.97.1", "10.213.97.2"), ("fd97::1", "fd97::2")], ids=["IPv4", "IPv6"])
+IPV4, IPV6 = ("10.213.97.1", "10.213.97.2"), ("fd97::1", "fd97::2")
+
+
+@pytest.fixture(params=[IPV4, pytest.param(IPV6, marks=pytest.mark.extended)], ids=["IPv4", "IPv6"])
 def pair(request: pytest.FixtureRequest) -> Iterator[Pair]:
     """Two hosts whose tunnel is not encrypted yet."""
     install_missing({"nft": "nftables", "conntrack": "conntrack", "wg": "wireguard-tools", "wireguard-go": "wireguard-go"})
@@ -94,6 +97,7 @@ def pair(request: pytest.FixtureRequest) -> Iterator[Pair]:
         yield made
 
 
+@pytest.mark.parametrize("pair", [IPV4, IPV6], ids=["IPv4", "IPv6"], indirect=True)
 def test_packets_of_full_size_pass_encrypted(pair: Pair) -> None:
     assert (pair.answers(), pair.plain() > 0) == (True, True)
     pair.encrypt("h1", "h2")

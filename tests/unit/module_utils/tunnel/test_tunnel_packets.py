@@ -133,8 +133,9 @@ def ask(conn: socket.socket, size: int = 50) -> str:
     return json.loads(answer)[1]
 
 
-@pytest.mark.parametrize("version", [0, 1])
-@pytest.mark.parametrize("kind", [socket.SOCK_STREAM, socket.SOCK_DGRAM])
+@pytest.mark.parametrize(("kind", "version"), [
+    (socket.SOCK_STREAM, 0), (socket.SOCK_DGRAM, 1),
+    pytest.param(socket.SOCK_STREAM, 1, marks=pytest.mark.extended), pytest.param(socket.SOCK_DGRAM, 0, marks=pytest.mark.extended)])
 def test_the_application_sees_the_address_of_the_client(fleet: Fleet, kind: int, version: int) -> None:
     entry = (ROWS["h1"].address, *ROWS["h1"].more_addresses)
     before = connected(fleet.network, entry[version], kind)
@@ -148,7 +149,7 @@ def test_the_application_sees_the_address_of_the_client(fleet: Fleet, kind: int,
     assert (ask(after), ask(connected(fleet.network, entry[version], kind))) == (CLIENT[version], entry[version])
 
 
-@pytest.mark.parametrize("kind", [socket.SOCK_STREAM, socket.SOCK_DGRAM])
+@pytest.mark.parametrize("kind", [socket.SOCK_STREAM, pytest.param(socket.SOCK_DGRAM, marks=pytest.mark.extended)])
 def test_a_client_may_use_one_source_port_for_connections_through_several_hosts(fleet: Fleet, kind: int) -> None:
     fleet.open("h1")
     fleet.open("h3")
@@ -159,7 +160,7 @@ def test_a_client_may_use_one_source_port_for_connections_through_several_hosts(
     assert set(found) == {CLIENT[0]}
 
 
-@pytest.mark.parametrize("kind", [socket.SOCK_STREAM, socket.SOCK_DGRAM])
+@pytest.mark.parametrize("kind", [socket.SOCK_STREAM, pytest.param(socket.SOCK_DGRAM, marks=pytest.mark.extended)])
 def test_a_host_that_the_application_has_left_passes_connections_on(fleet: Fleet, kind: int) -> None:
     """The entry host does not know of the move yet."""
     fleet.load("h1", (ROWS["h3"].address,), "h3")
@@ -168,7 +169,7 @@ def test_a_host_that_the_application_has_left_passes_connections_on(fleet: Fleet
     assert [ask(conn), ask(conn, 1400)] == [ROWS["h3"].address] * 2
 
 
-@pytest.mark.parametrize("version", [0, 1])
+@pytest.mark.parametrize("version", [0, pytest.param(1, marks=pytest.mark.extended)])
 def test_large_requests_and_answers_pass(fleet: Fleet, version: int) -> None:
     fleet.open()
     entry = (ROWS["h1"].address, *ROWS["h1"].more_addresses)[version]
