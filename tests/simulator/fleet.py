@@ -38,8 +38,8 @@ shortcuts.install()
 KEY = b'k' * 32
 TICK_S = 0.5
 _BEAT = 'direct heartbeats'
-# Threads that others would take for a failure if they paused while the fleet rests.
-_VITAL = ('heartbeats', 'lease', 'failsafe')
+# Threads that go on while the fleet rests. A pause would look like a failure, or shift the mesh's checks for ports in use.
+_RESTLESS = ('heartbeats', 'lease', 'failsafe', 'mesh')
 # Long waits have one tick for each round of heartbeats, which halves their cost.
 _LONG_S, _LONG_TICK_S = 300, 1.0
 
@@ -160,8 +160,7 @@ class SimulatedHost:
             'disk_reserve': 0, 'prefetch_s': 0}, **self.settings))
         self.store = self.make_store()
         self.datagrams = FakeDatagrams(self)
-        # {thread of the watcher: when it runs next}, and when the loop runs next if the fleet rests.
-        self._due, self._rests_until = {}, 0.0
+        self._rests_until = 0.0
         self.watcher = build(self.outside(settings), self.wake)
         self._measure_less_often(self.watcher.metrics)
 
@@ -209,10 +208,8 @@ class SimulatedHost:
         now = self.fleet.time.now
         try:
             for name, call in self.watcher.loop.threads.items():
-                if name in _VITAL:
+                if name != _BEAT and (name in _RESTLESS or not (rests and now < self._rests_until)):
                     call()
-                elif name != _BEAT and now >= self._due.get(name, now) and not (rests and now < self._rests_until):
-                    self._due[name] = now + call()
             if not (rests and now < self._rests_until):
                 self._rests_until = now + REST_S
                 if not self.hangs:

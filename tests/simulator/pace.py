@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Makes idle virtual time cheap. Most of the time of a test passes while the fleet waits for a timer.
 
-If nothing has happened for a while within one wait of a test, the fleet rests. Heartbeats, leases and guards then run once a second, and
-all other tasks every REST_S seconds or when a watcher is woken. So a timer may be noticed up to REST_S seconds late. The rest ends as soon
-as something happens, and before the wait does.
+If nothing has happened for a while within one wait of a test, the fleet rests. Heartbeats, leases, guards and the mesh then run once a
+second, and all other tasks every REST_S seconds or when a watcher is woken. So a timer may be noticed up to REST_S seconds late.
+The rest ends as soon as something happens, and before the wait does.
 """
 
 from __future__ import annotations

@@ -57,8 +57,6 @@ CAUSES = [(take_port, 'port 8080/tcp is taken on h2 by another program'),
 def test_a_reason_is_shown_proves_true_and_its_end_starts_the_application(
         cause: Callable[[Any], Callable[[], None]], text: str) -> None:
     fleet = fleet_of(**PORTS)
-    # The last wait is shorter than the period of some checks, so their rhythm must not shift.
-    fleet.pace.may_rest = False
     assert would_wait(fleet) == ''
     undo = [cause(fleet[name]) for name in ('h2', 'h3')]
     fleet.run(130)
@@ -75,6 +73,7 @@ def test_a_reason_is_shown_proves_true_and_its_end_starts_the_application(
 
 def test_a_reason_disappears_within_seconds() -> None:
     fleet = fleet_of(**PORTS)
+    fleet.pace.may_rest = False
     undo = [take_port(fleet[name]) for name in ('h2', 'h3')]
     fleet.run_until(lambda: would_wait(fleet) != '', 90)
     undo[0]()

@@ -15,6 +15,8 @@ from simulator.fleet import Fleet
 def fleet() -> Fleet:
     made = fleet_with_image("web:1", 2)
     made["h1"].engine.run("web", "web:1", {"ringfleet.managed": "true"}, PortBindings={"80/tcp": [{"HostIp": "", "HostPort": "8080"}]})
+    # The tunnel counts rounds of pings.
+    made.pace.may_rest = False
     made.run(15)
     return made
 
