@@ -16,6 +16,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.engine.layer import
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.reader import EngineReader
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, NoSuchContainer, NoSuchImage
 from ansible_collections.ringfleet.core.plugins.module_utils.names import LABEL_MOVE, LABEL_PROJECT, leftover_name
+from lab import hosts
 from simulator.fake_engine import NOWHERE
 
 NO = {'Name': 'no', 'MaximumRetryCount': 0}
@@ -280,8 +281,9 @@ def test_about_returns_the_architecture_and_the_root_folder(bench):
 @pytest.mark.lab
 def test_the_reader_without_the_sdk_reads_the_same():
     reader, engine = EngineReader('/var/run/docker.sock'), DockerEngine('unix:///var/run/docker.sock')
-    found = {each.id: each for each in reader.containers()}
-    assert found and found == {each.id: each for each in engine.containers()}
+    # Other containers of this machine come and go.
+    found, expected = ({each.id: each for each in one.containers() if each.name.startswith(hosts.PREFIX)} for one in (reader, engine))
+    assert found and found == expected
     for ident in found:
         assert reader.inspect(ident)['Config'] == engine.inspect(ident)['Config']
         # A container that runs may write between the two calls.
