@@ -21,6 +21,8 @@ PORTS = {'PortBindings': {'80/tcp': [{'HostIp': '', 'HostPort': '8080'}]}}
 def fleet_of(size: int = 3, **options: Any) -> Fleet:
     """A fleet whose host h1 runs ``app``."""
     fleet = Fleet(size)
+    # Some waits are shorter than the period of the checks, so their rhythm must not shift.
+    fleet.pace.may_rest = False
     for host in fleet.hosts.values():
         host.engine.add_image(image_of('web:1'))
     fleet['h1'].engine.run('app', 'web:1', MANAGED, None, ALWAYS, **options)
@@ -73,7 +75,6 @@ def test_a_reason_is_shown_proves_true_and_its_end_starts_the_application(
 
 def test_a_reason_disappears_within_seconds() -> None:
     fleet = fleet_of(**PORTS)
-    fleet.pace.may_rest = False
     undo = [take_port(fleet[name]) for name in ('h2', 'h3')]
     fleet.run_until(lambda: would_wait(fleet) != '', 90)
     undo[0]()
@@ -131,7 +132,6 @@ def test_a_quiet_fleet_reads_and_writes_nothing_for_it() -> None:
         calls.update(['run'])
 
     host.replace_task('rehearsal', counted)
-    fleet.pace.may_rest = False
     fleet.run(300)
     assert calls['run'] >= 90
     assert set(calls) == {'run'}
