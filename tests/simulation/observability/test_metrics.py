@@ -29,7 +29,7 @@ def fleet():
 
 
 def test_metrics_of_a_quiet_fleet(fleet):
-    fleet.run(1)
+    fleet.run(5)
     for state, result in (('normal', 1), ('down', 0), ('left', 0)):
         assert number(fleet, 'h2', 'host_state', host='h1', state=state) == result
     assert number(fleet, 'h2', 'host_liveness', host='h1', status='alive') == 1
