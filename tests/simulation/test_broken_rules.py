@@ -317,7 +317,7 @@ RULES = (
 @pytest.mark.extended
 @pytest.mark.parametrize('rule', RULES, ids=str)
 def test_a_broken_rule_is_detected(rule, monkeypatch):
-    seeds = (rule.first, *(each for each in range(1, MOST_SEEDS + 1) if each != rule.first))
+    seeds = range(rule.first, rule.first + MOST_SEEDS)
     with monkeypatch.context() as patch:
         rule.broken(patch)
         problems = ((seed, simulate(seed, about=rule.about).problem) for seed in seeds)
