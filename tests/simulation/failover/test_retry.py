@@ -118,7 +118,13 @@ def test_a_target_that_dies_just_after_a_failover_is_failed_over_itself(failed_o
     assert fleet.row('web').owner not in ('h1', target)
 
 
-def test_a_manual_move_waits_until_the_copy_of_a_failover_has_started(failed_over):
+@pytest.fixture
+def full_pace(monkeypatch):
+    """No fleet rests, not even while another fixture builds it."""
+    monkeypatch.setattr('simulator.pace.Pace.rests', lambda self: False)
+
+
+def test_a_manual_move_waits_until_the_copy_of_a_failover_has_started(full_pace, failed_over):
     fleet, target = failed_over
     for host in fleet.hosts.values():
         host.engine.refuses_start.add('web')

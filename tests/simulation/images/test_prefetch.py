@@ -38,7 +38,8 @@ def test_only_the_two_backups_get_the_image():
     assert fleet.open_moves() == []
 
 
-def test_images_that_are_being_copied_are_shown():
+def test_images_that_are_being_copied_are_shown(monkeypatch):
+    monkeypatch.setattr('simulator.pace.Pace.rests', lambda self: False)
     fleet = fleet_with()
     fleet.run_until(lambda: 'images to copy to backups: 2' in message(fleet))
     fleet.run(1)
