@@ -134,7 +134,7 @@ def _pytest(work: Path, arguments: list[str], variables: Mapping[str, str], *pre
     command = ["unshare", "--net", "--pid", "--fork", "--mount-proc", "sh", "-c", _ISOLATED, "sh",
                *prefix, sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider"]
     environment = {**os.environ, **variables, "PYTHONPATH": str(work / "tests"), "ANSIBLE_COLLECTIONS_PATH": f"{work / '.cache'}:{ROOT / '.cache' / 'vendor'}"}
-    return subprocess.run([*command, "-m", "not lab and not on_demand", *arguments], cwd=work, env=environment, capture_output=True, text=True, check=False)
+    return subprocess.run([*command, "-m", "not lab", *arguments], cwd=work, env=environment, capture_output=True, text=True, check=False)
 
 
 if __name__ == "__main__":

@@ -51,7 +51,7 @@ def move_info(fleet, ident):
 @variants('mode', ['stop-first', 'start-first'])
 @variants('writer', ['h1', 'h2'], regular=(1,))
 @pytest.mark.parametrize('hosts, images', [pytest.param(('h1',), 'kept', marks=pytest.mark.extended), pytest.param(('h2',), 'kept', marks=pytest.mark.extended),
-                                           (('h1', 'h2'), 'kept'), pytest.param(('h2',), 'gone', marks=pytest.mark.on_demand),
+                                           (('h1', 'h2'), 'kept'), pytest.param(('h2',), 'gone', marks=pytest.mark.extended),
                                            pytest.param(('h1', 'h2'), 'gone', marks=pytest.mark.extended)],
                          ids=['source', 'target', 'both', 'target and image', 'both and image'])
 def test_a_move_ends_whenever_a_copy_is_removed(mode, hosts, writer, images):

@@ -13,7 +13,7 @@ from simulator.ring_node_play import Play, repaired
 
 EACH = repaired(["h1", "h2", "h3", "h4", "h5"], False)
 # Each play has a hundred tasks and takes a minute of CPU time.
-pytestmark = pytest.mark.on_demand
+pytestmark = pytest.mark.extended
 
 
 def test_the_role_goes_from_three_copies_to_five_with_a_repair_at_four(tmp_path: pathlib.Path) -> None:

@@ -32,9 +32,9 @@ EACH = repaired(["h1", "h2", "h3", "h4"], False)
 @pytest.mark.parametrize(("size", "dead", "copies", "seen"), [
     pytest.param(2, False, 2, [*EVERYTHING, "1 copies", "h2: decommission"], marks=pytest.mark.extended),
     (3, False, 3, ["2 copies", "h3: decommission", *EVERYTHING]),
-    pytest.param(4, True, 3, ["h1: removenode id-10.0.0.4", *EVERYTHING], marks=pytest.mark.on_demand),
-    pytest.param(5, False, 5, ["4 copies", "h5: decommission", *EVERYTHING, "3 copies", *EACH], marks=pytest.mark.on_demand),
-    pytest.param(5, True, 5, ["4 copies", "h1: removenode id-10.0.0.5", *EVERYTHING, "3 copies", *EACH], marks=pytest.mark.on_demand),
+    pytest.param(4, True, 3, ["h1: removenode id-10.0.0.4", *EVERYTHING], marks=pytest.mark.extended),
+    pytest.param(5, False, 5, ["4 copies", "h5: decommission", *EVERYTHING, "3 copies", *EACH], marks=pytest.mark.extended),
+    pytest.param(5, True, 5, ["4 copies", "h1: removenode id-10.0.0.5", *EVERYTHING, "3 copies", *EACH], marks=pytest.mark.extended),
 ])
 def test_a_majority_has_every_acknowledged_write(tmp_path: pathlib.Path, size: int, dead: bool, copies: int, seen: list[str]) -> None:
     # After a reduction from 3 copies to 2, a write may exist on only one of them.
@@ -46,7 +46,7 @@ def test_a_majority_has_every_acknowledged_write(tmp_path: pathlib.Path, size: i
 
 
 # Interrupted during the repair, and after the removal of the dead node.
-@pytest.mark.on_demand
+@pytest.mark.extended
 @pytest.mark.parametrize(("size", "dead", "copies", "cut"), [(5, False, 5, 6), (4, True, 3, 3)])
 def test_another_host_completes_the_repair_of_an_interrupted_run(tmp_path: pathlib.Path, size: int, dead: bool, copies: int, cut: int) -> None:
     leaving = Leaving(tmp_path, size, dead, copies=copies)
