@@ -41,7 +41,7 @@ test-share: bootstrap ## run this commit's share of the other tests, as CI does 
 test-all: bootstrap ## run make test and all shares (three hours)
 	@$(PY) -m gates --all
 
-fast: bootstrap ## run the quick checks, the unit tests and the simulator
+fast: bootstrap ## run the quick checks, the unit tests and a sample of the simulator
 	@$(PY) -m gates --fast
 
 parts: bootstrap ## list all parts of the tests

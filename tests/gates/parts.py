@@ -26,10 +26,14 @@ def _on_lab(name: str, what: str, *paths: str, marker: str = "not registry") -> 
     return Part(name, what, Pytest(paths, marker, minutes=40))
 
 
+def _slice(number: int, count: int) -> tuple[str, ...]:
+    return ("-p", "gates.slices", f"--slice={number}/{count}")
+
+
 def _variants(number: int) -> Part:
     return _without_lab(f"variants-{number}", "more seeds, crashes and simulated rings; broken rules are found",
                         "tests/unit", "tests/lab", "tests/simulation", "tests/contract",
-                        marker="extended", options=("-p", "gates.slices", f"--slice={number}/{SLICES}"))
+                        marker="extended", options=_slice(number, SLICES))
 
 
 _QUICK = (
@@ -40,11 +44,11 @@ _QUICK = (
 )
 _ANSIBLE = ("tests/unit/playbooks", "tests/unit/roles")
 _UNITS = _without_lab("units", "single files", "tests/unit", "tests/lab", options=tuple(f"--ignore={each}" for each in _ANSIBLE))
-_SIMULATOR = _without_lab("simulator", "simulated fleets; contract tests on the fakes", "tests/simulation", "tests/contract")
+_SIMULATED = ("tests/simulation", "tests/contract")
 _LAB = Part("lab", "create three hosts", lab.up)
 _FLEET = Part("fleet", "bare hosts join", lab.join)
 
-FAST = Plan("make fast", early=(*_QUICK, _UNITS, _SIMULATOR))
+FAST = Plan("make fast", early=(*_QUICK, _UNITS, _without_lab("sample", "a fifth of the simulator's tests", *_SIMULATED, options=_slice(1, 5))))
 TEST = Plan(
     "make test",
     early=_QUICK,
@@ -54,7 +58,7 @@ TEST = Plan(
         Part("sanity", "ansible-test sanity", sanity.run),
         _UNITS,
         _without_lab("playbooks", "roles and playbooks on simulated fleets", *_ANSIBLE),
-        _SIMULATOR,
+        _without_lab("simulator", "simulated fleets; contract tests on the fakes", *_SIMULATED),
     ),
     setup=(_LAB, _on_lab("upgrade", "a fleet of 91df784 with data, copies and a lock is upgraded", f"{_UPGRADE}[91df784]")),
     on_lab=(
@@ -63,38 +67,38 @@ TEST = Plan(
         _on_lab("contract", "contract tests on real Cassandra and Docker", "tests/contract", marker="lab"),
     ),
 )
-# Each takes at most half an hour. A part that removes the fleet is the last of its share.
+# Of about equal length. A part that removes the fleet is the last of its share.
 SHARES = (
     Plan("share 1", background=(_variants(1),), setup=(_LAB, _FLEET), on_lab=(
+        Part("failover", "a host is killed and returns", lab.molecule("failover", "converge")),
+        _on_lab("moves", "moves with crashes, full disks and slow links", "tests/integration/moves"),
         _on_lab("projects", "Compose projects move and fail over as a whole, or are refused", "tests/projects"),
-        _on_lab("quick-start", "the quick start of the README", "tests/life/test_3_quick_start.py"),
     )),
     Plan("share 2", background=(_variants(2),), setup=(_LAB, _FLEET), on_lab=(
         _on_lab("modules", "modules, commands, secrets and signals", "tests/integration/modules"),
-        _on_lab("moves", "moves with crashes, full disks and slow links", "tests/integration/moves"),
         _on_lab("deploying", "new versions, replicas, restarts of Docker", "tests/integration/deploying"),
+        _on_lab("network", "ports, the tunnel, shared networks and firewalls", "tests/integration/network"),
         _on_lab("uninstall", "an upgrade to a newer version, and uninstalling", "tests/life/test_1_newer_version.py", "tests/life/test_2_uninstall.py"),
     )),
     Plan("share 3", background=(_variants(3),),
          setup=(_LAB, _on_lab("upgrade-first", "a fleet of f63470f is upgraded", f"{_UPGRADE}[f63470f]")), on_lab=(
-        _on_lab("network", "ports, the tunnel, shared networks and firewalls", "tests/integration/network"),
         _on_lab("proxies", "the examples for HTTPS", "tests/integration/proxies"),
+        _on_lab("failures", "hosts freeze, shut down and lose their power or their Docker", "tests/integration/failures"),
         _on_lab("formats", "fleets with tables of version 6 are upgraded", "tests/life/test_5_first_format.py"),
     )),
     Plan("share 4", background=(Part("importer", "galaxy-importer", importer.run), _variants(4)), setup=(_LAB, _FLEET), on_lab=(
-        Part("failover", "a host is killed and returns", lab.molecule("failover", "converge")),
-        _on_lab("failures", "hosts freeze, shut down and lose their power or their Docker", "tests/integration/failures"),
-        _on_lab("ring", "hosts join, reboot and are lost for good; the ring is lost", "tests/integration/ring"),
+        _on_lab("ring", "hosts reboot and are lost for good; the ring is lost", "tests/integration/ring"),
+        _on_lab("five", "two more hosts join, fail, change their address and leave", "tests/five"),
     )),
     Plan("share 5", setup=(_LAB, Part("join", "bare hosts join after a failure; joining again changes nothing",
                                       lab.molecule("join", "converge", "idempotence"))), on_lab=(
+        Part("drain", "a host is drained and used again", lab.molecule("drain", "converge")),
         _on_lab("load", "anomalies of containers and hosts", "tests/integration/load"),
         Part("balance", "a container leaves an overloaded host", lab.molecule("balance", "converge")),
         Part("rebalance", "a crowded host shares its load", lab.molecule("rebalance", "converge")),
-        Part("drain", "a host is drained and used again", lab.molecule("drain", "converge")),
         Part("exit", "a host leaves the fleet and joins again", lab.molecule("exit", "converge")),
         Part("witness", "two hosts and a witness: each of them is lost", lab.molecule("witness", "converge")),
-        _on_lab("five", "five hosts", "tests/five"),
+        _on_lab("quick-start", "the quick start of the README", "tests/life/test_3_quick_start.py"),
     )),
 )
 # In no share, because CI has no registry.

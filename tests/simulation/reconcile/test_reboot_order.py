@@ -37,6 +37,8 @@ def running(fleet):
 
 
 def test_services_wait_for_a_database_that_recovers(fleet):
+    # The status must be fresh just after the services have started.
+    fleet.pace.may_rest = False
     fleet.run(50)
     assert running(fleet) == {"db"}
     fleet.run(30)
