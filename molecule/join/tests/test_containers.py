@@ -39,8 +39,7 @@ def test_only_labelled_containers_are_adopted(first: Host, source: str) -> None:
 def test_every_member_sees_the_load_reports(members: dict[str, Host], source: str) -> None:
     for host in members.values():
         cql = f"SELECT name FROM ringfleet.loads WHERE host = '{source}'"
-        reported = wait_for("the report of wiki", lambda: {row["name"] for row in rows(host, cql)} & {"shop", "wiki"})
-        assert reported == {"shop", "wiki"}
+        wait_for("the reports of shop and wiki", lambda: {row["name"] for row in rows(host, cql)} >= {"shop", "wiki"})
         assert rows(host, "SELECT name FROM ringfleet.loads WHERE name = 'private' ALLOW FILTERING") == []
 
 
