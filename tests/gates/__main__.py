@@ -76,11 +76,8 @@ def main() -> int:
     runs, summaries = [Run() for _plan in plans], []
     for plan, run in zip(plans, runs, strict=True):
         begun = time.monotonic()
-        try:
-            run.follow(plan)
-        finally:
-            if "lab" in run.done:
-                lab.down()
+        # Even an idle fleet takes CPU time from the parts in the background.
+        run.follow(plan, lab.down if "lab" in [part.name for part in plan.setup] else lambda: None)
         summaries.append(summary(plan, run, time.monotonic() - begun))
     print("", *summaries, sep="\n\n", end="\n\n")
     ran = {part.name for plan in plans for part in plan.parts}

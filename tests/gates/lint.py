@@ -8,14 +8,14 @@ from __future__ import annotations
 import subprocess
 
 from gates import counting
-from gates.part import ROOT, Log, Outcome
+from gates.part import IDLE_MINUTES, ROOT, Log, Outcome
 
 
 def ansible(log: Log) -> Outcome:
     """Run yamllint and ansible-lint (production profile, offline). Counts as two tests."""
     if log.run(["yamllint", "--strict", "."]):
         return Outcome(0, 1, "yamllint")
-    code = log.run(["ansible-lint", "--nocolor"])
+    code = log.run(["ansible-lint", "--nocolor"], minutes=IDLE_MINUTES)
     files = counting.linted_files(log.read())
     if code or not files:
         return Outcome(1, 1, f"ansible-lint: exit code {code}, {files} files")

@@ -52,13 +52,13 @@ FAST = Plan("make fast", early=(*_QUICK, _UNITS, _without_lab("sample", "a fifth
 TEST = Plan(
     "make test",
     early=_QUICK,
-    # Those with several workers come last, when more cores are free.
+    # The longest first. The fleets of the playbooks run on real time, so they come when the lab has ended.
     background=(
-        Part("lint", "yamllint, ansible-lint (production)", lint.ansible),
         Part("sanity", "ansible-test sanity", sanity.run),
+        _without_lab("simulator", "simulated fleets; contract tests on the fakes", *_SIMULATED),
+        Part("lint", "yamllint, ansible-lint (production)", lint.ansible),
         _UNITS,
         _without_lab("playbooks", "roles and playbooks on simulated fleets", *_ANSIBLE),
-        _without_lab("simulator", "simulated fleets; contract tests on the fakes", *_SIMULATED),
     ),
     setup=(_LAB, _on_lab("upgrade", "a fleet of 91df784 with data, copies and a lock is upgraded", f"{_UPGRADE}[91df784]")),
     on_lab=(

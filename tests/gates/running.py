@@ -12,7 +12,7 @@ import signal
 import threading
 import time
 import traceback
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
@@ -20,6 +20,8 @@ from gates.part import LOGS, Log, Outcome, Part, Plan, kill_all
 
 # With 1 the kernel compares priorities only within a session, and each worker process of Ansible creates a session of its own.
 SESSION_PRIORITIES = Path("/proc/sys/kernel/sched_autogroup_enabled")
+# Parts that run in the background at the same time. Some use one core only, and would leave the other idle.
+LANES = 2
 
 
 @dataclass(frozen=True)
@@ -28,16 +30,19 @@ class Run:
 
     done: dict[str, tuple[Outcome, float]] = field(default_factory=dict)
 
-    def follow(self, plan: Plan) -> None:
-        """Run the parts of a plan."""
+    def follow(self, plan: Plan, after_lab: Callable[[], None]) -> None:
+        """Run the parts of a plan. Calls ``after_lab`` as soon as the lab is no longer needed, also after an interrupt."""
         if not self.until_failure(plan.early):
             return
         if not plan.setup + plan.on_lab:
             self.run_all(plan.background)
             return
         with self.in_background(plan.background):
-            if self.until_failure(plan.setup):
-                self.run_all(plan.on_lab)
+            try:
+                if self.until_failure(plan.setup):
+                    self.run_all(plan.on_lab)
+            finally:
+                after_lab()
 
     def until_failure(self, parts: Sequence[Part]) -> bool:
         """Run parts until one fails. Returns whether all passed."""
@@ -52,27 +57,30 @@ class Run:
     def in_background(self, parts: Sequence[Part]) -> Iterator[None]:
         """Run all parts at idle priority while the body runs. Waits for them at the end; kills them if the body raises."""
 
-        over = threading.Event()
+        over, waiting = threading.Event(), iter(parts)
 
         def run_idle() -> None:
             # Applies to this thread and to every process that it starts.
             os.sched_setscheduler(0, os.SCHED_IDLE, os.sched_param(0))
-            for part in parts:
+            for part in waiting:
                 if not over.is_set():
                     self._run(part)
 
-        thread = threading.Thread(target=run_idle, name="background", daemon=True)
+        threads = [threading.Thread(target=run_idle, name="background", daemon=True) for _lane in range(LANES)]
         with _without_session_priorities():
-            thread.start()
+            for thread in threads:
+                thread.start()
             try:
                 yield
+                for thread in threads:
+                    thread.join()
             except BaseException:
                 over.set()
-                while thread.is_alive():
-                    kill_all()
-                    thread.join(1)
+                for thread in threads:
+                    while thread.is_alive():
+                        kill_all()
+                        thread.join(1)
                 raise
-            thread.join()
 
     def _run(self, part: Part) -> bool:
         print(f"... {part.name}: {part.what}", flush=True)

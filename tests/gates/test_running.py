@@ -92,7 +92,16 @@ def test_background_parts_run_at_idle_priority(monkeypatch: pytest.MonkeyPatch, 
     assert run.done["background"][0] == Outcome(1, 0)
 
 
+def test_the_lab_is_removed_while_two_parts_run_in_the_background(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    monkeypatch.setattr(running, "LOGS", tmp_path)
+    together, run = threading.Barrier(3, timeout=30), running.Run()
+    background = tuple(Part(name, "", lambda _log: Outcome(1 + together.wait(), 0)) for name in ("first", "second"))
+    run.follow(Plan("", background=background, setup=(Part("lab", "", lambda _log: Outcome(1, 0)),)), together.wait)
+    assert [outcome.green for outcome, _seconds in run.done.values()] == [True] * 3
+
+
 def test_an_interrupt_kills_the_background_parts(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    monkeypatch.setattr(running, "LANES", 1)
     monkeypatch.setattr(running, "LOGS", tmp_path)
     begun, ran = threading.Event(), []
 

@@ -40,7 +40,11 @@ def test_the_move_ends_if_services_are_pruned_with_their_volume(reported):
 
 def test_a_project_that_vanishes_does_not_return_to_a_source_that_has_removed_its_containers(reported):
     fleet, ident = reported
-    source, move = fleet["h1"], lambda: fleet.tables.moves[ident]
+    source = fleet["h1"]
+
+    def move():
+        return fleet.tables.moves[ident]
+
     # The source crashes after it has removed its containers, and before it records that.
     source.fuse.at = ("drop_placement", "before")
     fleet.run_until(lambda: source.crashes, 10)

@@ -37,7 +37,7 @@ def test_it_fails_if_a_container_would_wait_and_prints_the_targets_of_the_others
 
 
 @pytest.mark.parametrize("option", [
-    "ringfleet_accept=di*", pytest.param("ringfleet_target=h1,h3", marks=pytest.mark.extended), pytest.param("ringfleet_fail=false", marks=pytest.mark.extended)])
+    "ringfleet_accept=di*", *(pytest.param(each, marks=pytest.mark.extended) for each in ("ringfleet_target=h1,h3", "ringfleet_fail=false"))])
 def test_the_waiting_container_can_be_excluded_or_accepted(live_fleet: LiveFleet, option: str) -> None:
     code, output = live_fleet.play(PLAYBOOK, "-e", option, "--check", "--limit", "h3", hosts=HOSTS, **FLEET)
     assert code == 0, output
