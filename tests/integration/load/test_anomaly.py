@@ -86,7 +86,7 @@ def containers(fleet):
     fleet.wait_for_adoption(*(made.name(what) for what in (*FAULTS, 'noisy', 'plain')))
     made.rows = {what: fleet.row(made.name(what)) for what in FAULTS}
     yield made
-    fleet.remove(*(made.name(what) for what in (*FAULTS, 'noisy', 'plain', 'burner')))
+    fleet.remove(*(made.name(what) for what in (*FAULTS, 'noisy', 'plain', 'loud', 'quiet', 'burner')))
 
 
 @pytest.mark.parametrize('what', FAULTS)
@@ -101,21 +101,6 @@ def test_log_errors_alone_are_a_mild_anomaly(containers):
     assert (report['reasons'], report['own_fault']) == (['its log has more errors than "%s" allows' % LOG_LIMIT], False)
 
 
-def test_an_overloaded_host_is_a_mild_anomaly_and_severe_with_log_errors(containers):
-    # The low CPU share overloads the host but leaves enough CPU to its ring node.
-    containers.fleet[3].docker('run', '-d', '--name', containers.name('burner'), '--label', 'rflab=it', '--cpu-shares', '64', *SHELL, 'rflab-web:1',
-                               '-c', 'while :; do :; done & while :; do :; done')
-    try:
-        (reason,) = containers.fleet.until(lambda: containers.load(3)['overloaded'], 'the overload of %s' % containers.fleet[3].name, 240)
-        assert 'processes wait for it' in reason
-        metrics = containers.until('plain', 'mild', 'its host is overloaded')
-        assert (metrics['reasons'], metrics['own_fault']) == (['its host is overloaded'], False)
-        both = containers.until('noisy', 'severe', LOG_LIMIT, 'its host is overloaded')
-        assert (len(both['reasons']), both['own_fault']) == (2, False)
-    finally:
-        containers.fleet[3].docker('rm', '-f', containers.name('burner'))
-
-
 def test_an_exit_is_an_anomaly_unless_the_user_stopped_the_container(containers, name):
     containers.fleet[1].docker('stop', '-t', '0', containers.name('throttled'))
     containers.fleet.until(lambda: containers.fleet.row(containers.name('throttled'))['desired_state'] == 'stopped', 'the desired state to change')
@@ -125,7 +110,7 @@ def test_an_exit_is_an_anomaly_unless_the_user_stopped_the_container(containers,
         found = containers.fleet[2].call('load.info', name=name)['hosts'][1]['workloads']
         return found[0] if found and found[0]['reasons'] else None
 
-    # The test before may have moved a container to this host. There are no verdicts for a minute after that.
+    # An earlier test may have moved a container to this host. There are no verdicts for a minute after that.
     containers.fleet.until(lambda: not containers.load(2)['unjudged'], '%s to be judged' % containers.fleet[2].name, 240)
     report = containers.fleet.until(exit_report, 'the anomaly of %s' % name)
     assert (report['anomaly'], report['own_fault'], report['reasons']) == ('mild', True, ['it exited by itself with code 3'])
@@ -154,3 +139,22 @@ def test_no_container_is_judged_during_and_shortly_after_a_move(containers):
     assert 'no verdict' in containers.fleet[3].sh('ringfleet', 'hosts')
     assert all(each['anomaly'] == 'none' for host in containers.fleet[1].call('load.info', host=containers.fleet[3].name)['hosts']
                for each in host['workloads'])
+
+
+def test_an_overloaded_host_is_a_mild_anomaly_and_severe_with_log_errors(containers):
+    """Only the first host knows its CPU limit on every machine. This test comes last, because the overload would explain the faults there."""
+    containers.fleet.remove(*map(containers.name, FAULTS))
+    containers.run(1, 'loud', *NOISY)
+    containers.run(1, 'quiet')
+    # The low CPU share overloads the host but leaves enough CPU to its ring node.
+    containers.fleet[1].docker('run', '-d', '--name', containers.name('burner'), '--label', 'rflab=it', '--cpu-shares', '64', *SHELL, 'rflab-web:1',
+                               '-c', 'while :; do :; done & while :; do :; done')
+    try:
+        (reason,) = containers.fleet.until(lambda: containers.load(1)['overloaded'], 'the overload of %s' % containers.fleet[1].name, 240)
+        assert 'processes wait for it' in reason
+        metrics = containers.until('quiet', 'mild', 'its host is overloaded')
+        assert (metrics['reasons'], metrics['own_fault']) == (['its host is overloaded'], False)
+        both = containers.until('loud', 'severe', LOG_LIMIT, 'its host is overloaded')
+        assert (len(both['reasons']), both['own_fault']) == (2, False)
+    finally:
+        containers.fleet[1].docker('rm', '-f', containers.name('burner'))
