@@ -40,6 +40,12 @@ def test_data_is_never_lost_and_never_old(about, seed):
     assert simulate(seed, about=('data', *about)).problem == ''
 
 
+@pytest.mark.extended
+def test_workloads_with_data_also_move_during_the_faults():
+    # One move of each seed is the undisturbed one at the end.
+    assert sum(dict(simulate(seed, about=('data', *about)).counts)['moves'] - 1 for about in DATA for seed in range(1, 7)) > 7
+
+
 def test_a_seed_gives_the_same_run_again_with_a_trace():
     outcome = simulate(REPLAYED)
     assert simulate(REPLAYED, verbose=True).hash == outcome.hash
