@@ -93,9 +93,9 @@ SHARES = (
     Plan("share 5", setup=(_LAB, Part("join", "bare hosts join after a failure; joining again changes nothing",
                                       lab.molecule("join", "converge", "idempotence"))), on_lab=(
         Part("drain", "a host is drained and used again", lab.molecule("drain", "converge")),
-        _on_lab("load", "anomalies of containers and hosts", "tests/integration/load"),
         Part("balance", "a container leaves an overloaded host", lab.molecule("balance", "converge")),
         Part("rebalance", "a crowded host shares its load", lab.molecule("rebalance", "converge")),
+        _on_lab("load", "anomalies of containers and hosts", "tests/integration/load"),
         Part("exit", "a host leaves the fleet and joins again", lab.molecule("exit", "converge")),
         Part("witness", "two hosts and a witness: each of them is lost", lab.molecule("witness", "converge")),
         _on_lab("quick-start", "the quick start of the README", "tests/life/test_3_quick_start.py"),

@@ -83,7 +83,8 @@ class Run:
                 raise
 
     def _run(self, part: Part) -> bool:
-        print(f"... {part.name}: {part.what}", flush=True)
+        # One write for the line and its end, because several parts begin at once.
+        print(f"... {part.name}: {part.what}\n", end="", flush=True)
         begun = time.monotonic()
         outcome = run_part(part)
         seconds = time.monotonic() - begun
