@@ -53,7 +53,7 @@ python=$(find_python)
 [ -n "$python" ] || { say "Python 3.11 or newer was not found. Set PYTHON to its path."; exit 1; }
 "$python" -c 'import ensurepip, venv' 2> /dev/null || apt_install python3-venv
 
-# Whoever needs an image waits for its lock, and builds it again if this has failed.
+# A test that needs an image waits for its lock, and builds the image again if this build has failed.
 case $purpose in
     demo) PYTHONPATH=tests env --default-signal=INT "$python" -m lab image 9>&- & ;;
     lab) PYTHONPATH=tests env --default-signal=INT "$python" -m lab images > .cache/images.log 2>&1 9>&- & ;;

@@ -16,7 +16,8 @@ def start(fleet, name, volume):
 
 
 def owner_of(fleet, name):
-    return next(host for host in fleet.hosts if host.name == fleet.row(name)['owner'])
+    owner = fleet.row(name)['owner']
+    return next(host for host in fleet.hosts if host.name == owner)
 
 
 def rows_of(host, name):

@@ -10,6 +10,7 @@ import sys
 from pathlib import Path
 
 import pytest
+from simulator.fixtures.variants import variants
 from simulator.seeded.scenario import KINDS, Scenario
 from simulator.seeded.run import simulate
 from simulator.seeded.random_scenario import scenario_of
@@ -28,7 +29,7 @@ FAULTS = (
     'user_removes user_recreates user_runs_again user_duplicates user_runs_unmanaged pause lock drain drain_for_good').split()
 
 
-@pytest.mark.parametrize('seed', [pytest.param(each, marks=[pytest.mark.extended] * (each > USUAL)) for each in range(1, SEEDS)])
+@variants('seed', range(1, SEEDS), regular=range(USUAL))
 def test_the_invariants_hold_in_every_seed(seed):
     assert simulate(seed).problem == ''
 

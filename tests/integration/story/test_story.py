@@ -14,6 +14,7 @@ from pathlib import Path
 import pytest
 from lab import databases, hosts
 
+from integration.clerk import owner_of
 from integration.client import Requests, get
 from integration.examples import examples_on
 from integration.fleet import sh
@@ -44,8 +45,7 @@ class Shop:
         return set(map(int, self._fleet.until(lambda: self.ask(kind, through), f"the {kind}").split()))
 
     def host(self):
-        owner = self._fleet.row(SHOP)["owner"]
-        return next(host for host in self._fleet.hosts if host.name == owner)
+        return owner_of(self._fleet, SHOP)
 
     def wait_for_orders(self):
         before = len(self.confirmed())
