@@ -755,3 +755,13 @@ releases:
           name: controller_problems
           namespace: null
     release_date: '2026-12-30'
+  1.5.1:
+    changes:
+      bugfixes:
+        - A host that restarted within a few seconds got connections before its replica
+          ran, and refused them. It now gets them when its watcher runs.
+      release_summary: Replicas answer without errors while one of their hosts restarts.
+        The tables keep version 10.
+    fragments:
+      - release.yml
+    release_date: '2026-12-30'

@@ -182,6 +182,29 @@ def test_a_lost_replica_is_replaced_if_there_is_a_host(size):
     assert len(fleet.copies("shop")) == len(healthy(fleet)) == len(rows(fleet)) == 3
 
 
+def test_a_host_that_restarts_quickly_gets_connections_only_when_its_watcher_runs():
+    """Its guard and its ring node answer before Docker has started the replica."""
+    fleet = fleet_with_replicas()
+    restarted, rules = fleet["h3"], fleet["h1"].netfilter
+    before = rules.loaded
+    power_off(restarted)
+    fleet.run(3)
+    without = rules.loaded
+    assert without != before
+    restarted.alive, restarted.up = True, False
+    fleet.run(8)
+    assert rules.loaded == without
+    power_on(restarted)
+    fleet.run_until(lambda: rules.loaded == before, 30)
+
+
+def test_a_replica_keeps_its_connections_while_only_its_watcher_is_down():
+    fleet = fleet_with_replicas()
+    before, fleet["h3"].up = fleet["h1"].netfilter.loaded, False
+    fleet.run(20)
+    assert fleet["h1"].netfilter.loaded == before
+
+
 @pytest.mark.parametrize("size", [3, 4])
 def test_a_drain_starts_the_new_replica_first(size):
     fleet, counts = fleet_with_replicas(size), set()
