@@ -88,7 +88,7 @@ def _reaching(errors: list[tuple[Path, Planted]]) -> list[Test]:
     folders = sorted({each for folder, others in TESTS.items() for each in (folder, *others)})
     paths = [f"tests/{kind}/{each}" for kind in ("unit/module_utils", "simulation") for each in folders] + _MORE_TESTS
     done = _pytest(work, ["-p", "mutants.probes", "-n", str(_WORKERS), *(each for each in paths if (work / each).exists())], {probes.VARIABLE: str(record)})
-    print("without errors:", *done.stdout.splitlines()[-1:], flush=True)
+    print("without errors:", *done.stdout.splitlines()[-1:], *(f"\n    {line}" for line in _failures(done)), flush=True)
     shutil.rmtree(work)
     return [json.loads(line) for line in record.read_text(encoding="utf-8").splitlines()]
 
@@ -112,8 +112,12 @@ def _noticed(path: Path, planted: Planted, tests: list[Test], work: Path) -> tup
         return False, f"NOT NOTICED by {len(chosen)} of the {len(reaching)} tests that reach it"
     if done.returncode > 128:
         return True, "the tests do not end"
-    found = [line for line in done.stdout.splitlines() if line.startswith(("FAILED", "ERROR"))]
+    found = _failures(done)
     return bool(found), (found or ["NOT NOTICED: pytest has failed: " + done.stdout[-300:] + done.stderr[-300:]])[0]
+
+
+def _failures(done: subprocess.CompletedProcess[str]) -> list[str]:
+    return [line for line in done.stdout.splitlines() if line.startswith(("FAILED", "ERROR"))]
 
 
 def _copy(work: Path, changed: Mapping[Path, str]) -> None:
