@@ -11,11 +11,12 @@ elif [ "${LAB_CGROUP:-}" = v2 ]; then
     mount -t cgroup2 none /sys/fs/cgroup
     # The controllers stay with the machine's v1. The watcher sees no limits of its host, so it reads the load from /proc, which must not be the machine's.
     python3 /usr/local/sbin/lab-cpu-time /dev/lab-stat
-    mkdir -p /etc/systemd/system/ringfleet-watcher.service.d
+    # Not in /etc, where a test looks for what uninstalling has left.
+    mkdir -p /usr/local/lib/systemd/system/ringfleet-watcher.service.d
     {
         printf '[Service]\nBindReadOnlyPaths=/dev/lab-stat:/proc/stat\n'
         for each in cpu io memory; do echo "BindReadOnlyPaths=/sys/fs/cgroup/$each.pressure:/proc/pressure/$each"; done
-    } > /etc/systemd/system/ringfleet-watcher.service.d/lab.conf
+    } > /usr/local/lib/systemd/system/ringfleet-watcher.service.d/lab.conf
 else
     for d in /sys/fs/cgroup/*; do
         if [ -d "$d" ]; then mount -o remount,bind,rw "$d" 2>/dev/null || true; fi
