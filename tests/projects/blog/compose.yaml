@@ -9,6 +9,7 @@ services:
     healthcheck:
       test: [CMD, wget, -qO, /dev/null, "127.0.0.1:3306/"]
       interval: 3s
+      retries: 30
     restart: always
   site:
     image: rflab-web:1

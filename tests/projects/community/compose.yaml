@@ -12,6 +12,7 @@ services:
     healthcheck:
       test: database postgres read && database redis read
       interval: 3s
+      retries: 30
     labels:
       ringfleet.managed: "true"
     stop_signal: SIGINT

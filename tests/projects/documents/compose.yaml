@@ -21,12 +21,14 @@ services:
     healthcheck:
       test: database redis read
       interval: 3s
+      retries: 30
   db:
     image: rflab-databases:1
     command: database mariadb /data --transaction-isolation=READ-COMMITTED --log-bin=binlog --binlog-format=ROW
     healthcheck:
       test: database mariadb read
       interval: 3s
+      retries: 30
     volumes:
       - db:/data
 volumes:

@@ -9,6 +9,7 @@ services:
     healthcheck:
       test: [CMD, wget, -qO, /dev/null, "127.0.0.1:8000/"]
       interval: 3s
+      retries: 30
     labels:
       ringfleet.managed: "true"
     ports: ["8105:8080", "8106:9696"]

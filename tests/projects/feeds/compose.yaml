@@ -18,6 +18,7 @@ services:
     healthcheck:
       test: ["CMD", "database", "postgres", "read"]
       interval: 3s
+      retries: 30
       start_period: 30s
     labels:
       ringfleet.managed: "true"

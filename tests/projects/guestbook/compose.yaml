@@ -7,5 +7,6 @@ services:
     healthcheck:
       test: database mariadb read
       interval: 3s
+      retries: 30
     labels:
       ringfleet.managed: "true"

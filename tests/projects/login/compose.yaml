@@ -7,6 +7,7 @@ services:
     healthcheck:
       test: database postgres read
       interval: 3s
+      retries: 30
     labels:
       ringfleet.managed: "true"
     restart: always

@@ -15,5 +15,6 @@ services:
     healthcheck:
       test: database mariadb read
       interval: 3s
+      retries: 30
     volumes:
       - ./db:/data

@@ -19,6 +19,7 @@ services:
     healthcheck:
       test: database mariadb read
       interval: 3s
+      retries: 30
     restart: unless-stopped
     volumes:
       - ./db:/config

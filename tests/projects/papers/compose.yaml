@@ -7,6 +7,7 @@ services:
     healthcheck:
       test: database redis read
       interval: 3s
+      retries: 30
     volumes:
       - broker:/data
   db:
@@ -15,6 +16,7 @@ services:
     healthcheck:
       test: database postgres read
       interval: 3s
+      retries: 30
     stop_signal: SIGINT
     volumes:
       - db:/data

@@ -9,6 +9,7 @@ services:
     healthcheck:
       test: database postgres read
       interval: 3s
+      retries: 30
     network_mode: none
     stop_signal: SIGINT
     volumes:

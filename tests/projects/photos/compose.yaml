@@ -19,12 +19,14 @@ services:
     healthcheck:
       test: database redis read
       interval: 3s
+      retries: 30
   database:
     image: rflab-databases:1
     command: database postgres
     healthcheck:
       test: database postgres read
       interval: 3s
+      retries: 30
     stop_signal: SIGINT
     volumes:
       - ${DB_DATA_LOCATION}:/data

@@ -7,6 +7,7 @@ services:
     healthcheck:
       test: database postgres read
       interval: 3s
+      retries: 30
     stop_signal: SIGINT
     volumes:
       - orders:/data
@@ -16,6 +17,7 @@ services:
     healthcheck:
       test: database mariadb read
       interval: 3s
+      retries: 30
     volumes:
       - stock:/data
   reports:

@@ -17,6 +17,7 @@ services:
     healthcheck:
       test: database postgres read
       interval: 3s
+      retries: 30
     stop_signal: SIGINT
     volumes:
       - db:/data

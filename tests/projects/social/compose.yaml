@@ -22,6 +22,7 @@ services:
     healthcheck:
       test: database postgres read
       interval: 3s
+      retries: 30
     networks: [inside]
     shm_size: 256mb
     stop_signal: SIGINT
@@ -33,6 +34,7 @@ services:
     healthcheck:
       test: database redis read
       interval: 3s
+      retries: 30
     networks: [inside]
     volumes:
       - ./redis:/data

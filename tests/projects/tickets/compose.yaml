@@ -11,7 +11,7 @@ services:
     healthcheck:
       test: wget -qO /dev/null 127.0.0.1
       interval: 3s
-      retries: 10
+      retries: 30
   migrate:
     <<: *app
     command: [sh, -c, "wget -qO- $$DATABASE_HOST"]

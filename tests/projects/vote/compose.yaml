@@ -30,6 +30,7 @@ services:
     healthcheck: &answers
       test: [CMD, wget, -qO, /dev/null, "127.0.0.1/"]
       interval: 3s
+      retries: 30
     networks:
       back:
         aliases: [cache, queue]

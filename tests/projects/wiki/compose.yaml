@@ -7,6 +7,7 @@ services:
     healthcheck:
       test: database mariadb read
       interval: 3s
+      retries: 30
     labels:
       ringfleet.managed: "true"
     volumes:
