@@ -43,6 +43,7 @@ def test_no_clock_is_off_in_a_healthy_fleet(fleet):
 
 @variants('by_s', [5, -5])
 def test_a_clock_that_is_five_seconds_off_is_reported_by_all_others(fleet, by_s):
+    fleet.pace.may_rest = False
     fleet['h3'].clock.jump(by_s * 1000)
     fleet.run(KNOWN_S + STILL_S)
     for by in ('h1', 'h2', 'h4'):
