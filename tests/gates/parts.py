@@ -14,8 +14,8 @@ from gates.tests import Pytest
 # Worker processes for tests that share no state, lab or fixed port.
 CORES = os.cpu_count() or 1
 _UPGRADE = "tests/life/test_4_released_version.py::test_an_upgrade_loses_nothing"
-# The shares that run simulated variants beside the lab. The tests of the last share need idle hosts.
-SLICES = 4
+# The shares that run simulated variants beside the lab. The first share leaves no CPU time for them, and the last one needs idle hosts.
+SLICES = 3
 
 
 def _without_lab(name: str, what: str, *paths: str, marker: str = "not extended", options: tuple[str, ...] = ()) -> Part:
@@ -69,24 +69,24 @@ TEST = Plan(
 )
 # Of about equal length. A part that removes the fleet is the last of its share.
 SHARES = (
-    Plan("share 1", background=(_variants(1),), setup=(_LAB, _FLEET), on_lab=(
+    Plan("share 1", setup=(_LAB, _FLEET), on_lab=(
         Part("failover", "a host is killed and returns", lab.molecule("failover", "converge")),
         _on_lab("moves", "moves with crashes, full disks and slow links", "tests/integration/moves"),
         _on_lab("projects", "Compose projects move and fail over as a whole, or are refused", "tests/projects"),
     )),
-    Plan("share 2", background=(_variants(2),), setup=(_LAB, _FLEET), on_lab=(
+    Plan("share 2", background=(_variants(1),), setup=(_LAB, _FLEET), on_lab=(
         _on_lab("modules", "modules, commands, secrets and signals", "tests/integration/modules"),
         _on_lab("deploying", "new versions, replicas, restarts of Docker", "tests/integration/deploying"),
         _on_lab("network", "ports, the tunnel, shared networks and firewalls", "tests/integration/network"),
         _on_lab("uninstall", "an upgrade to a newer version, and uninstalling", "tests/life/test_1_newer_version.py", "tests/life/test_2_uninstall.py"),
     )),
-    Plan("share 3", background=(_variants(3),),
+    Plan("share 3", background=(_variants(2),),
          setup=(_LAB, _on_lab("upgrade-first", "a fleet of f63470f is upgraded", f"{_UPGRADE}[f63470f]")), on_lab=(
         _on_lab("proxies", "the examples for HTTPS", "tests/integration/proxies"),
         _on_lab("failures", "hosts freeze, shut down and lose their power or their Docker", "tests/integration/failures"),
         _on_lab("formats", "fleets with tables of version 6 are upgraded", "tests/life/test_5_first_format.py"),
     )),
-    Plan("share 4", background=(Part("importer", "galaxy-importer", importer.run), _variants(4)), setup=(_LAB, _FLEET), on_lab=(
+    Plan("share 4", background=(Part("importer", "galaxy-importer", importer.run), _variants(3)), setup=(_LAB, _FLEET), on_lab=(
         _on_lab("ring", "hosts reboot and are lost for good; the ring is lost", "tests/integration/ring"),
         _on_lab("five", "two more hosts join, fail, change their address and leave", "tests/five"),
     )),

@@ -122,7 +122,8 @@ def test_a_container_that_docker_creates_after_a_time_out_is_removed(fleet, monk
     assert containers(fleet) == {}
 
 
-@pytest.mark.parametrize(("prefetch_s", "disk", "pulls"), [(3600, 10 << 30, True), (0, 10 << 30, False), (3600, 1, False)])
+# The image has 1 MiB, and the disk needs room for it twice.
+@pytest.mark.parametrize(("prefetch_s", "disk", "pulls"), [(3600, 2 << 20, True), (0, 10 << 30, False), (3600, (2 << 20) - 1, False)])
 def test_a_missing_image_is_pulled_if_images_may_be_copied_ahead(fleet, monkeypatch, prefetch_s, disk, pulls):
     pulled, target = [], fleet["h2"]
     fleet["h1"].engine.add_image(dict(image_of("blog:1"), RepoDigests=["blog@sha256:1"]))
