@@ -137,7 +137,7 @@ def test_join_changes_the_address_of_a_host(five, name):
     five.until(lambda: can_fail_over(five[1], name), 'the fleet to store its spec')
     before = hosts_seen_by(five[1])[moved.name]['gossip']['host_id']
     sh('docker', 'network', 'disconnect', lab_hosts.NETWORK, moved.name)
-    sh('docker', 'network', 'connect', '--ip', address, lab_hosts.NETWORK, moved.name)
+    sh('docker', 'network', 'connect', '--ip', address, '--ip6', lab_hosts.address6(4), lab_hosts.NETWORK, moved.name)
     listed = json.loads(inventory.FILE.read_text(encoding='utf-8'))
     listed['ringfleet']['hosts'][moved.name]['ringfleet_address'] = address
     inventory.FILE.write_text(json.dumps(listed), encoding='utf-8')
