@@ -59,4 +59,5 @@ def test_a_connection_counts_from_its_start_and_only_with_an_answer() -> None:
 def test_a_guard_reports_the_silence_of_a_limited_number_of_callers() -> None:
     callers = contact.Callers()
     assert (callers.note("a", 1.0), callers.note("b", 9.0)) == ({}, {"a": 8.0})
+    assert (callers.note("a", 10.5), callers.note("a", 11.0)) == ({}, {"b": 2.0})
     assert max(len(callers.note(str(at), at)) for at in range(10, 1100)) <= 1024

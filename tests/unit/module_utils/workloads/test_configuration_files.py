@@ -14,6 +14,7 @@ from unittest.mock import Mock
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
+from ansible_collections.ringfleet.core.plugins.module_utils.workloads.configuration import Configuration
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import FOLDER, LARGE, HostFiles
 
 MIB = 1 << 20
@@ -110,3 +111,9 @@ def test_a_sync_reaches_the_kernel(files, monkeypatch):
     monkeypatch.setattr(os, 'sync', Mock())
     files.sync()
     os.sync.assert_called_once_with()
+
+
+@pytest.mark.parametrize(('mounted', 'counts'), [('conf', True), ('lost', False), ('/dev/unseen', True)])
+def test_a_new_file_for_compose_counts_unless_a_mounted_path_is_lost(files, shop, mounted, counts):
+    (shop / 'compose.override.yaml').touch()
+    assert Configuration(files, None, None).has_other_names({str(shop): ['conf']}, [str(shop / mounted)]) == counts
