@@ -270,3 +270,17 @@ def test_lost_datagrams_alone_prepare_nothing_if_rounds_are_rare(fleet, monkeypa
         monkeypatch.undo()
         fleet.run(6)
     assert [fleet[host].engine.created for host in OTHERS] == [0, 0]
+
+
+def test_nothing_is_created_early_for_an_exclusive_workload(fleet):
+    target = fleet["h2"]
+    for host in (fleet["h1"], target):
+        host.engine.add_image(image_of("blog:1"))
+    for name, labels in (("blog", {}), ("ledger", {"ringfleet.exclusive": "true"})):
+        fleet["h1"].engine.run(name, "blog:1", {"ringfleet.managed": "true", **labels})
+    fleet.run(15)
+    assert fleet.row("ledger").exclusive
+    die(fleet, "h1")
+    fleet.run(1)
+    target.watcher.peer_api.call("failover.prepare", host="h1", moves=[["blog", "first"], ["ledger", "second"]])
+    assert sorted(containers(fleet)) == ["blog"]
