@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import contextlib
 import json
-import os
 import subprocess
 import time
 import typing
@@ -60,7 +59,7 @@ def ends(request: pytest.FixtureRequest) -> typing.Iterator[Ends]:
         yield Ends({name: host.tunnel for name, host in Fleet().hosts.items()}, lambda _host: contextlib.nullcontext())
         return
     install_missing({"nft": "nftables", "conntrack": "conntrack"})
-    with Network(f"rftun-{os.environ.get('PYTEST_XDIST_WORKER', 'contract')}-", {name: (f"{each}/24",) for name, each in ADDRESSES.items()}) as network:
+    with Network("rftun", {name: (f"{each}/24",) for name, each in ADDRESSES.items()}) as network:
         yield Ends({name: Device() for name in ADDRESSES}, network.inside)
 
 

@@ -15,15 +15,20 @@ import typing
 _NEW_NETWORK = 0x40000000
 
 
+def own_prefix(name: str) -> str:
+    """A prefix for namespaces that no other process uses. The name of a worker is not enough: several parts of the tests run at once."""
+    return f"{name}-{os.getpid()}-"
+
+
 class Network:
     """Hosts with one interface, ``eth0``, on one bridge.
 
-    :param prefix: of the names of the namespaces. Tests that run at the same time need different ones.
+    :param name: with which the names of the namespaces begin.
     :param hosts: {name: its addresses}, with the length of their network.
     """
 
-    def __init__(self, prefix: str, hosts: dict[str, tuple[str, ...]]) -> None:
-        self.prefix = prefix
+    def __init__(self, name: str, hosts: dict[str, tuple[str, ...]]) -> None:
+        self.prefix = own_prefix(name)
         self._hosts = hosts
         self._programs: list[subprocess.Popen[str]] = []
         self._names = {"bridge", *hosts}

@@ -15,11 +15,12 @@ from ansible_collections.ringfleet.core.plugins.module_utils.mesh import node_fi
 from ansible_collections.ringfleet.core.plugins.module_utils.mesh.routes import Routes
 from ansible_collections.ringfleet.core.plugins.module_utils.mesh.ruleset import LOCALHOST, REMOVE, ruleset
 from lab.engine import install
+from lab.namespaces import own_prefix
 
 HOSTS = {'h1': ('10.213.99.1', 'fd99::1'), 'h2': ('10.213.99.2', 'fd99::2'), 'client': ('10.213.99.9', 'fd99::9')}
 H1, H2 = HOSTS['h1'][0], HOSTS['h2'][0]
 # Tests that run at the same time have networks of their own.
-PREFIX = 'rflab-%s-' % os.environ.get('PYTEST_XDIST_WORKER', 'mesh')
+PREFIX = own_prefix('rflab-mesh')
 # Answers every connection and datagram with the name of the host.
 ANSWER = '''
 import socket, sys, threading

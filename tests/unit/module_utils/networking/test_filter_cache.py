@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import os
 import socket
 import subprocess
 from collections import Counter
@@ -63,8 +62,7 @@ def watcher(monkeypatch: pytest.MonkeyPatch) -> Iterator[Watcher]:
         made.programs.append(argv[0])
         return real(argv, check=check, **options)
 
-    prefix = f"rfcache-{os.environ.get('PYTEST_XDIST_WORKER', 'unit')}-"
-    with Network(prefix, {"h1": (ADDRESS + "/24",)}) as network, network.inside("h1"):
+    with Network("rfcache", {"h1": (ADDRESS + "/24",)}) as network, network.inside("h1"):
         monkeypatch.setattr(subprocess, "run", recorded)
         # The rules that the first check adds with iptables count as a change.
         made.check()

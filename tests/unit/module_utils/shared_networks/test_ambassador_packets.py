@@ -21,10 +21,11 @@ from ansible_collections.ringfleet.core.plugins.module_utils.shared_networks.way
     receiver,
 )
 from lab.engine import install_missing
+from lab.namespaces import own_prefix
 from lab.shell import wait_for
 
 # Tests that run at the same time have networks of their own.
-PREFIX = f"rflab-{os.environ.get('PYTEST_XDIST_WORKER', 'way')}-"
+PREFIX = own_prefix("rflab-way")
 AMBASSADOR, OLD, NEW = "10.213.97.2", "198.18.0.2", "198.18.2.2"
 ADDRESSES = {"client": "10.213.97.1", "ambassador": AMBASSADOR, "old": OLD, "new": NEW}
 # Answers each packet with its name.

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import contextlib
-import os
 import select
 import socket
 from collections.abc import Iterator
@@ -17,14 +16,13 @@ from ansible_collections.ringfleet.core.plugins.module_utils.shared_networks imp
 from lab.engine import install_missing
 from lab.namespaces import Network
 
-PREFIX = f"rflab-unused-{os.environ.get('PYTEST_XDIST_WORKER', 'main')}-"
 SERVER, CLIENT = "10.213.96.1", "10.213.96.2"
 
 
 @pytest.fixture
 def network() -> Iterator[Network]:
     install_missing({"nft": "nftables", "ss": "iproute2"})
-    with Network(PREFIX, {"server": (f"{SERVER}/24",), "client": (f"{CLIENT}/24",)}) as made:
+    with Network("rflab-unused", {"server": (f"{SERVER}/24",), "client": (f"{CLIENT}/24",)}) as made:
         yield made
 
 

@@ -22,7 +22,6 @@ from lab.engine import install_missing
 from lab.namespaces import Network
 
 PORT, ENCRYPTED = 9045, 9046
-WORKER = os.environ.get("PYTEST_XDIST_WORKER", "alone")
 
 
 class Pair:
@@ -32,7 +31,7 @@ class Pair:
         self.network = network
         self.addresses = addresses
         # The programs share a folder for their sockets, so each device needs its own name.
-        self.encryptions = {host: Encryption(f"ringfleet-{host}{WORKER[-3:]}") for host in addresses}
+        self.encryptions = {host: Encryption(f"ringfleet-{host[-1]}{os.getpid() % 0x10000:x}") for host in addresses}
         self.devices = {host: Device(each) for host, each in self.encryptions.items()}
         self.keys: dict[str, str] = {}
         # Of packets inside the tunnel, and of those that are encrypted.
@@ -81,7 +80,7 @@ def pair(request: pytest.FixtureRequest) -> Iterator[Pair]:
     install_missing({"nft": "nftables", "conntrack": "conntrack", "wg": "wireguard-tools", "wireguard-go": "wireguard-go"})
     addresses = dict(zip(("h1", "h2"), request.param, strict=True))
     length = 64 if ":" in request.param[0] else 24
-    with Network(f"rfenc-{WORKER}-", {host: (f"{address}/{length}",) for host, address in addresses.items()}) as network:
+    with Network("rfenc", {host: (f"{address}/{length}",) for host, address in addresses.items()}) as network:
         network.on("bridge", "nft", "table bridge wire { counter plain { }; chain seen { type filter hook forward priority 0; "
                                     f"udp dport {PORT} counter name plain; }}; }}")
         made = Pair(network, addresses)

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import contextlib
 import json
-import os
 import select
 import socket
 import time
@@ -102,7 +101,7 @@ class Fleet:
 def fleet() -> Iterator[Fleet]:
     install_missing({"nft": "nftables", "conntrack": "conntrack"})
     hosts = {row.host: (f"{row.address}/24", f"{row.more_addresses[0]}/64") for row in ROWS.values()}
-    with Network(f"rftun-{os.environ.get('PYTEST_XDIST_WORKER', 'packets')}-", {**hosts, "client": (f"{CLIENT[0]}/24", f"{CLIENT[1]}/64")}) as network:
+    with Network("rftun", {**hosts, "client": (f"{CLIENT[0]}/24", f"{CLIENT[1]}/64")}) as network:
         network.attach("h2", "docker0", ("172.30.0.1/24", "fd30::1/64"), "app", ("172.30.0.2/24", "fd30::2/64"))
         network.on("h2", "nft", "-f", "-", text=DOCKER)
         network.start("app", SERVER, "app")
