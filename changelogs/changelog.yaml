@@ -760,8 +760,8 @@ releases:
       bugfixes:
         - A host that restarted within a few seconds got connections before its replica
           ran, and refused them. It now gets them when its watcher runs.
-      release_summary: Replicas answer without errors while one of their hosts restarts.
-        The tables keep version 10.
+      release_summary: A host that restarts gets new connections only when its replica
+        can run. The tables keep version 10.
     fragments:
       - release.yml
     release_date: '2026-12-30'

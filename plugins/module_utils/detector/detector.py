@@ -50,6 +50,8 @@ class FailureDetector:
         self._down_since = {}
         # {host: (when its last heartbeat came, seconds for which it has given no sign of life in maintenance since)}
         self._absences = {}
+        # {host that was without any sign of life: its last heartbeat before that}
+        self._interrupted = {}
         self._in_doubt = self._observed = frozenset()
         self._suspects = ()
         self._backups_due = 0.0
@@ -78,6 +80,9 @@ class FailureDetector:
         self._in_doubt = {row.host for row in others if liveness.in_doubt(self._signs(row), self._heartbeats.reads, now, self._suspect_after_s)}
         judged = {row.host: self.judgement(row) for row in others}
         self._suspects = tuple(sorted(host for host, each in judged.items() if each.status == liveness.DOWN))
+        silent = {*self._suspects, *self.quiet()}
+        last = {host: self._heartbeats.signals_of(host).heartbeat.value for host in silent.union(self._interrupted)}
+        self._interrupted = {host: each for host, each in last.items() if host in silent or each == self._interrupted[host]}
         for host, each in judged.items():
             if each.status == liveness.IN_MAINTENANCE and {liveness.HEARTBEAT, liveness.PROBE} <= set(each.silent):
                 self._absences[host] = (self._heartbeats.signals_of(host).heartbeat.advanced, max(each.since_s, self._absent_s(host)))
@@ -109,6 +114,13 @@ class FailureDetector:
             if now - heard_at >= self._quiet_s and row is not None and liveness.failed_at(self._signs(row), self._suspect_after_s) is not None:
                 found[host] = heard_at
         return found
+
+    def not_back(self):
+        """Names of the hosts that are or were without any sign of life, and whose watcher has not reported since.
+
+        After a restart, the guard of a host answers before Docker has started its containers.
+        """
+        return frozenset((*self._interrupted, *self.quiet()))
 
     def probe_age(self, row):
         """Seconds since the guard of a host last answered, or None."""

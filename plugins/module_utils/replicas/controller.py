@@ -68,7 +68,6 @@ class Replicas:
         self._routing = core.lock()
         self._view: Any = None
         self._in_view: set[str] = set()
-        self._last_heartbeats: dict[str, object] = {}
         self._busy_until = 0.0
         self._planned_at = self._starting_until = -math.inf
         # The applications whose sets ``_route`` has used, and until when ``are_routed`` waits.
@@ -137,21 +136,7 @@ class Replicas:
             frozenset(host for host in states if states[host] in PARTING) - lost, lost,
             frozenset(host for host in states.keys() - lost - silent
                       if HEARTBEAT not in core.heartbeats.stalled(host)),
-            silent | self._not_back())
-
-    def _not_back(self) -> frozenset[str]:
-        """Hosts that were without any sign of life, and whose watcher has not reported since.
-
-        After a restart, the guard of a host answers before Docker has started its replicas.
-        """
-        core = self._core
-        quiet = {*core.detector.suspects(), *core.detector.quiet()}
-        before = self._last_heartbeats
-        last = {host: core.heartbeats.signals_of(host).heartbeat.value
-                for host in quiet.union(before)}
-        self._last_heartbeats = kept = {
-            host: each for host, each in last.items() if host in quiet or each == before[host]}
-        return frozenset(kept)
+            silent | core.detector.not_back())
 
     def run(self) -> None:
         """Start the jobs that are due. Asks neither the ring nor Docker itself."""

@@ -10,7 +10,6 @@ services:
     healthcheck:
       test: [CMD, /usr/lib/postgresql/15/bin/pg_isready, -h, 127.0.0.1]
       interval: 2s
-      retries: 30
       start_period: 2m
   web:
     image: rflab-databases:1
