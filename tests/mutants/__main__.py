@@ -88,6 +88,8 @@ def _reaching(errors: list[tuple[Path, Planted]]) -> list[Test]:
     folders = sorted({each for folder, others in TESTS.items() for each in (folder, *others)})
     paths = [f"tests/{kind}/{each}" for kind in ("unit/module_utils", "simulation") for each in folders] + _MORE_TESTS
     done = _pytest(work, ["-p", "mutants.probes", "-n", str(_WORKERS), *(each for each in paths if (work / each).exists())], {probes.VARIABLE: str(record)})
+    if not record.exists():
+        raise SystemExit(f"No test has passed, even without errors. pytest ended with status {done.returncode}:\n{done.stdout[-2000:]}{done.stderr[-2000:]}")
     print("without errors:", *done.stdout.splitlines()[-1:], *(f"\n    {line}" for line in _failures(done)), flush=True)
     shutil.rmtree(work)
     return [json.loads(line) for line in record.read_text(encoding="utf-8").splitlines()]
