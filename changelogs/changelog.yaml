@@ -765,3 +765,84 @@ releases:
     fragments:
       - release.yml
     release_date: '2026-12-30'
+  1.6.0:
+    changes:
+      bugfixes:
+        - A copy to a host whose watcher was restarting showed a Python traceback
+          as its cause.
+        - A host without a tunnel created gateways for shared networks.
+        - A move during a standby copy showed a problem for some seconds.
+        - A power failure soon after ``join`` could leave installed files empty.
+        - A ring node did not start if its folder was mounted with ``noexec``.
+        - A ring node whose disk was full stayed down until a person restarted it.
+        - An SSH server that systemd starts through ``ssh.socket`` is restarted instead
+          of reloaded, which ended it.
+        - Connections between the hosts no longer read ``/etc/ssh/ssh_config`` and
+          root's SSH configuration.
+        - Containers with systemd inside seemed idle.
+        - In languages such as German, a copy of data counted as 0 bytes, so that
+          a move stopped its application for longer.
+        - No port was passed on where ``ip -d`` crashes, as reported for Ubuntu 24.04
+          with kernel 6.14.
+        - Published ports answered only on their own host if the chain ``FORWARD``
+          ended with a rule that refuses everything.
+        - The container of a failed ``pre_start`` hook counted as a service of its
+          project.
+        - The playbooks restarted a ring node while two others took each other for
+          dead, which cost the quorum.
+        - The port of a container that started slowly was reported as used by another
+          program.
+        - With Compose 5.4 or newer and containerd's image store, ``docker compose
+          up -d`` recreated all containers after each move.
+        - With rsync 3.5, data could not be copied back to a path that leads through
+          a user's link.
+        - With the coreutils of Ubuntu 26.04, the checks for emptied and restored
+          data did not work, and disks were not always flushed.
+        - Without a quorum, each ring node wrote hundreds of lines per second to the
+          journal.
+        - '``ringfleet status`` said that an application was starting on other hosts
+          if its host had failed during a move.'
+      major_changes:
+        - A drill tries moves, published ports, shared networks and a failover with
+          an application of the fleet's own. Run ``ringfleet drill``, or the module
+          or playbook ``drill``.
+        - 'The playbook ``join`` ends with a drill of the new hosts, and fails if
+          that fails. ``upgrade`` only warns. Both install ``busybox-static`` if a
+          host has no BusyBox. ``ringfleet_drill: false`` turns all that off.'
+      minor_changes:
+        - A failed repair is repeated every hour, and one that is overdue is a problem
+          in ``ringfleet status``.
+        - Backup hosts create the containers of each version of an application once,
+          so ``ringfleet status`` names what Docker would refuse in a failover.
+        - Cassandra is downloaded from Apache's content delivery network if that has
+          the version, and a failed download is repeated.
+        - Operating systems that are not supported get a warning instead of a refusal,
+          if they have Java.
+        - Running ring nodes that take each other for dead are a problem in ``ringfleet
+          status``, and the fleet restarts one of them if that costs no quorum.
+        - The key ``agent_timeout`` of ``ringfleet_fence`` gives a slow fence agent
+          more than 60 s.
+        - The playbook ``join`` shows the journal of a ring node that fails to start,
+          and warns about a kernel without the memory controller.
+        - The playbooks ``join`` and ``upgrade`` refuse a host whose SSH server would
+          keep the other hosts out, because of another port, a missing ``Include``
+          or ``AllowUsers`` in a ``Match`` block. The message has the remedy.
+        - The ring remembers deletions for 90 days instead of ten, so that a host
+          can be off for weeks.
+        - Ubuntu 26.04 is accepted.
+        - host_check - new option ``ssh_port`` and return value ``ssh_unit``.
+        - host_check - new return value ``busybox``.
+        - needrestart does not restart the services of the fleet after unattended
+          upgrades.
+        - ring_admin - new command ``listens``.
+      release_summary: The fleet proves itself on its own hosts, the ring looks after
+        itself, and more kinds of servers work. The tables keep version 10. The upgrade
+        restarts the ring nodes, one after the other.
+    fragments:
+      - release.yml
+    modules:
+      - description: Try moves, ports, shared networks and a failover on the hosts
+          of the fleet
+        name: drill
+        namespace: ''
+    release_date: '2026-12-30'

@@ -19,6 +19,7 @@ action_groups:
     - compose
     - decision_info
     - drain
+    - drill
     - failover_plan
     - fleet
     - fleet_health

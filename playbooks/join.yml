@@ -24,6 +24,24 @@
       ansible.builtin.import_role:
         name: ringfleet.core.member
 
+- name: Try the new hosts
+  hosts: "{{ ringfleet_hosts | default('ringfleet') }}"
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Run a drill
+      ansible.builtin.include_role:
+        name: ringfleet.core.maintenance
+        tasks_from: drill
+      vars:
+        fleet_changed: "{{ ansible_play_hosts | map('extract', hostvars) | selectattr('member_changed', 'defined') | selectattr('member_changed') }}"
+        # A new host also changes the configuration of the others.
+        maintenance_drilled: "{{ (fleet_changed | selectattr('member_is_new') | list or fleet_changed) | map(attribute='inventory_hostname') }}"
+      when:
+        - ringfleet_drill | default(true) | bool
+        - not ansible_check_mode
+        - inventory_hostname == maintenance_drilled | first | default('')
+
 - name: Show the status of the fleet
   hosts: "{{ ringfleet_hosts | default('ringfleet') }}"
   gather_facts: false

@@ -72,3 +72,21 @@
       when:
         - inventory_hostname in maintenance_hosts
         - hostvars[fleet_speaker].maintenance_together
+
+- name: Try the hosts that have changed
+  hosts: "{{ ringfleet_hosts | default('ringfleet') }}"
+  gather_facts: false
+  tasks:
+    - name: Run a drill, which only warns
+      ansible.builtin.include_role:
+        name: ringfleet.core.maintenance
+        tasks_from: drill
+      vars:
+        maintenance_drilled: >-
+          {{ ansible_play_hosts | map('extract', hostvars) | selectattr('member_changed', 'defined') | selectattr('member_changed')
+             | map(attribute='inventory_hostname') }}
+        maintenance_drill_fails: false
+      when:
+        - ringfleet_drill | default(true) | bool
+        - not ansible_check_mode
+        - inventory_hostname == maintenance_drilled | first | default('')

@@ -239,7 +239,7 @@ groups:
         annotations:
           summary: The ring node of {{ $labels.host }} was last repaired {{ $value | humanizeDuration }} ago.
           description: >-
-            Ten days after the last repair, deleted rows may reappear. See docs/troubleshooting.md#a-repair-is-overdue.
+            Without repairs, deleted rows may reappear. See docs/troubleshooting.md#a-repair-is-overdue.
 
       - alert: RingfleetCopyFailed
         expr: max by (workload) (ringfleet_standby_copy_failed) == 1

@@ -167,6 +167,10 @@ class DrainRefused(RingfleetError):
     """A host cannot be drained, because it is the last one or the others lack room for its workloads."""
 
 
+class DrillRefused(RingfleetError):
+    """A drill cannot begin, or its result is not known."""
+
+
 class ExitRefused(RingfleetError):
     """A host cannot leave the fleet, because it still has workloads or the others cannot work without it."""
 

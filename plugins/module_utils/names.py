@@ -21,6 +21,9 @@ LABEL_IMAGE = 'com.docker.compose.image'
 LABEL_REPLACE = 'com.docker.compose.replace'
 # Docker Compose: set by "docker compose run". Such a container also has all labels of its service.
 LABEL_ONEOFF = 'com.docker.compose.oneoff'
+# Docker Compose: set on the container of a hook such as pre_start, which stays if it has failed.
+LABEL_HOOK = 'com.docker.compose.hook'
+LABEL_COMPOSE_VERSION = 'com.docker.compose.version'
 LABEL_LOG_ERRORS = 'ringfleet.log.errors'
 LABEL_REQUIRE = 'ringfleet.require'
 LABEL_PREFER = 'ringfleet.prefer'
@@ -50,6 +53,11 @@ USER_LABELS = (LABEL_MANAGED, LABEL_MODE, LABEL_LOG_ERRORS, LABEL_REQUIRE, LABEL
 ASIDE = '.ringfleet-'
 # What a folder can contain besides its data: data that was put aside, and the folder in which ext4 repairs a disk. As patterns of rsync.
 NOT_DATA = ('.*%s*' % ASIDE, 'lost+found')
+
+# The name of the application of a drill (drill/), and of its volume and network. No Compose project can have it.
+DRILL = 'ringfleet.drill'
+# The value of LABEL_HELPER on the container that a rehearsal creates for a moment.
+REHEARSAL = 'rehearsal'
 
 # States in which a container has processes.
 UP = ('running', 'restarting', 'paused')
@@ -96,8 +104,8 @@ def same_application(name, other):
 
 
 def selects(wanted, name):
-    """Whether a filter matches a workload. The filter is its name, the name of its application, or '' for all workloads."""
-    return wanted in ('', name, application_of(name))
+    """Whether a filter matches a workload. The filter is its name, the name of its application, or '' for all workloads of users."""
+    return wanted in (name, application_of(name)) if wanted else name != DRILL
 
 
 def leftover_name(name, ident):
@@ -144,5 +152,5 @@ def workload_of(name, labels):
 
 
 def is_one_off(labels):
-    """Whether ``docker compose run`` created the container with these labels."""
-    return labels.get(LABEL_ONEOFF, '').lower() == 'true'
+    """Whether ``docker compose run`` or a hook created the container with these labels."""
+    return labels.get(LABEL_ONEOFF, '').lower() == 'true' or LABEL_HOOK in labels

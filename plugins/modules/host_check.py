@@ -47,6 +47,11 @@ options:
     type: list
     elements: int
     default: []
+  ssh_port:
+    description: Port at which the O(peers) expect the SSH server of this host. With V(0), neither it nor the file with their keys is checked.
+    type: int
+    default: 0
+    version_added: 1.6.0
   own_ports:
     description: Ports of this host that the ring node will use.
     type: list
@@ -114,6 +119,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+busybox:
+  description: Whether the host has BusyBox, which drills need.
+  returned: success
+  type: bool
+  version_added: 1.6.0
 joined:
   description: Whether the host is a member of the ring.
   returned: success
@@ -152,6 +162,12 @@ python:
   returned: success
   type: dict
   sample: {executable: /usr/bin/python3.11, series: "3.11"}
+ssh_unit:
+  description: The service of its SSH server.
+  returned: success
+  type: str
+  sample: ssh.service
+  version_added: 1.6.0
 clock_ahead:
   description: Seconds by which the host's clock is at least and at most ahead of the controller's.
   returned: success
@@ -171,19 +187,21 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.errors import report
 from ..module_utils.host_state.host import HostError
-from ..module_utils.host_state.preflight import gather, problems
+from ..module_utils.host_state.preflight import gather, problems, warnings
 from ..module_utils.rpc.client import Client
 
-RETURNED = ('joined', 'node_running', 'seeds', 'hostname', 'system', 'architecture', 'python', 'java')
+RETURNED = ('busybox', 'joined', 'node_running', 'seeds', 'hostname', 'system', 'architecture', 'python', 'java', 'ssh_unit')
 
 
-def check(wanted):
+def check(wanted, warn):
     """Return the module's result. ``clock``: when the check began and ended, for the action plugin."""
     begun = time.time()
     facts = gather(wanted, watcher=Client())
     found = problems(facts, wanted)
     if found:
         raise HostError('Nothing was changed on this host: %s' % '; '.join(found))
+    for text in warnings(facts, wanted):
+        warn(text)
     return dict({name: facts[name] for name in RETURNED}, interface=facts['addresses'][wanted['address']], clock=[begun, time.time()],
                 changed=False)
 
@@ -195,12 +213,12 @@ def main():
         'witness': {'type': 'bool', 'default': False},
         'reachable': {'type': 'list', 'elements': 'str', 'default': []}, 'peer_ports': {'type': 'list', 'elements': 'int', 'default': []},
         'own_ports': {'type': 'list', 'elements': 'int', 'default': []}, 'ring': {'type': 'str', 'default': 'ringfleet'},
-        'tunnel_port': {'type': 'int', 'default': 0},
+        'tunnel_port': {'type': 'int', 'default': 0}, 'ssh_port': {'type': 'int', 'default': 0},
         'tunnel_encryption_port': {'type': 'int', 'default': 0}, 'tunnel_range': {'type': 'str', 'default': '198.18.0.0/15'},
         'datacenter': {'type': 'str', 'default': 'dc1'}, 'rack': {'type': 'str', 'default': 'rack1'}, 'tokens': {'type': 'int', 'default': 16, 'no_log': False},
         'authority': {'type': 'str', 'required': True}, 'systems': {'type': 'dict', 'required': True}, 'memory_mb': {'type': 'int', 'default': 0},
         'disk_mb': {'type': 'int', 'default': 0}}, supports_check_mode=True)
-    report(module, lambda: check(module.params))
+    report(module, lambda: check(module.params, module.warn))
 
 
 if __name__ == '__main__':

@@ -30,6 +30,7 @@ from ansible.module_utils.urls import open_url
 SOURCE = pathlib.Path(__file__).resolve().parents[1] / "module_utils"
 # Platforms of the wheels, by minor version of glibc. The newest one is that of the oldest supported system.
 GLIBC_MINORS = (17, 24, 26, 27, 28, 31, 34)
+APACHE_ARCHIVE, APACHE_CDN = "https://archive.apache.org/dist/", "https://dlcdn.apache.org/"
 
 
 @dataclass(frozen=True)
@@ -78,14 +79,29 @@ def fetch(source: str, checksum: str, cache: pathlib.Path) -> pathlib.Path:
         if not path.exists():
             partial = path.with_suffix(".partial")
             try:
-                with contextlib.closing(open_url(source, timeout=60)) as answer, partial.open("wb") as stream:
-                    shutil.copyfileobj(answer, stream)
+                _save_first(sources_of(source), partial)
             except OSError as error:
                 raise AnsibleError(f"The controller cannot download {source}: {error}. Download it elsewhere, and set the variable to the path of the file. "
                                    "For the archive of Cassandra, that is ringfleet_cassandra_archive") from error
             _verify(partial, source, checksum)
             partial.rename(path)
     return path
+
+
+def sources_of(url: str) -> list[str]:
+    """Where to try a download, in order. Apache's archive throttles heavy users, and its content delivery network has only the newest releases."""
+    return [url.replace(APACHE_ARCHIVE, APACHE_CDN, 1), url, url] if url.startswith(APACHE_ARCHIVE) else [url, url]
+
+
+def _save_first(urls: list[str], path: pathlib.Path) -> None:
+    """Save the first download that succeeds. :raises OSError: that of the last one."""
+    try:
+        with contextlib.closing(open_url(urls[0], timeout=60)) as answer, path.open("wb") as stream:
+            shutil.copyfileobj(answer, stream)
+    except OSError:
+        if not urls[1:]:
+            raise
+        _save_first(urls[1:], path)
 
 
 def pip_options(python: Python) -> list[str]:

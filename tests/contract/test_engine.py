@@ -12,10 +12,12 @@ from ansible_collections.ringfleet.core.plugins.module_utils.engine.create_reque
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.docker import DockerEngine
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.health import failed_start
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.images import identity_of, is_here
+from ansible_collections.ringfleet.core.plugins.module_utils.engine.image_archive import image_archive, member
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.layer import copied_in
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.reader import EngineReader
-from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, NoSuchContainer, NoSuchImage
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, NoSuchContainer, NoSuchImage, NoSuchVolume
 from ansible_collections.ringfleet.core.plugins.module_utils.names import LABEL_MOVE, LABEL_PROJECT, leftover_name
+from ansible_collections.ringfleet.core.plugins.module_utils.rehearsal.creation import stand_in
 from lab import hosts
 from simulator.fake_engine import NOWHERE
 
@@ -291,3 +293,30 @@ def test_the_reader_without_the_sdk_reads_the_same():
     assert reader.networks() == engine.networks()
     with pytest.raises(NoSuchContainer):
         reader.inspect('rflab-nobody')
+
+
+def test_an_image_is_removed_unless_a_container_uses_it(bench):
+    engine, name = bench.engine, '%s:1' % bench.name
+    engine.load(io.BytesIO(image_archive(name, 'amd64', {'Cmd': [bench.name]}, [member('program', bench.name.encode())])))
+    ident = engine.create(bench.request(Image=name), '', NO)
+    engine.remove_image(name)
+    assert engine.image_with_manifests(name)['Id'] == engine.image(name)['Id']
+    engine.remove(ident)
+    for _twice in range(2):
+        engine.remove_image(name)
+    with pytest.raises(NoSuchImage):
+        engine.image(name)
+
+
+def test_the_stand_in_of_a_rehearsal_equals_its_request_and_leaves_no_volume(bench):
+    engine = bench.engine
+    original = bench.request(Volumes={'/data/': {}, 'relative': {}}, Hostname='db', ExposedPorts={'80/tcp': {}}, HostConfig={
+        'NetworkMode': 'elsewhere', 'Binds': ['rows:/var/lib/db'], 'PortBindings': {'80/tcp': [{'HostIp': '', 'HostPort': '18099'}]},
+        'Dns': ['192.0.2.1'], 'ExtraHosts': ['db:192.0.2.2'], 'Sysctls': {'net.core.somaxconn': '512'}, 'IpcMode': 'container:other'})
+    request = dict(stand_in(original, bench.image), name=bench.name)
+    made = engine.inspect(engine.create(request, '', NO))
+    engine.remove(made['Id'], anonymous_volumes=True)
+    assert differences(request, request_of(made, engine.image(bench.image))) == ()
+    (volume,) = [each['Name'] for each in made['Mounts'] if each['Type'] == 'volume']
+    with pytest.raises(NoSuchVolume):
+        engine.volume(volume)

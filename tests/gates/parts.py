@@ -46,7 +46,7 @@ _ANSIBLE = ("tests/unit/playbooks", "tests/unit/roles")
 _UNITS = _without_lab("units", "single files", "tests/unit", "tests/lab", options=tuple(f"--ignore={each}" for each in _ANSIBLE))
 _SIMULATED = ("tests/simulation", "tests/contract")
 _LAB = Part("lab", "create three hosts", lab.up)
-_FLEET = Part("fleet", "bare hosts join", lab.join)
+_FLEET = Part("fleet", "bare hosts join and pass their drill", lab.join)
 
 FAST = Plan("make fast", early=(*_QUICK, _UNITS, _without_lab("sample", "a fifth of the simulator's tests", *_SIMULATED, options=_slice(1, 5))))
 TEST = Plan(
@@ -96,6 +96,7 @@ SHARES = (
         Part("balance", "a container leaves an overloaded host", lab.molecule("balance", "converge")),
         Part("rebalance", "a crowded host shares its load", lab.molecule("rebalance", "converge")),
         _on_lab("load", "anomalies of containers and hosts", "tests/integration/load"),
+        _on_lab("servers", "ring nodes heal; drills; full disks, noexec and hardened SSH servers", "tests/integration/servers"),
         Part("exit", "a host leaves the fleet and joins again", lab.molecule("exit", "converge")),
         Part("witness", "two hosts and a witness: each of them is lost", lab.molecule("witness", "converge")),
         _on_lab("quick-start", "the quick start of the README", "tests/life/test_3_quick_start.py"),

@@ -28,9 +28,9 @@ LEVELS = (
     ("cluster", "monitoring"),
     ("tunnel",),
     ("detector", "locks", "mesh", "shared_networks"),
-    ("migration",),
+    ("migration", "ring"),
     ("reconcile", "leases", "drain", "exit", "balance", "images", "standby", "rehearsal", "replacement", "restarts", "compose"),
-    ("failover", "replicas", "power"),
+    ("failover", "replicas", "power", "drill"),
     ("status",),
     ("watcher",),
 )
@@ -50,6 +50,7 @@ PURE = (
     "mesh/routes.py", "mesh/ruleset.py", "monitoring/anomaly.py", "monitoring/condition.py", "monitoring/history.py", "migration/state_machine.py",
     "tunnel/paths.py", "tunnel/peers.py", "tunnel/ruleset.py", "balance/offload.py", "balance/rebalance.py",
     "replicas/placement.py", "replicas/progress.py", "replicas/replica_set.py", "replicas/rollout.py", "hints/message.py", "power/ledger.py",
+    "ring/view.py", "ring/splits.py", "drill/result.py", "drill/route.py", "drill/texts.py", "drill/application.py",
 )
 # Clocks, randomness and I/O. A pure file receives such values as arguments.
 IMPURE = {"asyncio", "docker", "cassandra", "datetime", "io", "logging", "os", "pathlib", "random", "secrets", "selectors", "signal",
@@ -114,8 +115,9 @@ def test_only_these_files_delete_or_replace_what_may_be_data() -> None:
     """Before you add one, read docs/data.md, and ask what it could destroy."""
     call = re.compile(r"(files|records)\.(delete|rename|unpack)\(|\.copy_back\(|remove_volume")
     assert [str(path.relative_to(UTILS)) for path in FILES if call.search(path.read_text(encoding="utf-8"))] == [
-        "compose/files.py", "engine/docker.py", "engine/interface.py", "host_state/placeholders.py", "migration/standby_data.py", "old_data/placeholders.py",
-        "standby/data_api.py", "standby/quiesce.py", "workloads/aside.py", "workloads/configuration.py", "workloads/local_data.py", "workloads/workloads.py"]
+        "compose/files.py", "drill/traces.py", "engine/docker.py", "engine/interface.py", "host_state/placeholders.py", "migration/standby_data.py",
+        "old_data/placeholders.py", "standby/data_api.py", "standby/quiesce.py", "workloads/aside.py", "workloads/configuration.py",
+        "workloads/local_data.py", "workloads/workloads.py"]
 
 
 def test_an_import_from_a_higher_level_is_found(tmp_path: Path) -> None:

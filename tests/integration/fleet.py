@@ -116,11 +116,13 @@ class Fleet:
         return self.hosts[number - 1]
 
     @staticmethod
-    def playbook(name, *options, collections=None):
+    def playbook(name, *options, collections=None, drill=False):
         """Run a playbook of the collection on the lab and return (exit status, output after a summary line).
 
         :param collections: ANSIBLE_COLLECTIONS_PATH, to run another version of the collection.
+        :param drill: whether join and upgrade end with a drill, which takes a minute.
         """
+        options += () if drill or collections else ('-e', 'ringfleet_drill=false')
         argv = ['ansible-playbook', '-i', str(inventory.FILE), 'ringfleet.core.%s' % name, *options]
         if collections:
             done = subprocess.run(argv, capture_output=True, text=True, check=False, env=dict(os.environ, ANSIBLE_COLLECTIONS_PATH=collections))

@@ -159,14 +159,16 @@ def test_an_upgrade_loses_nothing(old_fleet: Fleet, release: str) -> None:
             _work_together(old_fleet, MIXED_S)
             old_fleet[1].sh("ringfleet", "move", "up-moved", before["rows"]["up-moved"]["owner"], check=False)
             before = old_fleet.until(lambda: _state(old_fleet), "answers of all hosts")
-        code, output = old_fleet.playbook("upgrade")
+        code, output = old_fleet.playbook("upgrade", drill=True)
         assert code == 0, output
+        # With a blocked tunnel the drill fails, which must be only a warning.
+        assert ("[WARNING]: The drill of" if release == "f63470f" else " UTC passed in ") in output, output
         old_fleet.until(lambda: _versions(old_fleet) == {VERSION}, "all hosts to report the new version")
     assert old_fleet.until(lambda: _state(old_fleet), "answers of all hosts") == before
     assert (visitors.failed, min(visitors.visits.values()) > 0) == ([], True)
     old_fleet.until(lambda: _answers_by_name(old_fleet[2]), "an answer by name on another host")
-    code, output = old_fleet.playbook("upgrade")
-    assert (code, set(old_fleet.changes(output).values())) == (0, {0}), output
+    code, output = old_fleet.playbook("upgrade", drill=True)
+    assert (code, set(old_fleet.changes(output).values()), "The drill of" in output) == (0, {0}, False), output
     # The old version could not move it, because its host has cgroup v2.
     old_fleet.move("up-files", old_fleet[3])
     assert old_fleet[3].run_in("up-files", "cat /data/file") == "the data of up-files\n"

@@ -15,7 +15,7 @@ WRITES = frozenset((
     'unindex_move', 'put_event', 'put_decision',
     # engine
     'create', 'start', 'stop', 'remove', 'rename', 'set_restart', 'load', 'tag', 'create_network', 'remove_network', 'write_files',
-    'create_volume', 'remove_volume', 'pause', 'unpause',
+    'create_volume', 'remove_volume', 'pause', 'unpause', 'remove_image',
     # transfer
     'send', 'discard', 'copy', 'copy_back',
     # orders for the guard

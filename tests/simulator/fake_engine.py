@@ -54,6 +54,7 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
         self.first_event = 0
         self.refuses_start, self.locked = set(), set()
         self.commands = {}
+        self.on_start = lambda box: None
         self.created, self.devices = 0, ()
 
     # -- what a user does -------------------------------------------------------------------------------------------
@@ -141,6 +142,7 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
         box['State'].update(Status='running', Error='', Pid=int(box['Id'][:7], 16), StartedAt=time_of(self.clock))
         box['since'], box['manual'], box['halted'] = since, False, False
         self.note_start(box)
+        self.on_start(box)
         self._emit('start', box)
 
     # -- the engine -------------------------------------------------------------------------------------------------
@@ -285,11 +287,14 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
             return 127, 'sh: 1: %s: not found' % command
         return 0, self.commands[command]() or ''
 
-    def remove(self, ref):
+    def remove(self, ref, anonymous_volumes=False):
         box = self._box(ref)
         if box['State']['Status'] in UP:
             raise EngineError('Docker refused: You cannot remove a %s container' % box['State']['Status'])
         del self.boxes[box['Id']]
+        for mount in box['Mounts'] if anonymous_volumes else ():
+            if mount.get('Name') == id_of(box['Id'] + mount['Destination']):
+                self.remove_volume(mount['Name'])
         self._emit('destroy', box)
 
     def rename(self, ref, name):

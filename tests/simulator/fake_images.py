@@ -53,7 +53,13 @@ class FakeImages:
             return
         with tarfile.open(fileobj=io.BytesIO(data)) as archive:
             for image in json.load(archive.extractfile('manifest.json')):
-                self.add_image(image_of(*image['RepoTags']))
+                self.add_image(dict(image_of(*image['RepoTags']), Architecture=json.load(archive.extractfile(image['Config']))['architecture']))
+
+    def remove_image(self, name):
+        ident = self.images.get(name, {}).get('Id')
+        has_other_name = sum(each['Id'] == ident for each in self.images.values()) > 1
+        if ident and (has_other_name or all(box['Image'] != ident for box in self.boxes.values())):
+            del self.images[name]
 
     def tag(self, ref, name):
         self.images[name] = self.image(ref)

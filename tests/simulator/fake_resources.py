@@ -40,6 +40,7 @@ class FakeResources:
         self.boxes = {}
         # {(id of a container, network): the last part of its address}
         self.addresses = {}
+        self.on_volume_removed = lambda name: None
 
     def mounts_of(self, ident, config, host_config):
         """The mounts of a new container. Creates its volumes, as Docker does."""
@@ -49,6 +50,7 @@ class FakeResources:
             found.append((source, destination))
             read_only.update([destination] if 'ro' in options else ())
         anonymous = set(config.get('Volumes') or ()) - {each[1] for each in found}
+        anonymous = {path for path in anonymous if path.rstrip('/') not in (host_config.get('Tmpfs') or ())}
         found.extend((id_of(ident + path), path) for path in sorted(anonymous))
         for source, _destination in found:
             if not source.startswith('/'):
@@ -115,4 +117,5 @@ class FakeResources:
     def remove_volume(self, name):
         if any(mount.get('Name') == name for box in self.boxes.values() for mount in box['Mounts']):
             raise EngineError('Docker refused: remove %s: volume is in use' % name)
-        self.volumes.pop(name, None)
+        if self.volumes.pop(name, None):
+            self.on_volume_removed(name)

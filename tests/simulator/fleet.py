@@ -23,12 +23,14 @@ from simulator.clock import VirtualClock, VirtualTime
 from simulator.engine_socket import EngineSocket
 from simulator.fake_cgroups import FakeCgroups
 from simulator.fake_datagrams import FakeDatagrams
+from simulator.fake_drill import FakeDrill
 from simulator.fake_engine import FakeEngine
 from simulator.crash_injection import Crash, Fuse, Guarded, guarded_store
 from simulator.fake_guard import FakeGuard, FakeProcesses
 from simulator.fake_host_files import FakeHostFiles
 from simulator.fake_namespaces import FakeNamespaces
 from simulator.fake_netfilter import FakeNetfilter
+from simulator.fake_ring_node import FakeRingNode
 from simulator.fake_transfer import FakeTransfer, one_after_the_other
 from simulator.fake_tunnel import FakeTunnel
 from simulator.pace import ATTENTIVE_S, REST_S, Pace
@@ -148,6 +150,9 @@ class SimulatedHost:
         # Its variable ringfleet_fence, and what stands for the agents of the others (fake_power.py). Both are used at the next boot().
         self.fence = self.run_agent = None
         self.guard = FakeGuard(self)
+        self.ring_node = FakeRingNode(self)
+        self.drill = FakeDrill(self)
+        self.engine.on_volume_removed = lambda name: self.host_files.delete('/var/lib/docker/volumes/%s' % name)
         self.hook = FakeCommand()
         self.boot()
 
@@ -182,7 +187,7 @@ class SimulatedHost:
             HostRow(host=self.name, address=self.address, boot_id=self.boot_id, ssh_host_key='ssh-ed25519 AAAA'), lambda: self.disk, self.probe,
             Guarded(self.guard.files, self.fuse), self.host_files, self.netfilter, StrictLog(logging.getLogger('simulator.%s' % self.name), {}),
             self.hook.run, FakeProcesses(self.engine), self.namespaces, self.tunnel, self.datagrams, self.run_agent, self.fence,
-            self.new_id, one_after_the_other)
+            self.ring_node, self.new_id, one_after_the_other, busybox=lambda: self.drill.files, http_get=self.drill.get)
 
     def probe(self, address, port):
         """Like detector.probes.probe."""
@@ -279,8 +284,8 @@ class Fleet:
             if host.up and host.alive:
                 host.watcher.loop.threads[_BEAT]()
         for number, host in enumerate(self.hosts.values(), 1):
-            if host.alive and host.gossips:
-                self.tables.endpoints[host.address] = Endpoint(host.address, 1, int(self.time.now), 'NORMAL', 'id-%d' % number,
+            if host.ring_node.runs:
+                self.tables.endpoints[host.address] = Endpoint(host.address, host.ring_node.generation, int(self.time.now), 'NORMAL', 'id-%d' % number,
                                                                tokens=tokens_of(number))
             host.cycle(rests)
 

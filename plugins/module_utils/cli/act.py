@@ -27,6 +27,12 @@ def move(client, arguments):
     return answer, operations.outcome_of(answer), answer['outcome'] == 'done'
 
 
+def drill(client, arguments):
+    """Try moves, ports, shared networks and a failover on all hosts, with a tiny application of the fleet's own."""
+    answer = operations.drill(client, arguments.hosts, person(), arguments.port, arguments.show)
+    return answer, answer['summary'], answer['outcome'] in ('passed', 'skipped')
+
+
 def scale(client, arguments):
     """Run an application without data on the given number of hosts, and wait until its replicas are healthy."""
     answer = client.call('replicas.scale', name=arguments.name, replicas=arguments.replicas, check=arguments.dry_run)

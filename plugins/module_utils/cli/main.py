@@ -74,6 +74,8 @@ COMMANDS = {
     'page': (show.page, [_option('--html', action='store_true', help='print the page itself, to save it as a file')]),
     'move': (act.move, [_NAME, _option('host', nargs='?', default='', metavar='HOST'), _DRY_RUN,
                         _option('--undo', action='store_true', help='run the version again that the present one has replaced, on its host and with the data')]),
+    'drill': (act.drill, [_option('hosts', nargs='*', metavar='HOST', help='default: all'),
+                          _option('--port', type=int, default=0, help='the port that its application publishes; default: a free one')]),
     'scale': (act.scale, [_NAME, _option('replicas', metavar='NUMBER', help='"all" for one on every host'), _DRY_RUN]),
     'drain': (act.drain, [_option('host', metavar='HOST'), _DRY_RUN,
                           _option('--partial', action='store_true', help='move only what the other hosts have room for')]),
@@ -138,6 +140,7 @@ def main(argv=None, out=sys.stdout, err=sys.stderr):
     arguments = _parser(*argv[:1]).parse_args(argv[:end])
     arguments.words = argv[end:]
     arguments.say = lambda text: (err.write('%s\n' % text), err.flush())
+    arguments.show = arguments.say if arguments.output == 'json' else lambda text: (out.write('%s\n' % text), out.flush())
     client = Client(arguments.socket)
     try:
         while True:

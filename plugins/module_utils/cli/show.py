@@ -22,6 +22,7 @@ def status(client, arguments):
             break
         time.sleep(_POLL_S)
     lines = [answer['headline'], answer['summary'], *('PROBLEM: %s' % each for each in answer['problems']), answer['remedy'],
+             answer.get('drill', {}).get('summary'),
              'Seen by %s, version %s: %s' % (answer['host'], answer['version'], answer['message'])]
     return answer, '\n'.join(filter(None, lines)), not answer['problems']
 

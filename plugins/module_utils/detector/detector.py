@@ -31,9 +31,10 @@ class FailureDetector:
 
     :param heartbeats: detector.heartbeats.Heartbeats. :param routes: detector.probes.Routes, for the answers of the guards. :param outage: LastOutage.
     :param settings: for ``host``, ``suspect_after_s`` and ``docker_wait_s``. :param token_of: function from a name to its token, as the ring's partitioner.
+    :param is_apart: whether the ring node at an address and another one take each other for dead.
     """
 
-    def __init__(self, heartbeats, routes, membership, clock, settings, token_of, outage):
+    def __init__(self, heartbeats, routes, membership, clock, settings, token_of, outage, is_apart=lambda address: False):
         self._heartbeats = heartbeats
         self._routes = routes
         self._membership = membership
@@ -56,6 +57,7 @@ class FailureDetector:
         self._suspects = ()
         self._backups_due = 0.0
         self._outage = outage
+        self._is_apart = is_apart
         # Names of the hosts that observe this one.
         self.observers = ()
         # The result of ``alert`` in the last heartbeat round.
@@ -227,8 +229,8 @@ class FailureDetector:
     def _node(self, row, now):
         member = self._member(row, now)
         marked_down = member.down_s is not None
-        return Node(row.host, member.alive and not marked_down, not marked_down and liveness.GOSSIP not in self.judgement(row).silent,
-                    not marked_down or member.down_s <= loss_vote.TOGETHER_S)
+        serves = not marked_down and liveness.GOSSIP not in self.judgement(row).silent and not self._is_apart(row.address)
+        return Node(row.host, member.alive and not marked_down, serves, not marked_down or member.down_s <= loss_vote.TOGETHER_S)
 
     def reasons(self):
         """{host: the reason of its Finding} of all other hosts that have not left."""

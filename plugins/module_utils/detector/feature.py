@@ -28,11 +28,14 @@ def install(core):
         return {'routes': core.routes.all(), 'suspects': core.detector.suspects(), 'detector_suspended': core.detector.detector_suspended(),
                 'repaired_at': last_repair.repaired_at(core.settings.repaired_file)}
 
+    def is_apart(address):
+        return core.ring.is_apart(address)
+
     probes = core.pool('probes', 4)
     core.routes = Routes(core.settings.guard_port, core.clock, core.probe)
     core.heartbeats = Heartbeats(core.store, core.api, core.clock, core.settings, core.me.boot_id, core.version, observations, core.hints)
     core.detector = FailureDetector(core.heartbeats, core.routes, core.members, core.clock, core.settings, token_of,
-                                    LastOutage(core.records, core.clock, core.log))
+                                    LastOutage(core.records, core.clock, core.log), is_apart)
 
     def measure():
         # On a worker, because a host that does not answer blocks until the timeout.

@@ -212,9 +212,9 @@ class DockerEngine(Engine):
             output = client.exec_start(ident).decode('utf-8', 'replace').strip()
             return client.exec_inspect(ident)['ExitCode'], output.rpartition('\n')[2]
 
-    def remove(self, ref):
+    def remove(self, ref, anonymous_volumes=False):
         with _translated():
-            self._client.remove_container(ref, v=False, force=False)
+            self._client.remove_container(ref, v=anonymous_volumes, force=False)
         self._containerd.forget(ref)
 
     def rename(self, ref, name):
@@ -258,6 +258,11 @@ class DockerEngine(Engine):
         with _translated(NoSuchImage):
             return self._containerd.without_local_digests(query(self._loop_client, '/images/%s/json' % ref, NoSuchImage))
 
+    def image_with_manifests(self, ref):
+        with _translated(NoSuchImage):
+            # Engines before API 1.48 ignore the parameter.
+            return query(self._loop_client, '/images/%s/json' % ref, NoSuchImage, manifests='1')
+
     def pull(self, reference):
         repository, _at, digest = reference.partition('@')
         with _translated(NoSuchImage):
@@ -284,6 +289,14 @@ class DockerEngine(Engine):
         repository, _colon, tag = name.rpartition(':') if ':' in name.rsplit('/', 1)[-1] else (name, '', 'latest')
         with _translated(NoSuchImage):
             self._client.tag(ref, repository, tag)
+
+    def remove_image(self, name):
+        with _translated():
+            # The SDK raises the same error for an image in use as for any other refusal.
+            client = self._client
+            answer = client.delete('%s/v%s/images/%s' % (client.base_url, client.api_version, name), timeout=_TIMEOUT_S)
+        if not answer.ok and answer.status_code not in (404, 409):
+            raise EngineError('Docker refused to remove image %s: %s' % (name, answer.text.strip()))
 
     def log_lines(self, ref, since_ns, limit):
         with self._locks.asking(ref), _translated():

@@ -168,8 +168,8 @@ class Engine(ABC):
         """Run a shell command in a running container. Returns its exit status and the last line that it printed."""
 
     @abstractmethod
-    def remove(self, ref):
-        """Remove a stopped container. Its volumes stay."""
+    def remove(self, ref, anonymous_volumes=False):
+        """Remove a stopped container. Its volumes stay, unless ``anonymous_volumes`` deletes those without a name."""
 
     @abstractmethod
     def rename(self, ref, name):
@@ -207,6 +207,10 @@ class Engine(ABC):
     def image(self, ref):
         """The engine's inspect of an image."""
 
+    def image_with_manifests(self, ref):
+        """As ``image``, with ``Manifests`` if the engine has them."""
+        return self.image(ref)
+
     @abstractmethod
     def pull(self, reference):
         """Pull an image by ``repository@sha256:...``."""
@@ -222,6 +226,10 @@ class Engine(ABC):
     @abstractmethod
     def tag(self, ref, name):
         """Tag an image with ``name``."""
+
+    @abstractmethod
+    def remove_image(self, name):
+        """Remove the name of an image, and the image if it has no other. Does nothing if it does not exist, or a container uses it."""
 
     @abstractmethod
     def log_lines(self, ref, since_ns, limit):

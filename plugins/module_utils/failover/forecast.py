@@ -13,6 +13,7 @@ from ..detector.range_quorum import Quorums
 from ..leases import lease_rules
 from ..migration.planner import need_of
 from ..model import RUNNING, WorkloadRow, HostRow
+from ..names import DRILL
 from ..scheduler.evacuate import Leaver, pinned
 from ..scheduler.rehearse import Rehearsal
 from ..store.partitioner import token_of
@@ -55,7 +56,7 @@ class Forecast:
     def __init__(self, core, accept):
         self._core = core
         self._accept = accept
-        self._rows = {row.name: row for row in sorted(core.store.scan(WorkloadRow), key=lambda each: each.name)}
+        self._rows = {row.name: row for row in sorted(core.store.scan(WorkloadRow), key=lambda each: each.name) if row.name != DRILL}
         # {host: its WorkloadRows}
         self._owned = {}
         for row in self._rows.values():

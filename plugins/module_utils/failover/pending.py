@@ -15,8 +15,9 @@ from ..cluster.host_states import DOWN, MEMBERS
 from ..cluster.takeover import is_replacing
 from ..errors import Conflict
 from ..lib.fingerprint import without_figures
-from ..model import RUNNING, WorkloadRow
-from ..names import is_replica
+from ..migration.request import readable_plan
+from ..model import FAILOVER, RUNNING, WorkloadRow
+from ..names import is_replica, selects
 
 # Shown while a failover is in progress; neither is a reason to wait.
 BEING_PLACED, MOVING = 'it is being placed', 'it is moving to %s'
@@ -84,8 +85,16 @@ class PendingWorkloads:
         if not failed:
             return []
         reasons = {host: self._reasons(row) for host, row in failed.items()}
-        return [_describe(row, failed[row.owner], not_armed or reasons[row.owner].get(row.name))
-                for row in sorted(core.store.scan(WorkloadRow), key=lambda each: each.name) if row.owner in failed and not is_replica(row.name)]
+        found = [(row, not_armed or reasons[row.owner].get(row.name)) for row in sorted(core.store.scan(WorkloadRow), key=lambda each: each.name)
+                 if row.owner in failed and not is_replica(row.name) and selects('', row.name)]
+        return [_describe(row, failed[row.owner], reason, self._moves(row, reason)) for row, reason in found]
+
+    def _moves(self, row, reason):
+        """Whether a workload of a failed host is on its way to another one. A move that was open when the host failed does not go on."""
+        if not row.move or is_replacing(row) or not reason:
+            return bool(row.move) and not is_replacing(row)
+        plan = readable_plan(self._core.store.move(row.move))
+        return plan is None or (plan.mode, plan.source) == (FAILOVER, row.owner)
 
     @staticmethod
     def is_temporary(reason):
@@ -101,9 +110,9 @@ class PendingWorkloads:
         return waits.reasons if waits.by == row.coordinator else {}
 
 
-def _describe(row, host, reason):
+def _describe(row, host, reason, moves):
     """One workload of a failed host. The state in its own row takes precedence over the coordinator's reason."""
-    stopped, moves = row.desired_state != RUNNING, bool(row.move) and not is_replacing(row)
+    stopped = row.desired_state != RUNNING
     shown = STOPPED_BY_USER if stopped else MOVING % row.move_to if moves else reason or BEING_PLACED
     return {'name': row.name, 'host': row.owner, 'coordinator': host.coordinator if host.state == DOWN else '', 'reason': shown,
             'under_way': not stopped and (moves or not reason)}

@@ -3,22 +3,32 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """When files were created on their disk. Unlike their other times, programs cannot set that.
 
-Python does not report this time, so "stat" is asked. It prints 0 for file systems without it.
+Python does not report this time, and the "stat" of uutils drops its decimals. So statx(2) is asked.
 """
 
 from __future__ import annotations
 
+import ctypes
+import os
+import struct
 import subprocess
+from collections.abc import Iterator
+from typing import IO
 
 from .changes import find_time
 
-_FORMAT = '--printf=%.9W %n\\n'
+_LIBC = ctypes.CDLL(None)
+_AT_FDCWD, _AT_SYMLINK_NOFOLLOW, _STATX_BTIME = -100, 0x100, 0x800
+# stx_mask and stx_btime of struct statx, which is the same on all architectures.
+_STATX = struct.Struct('=I76xqI164x')
 
 
 def created_ns(path: str) -> int:
     """When a file or folder was created, in nanoseconds since the epoch; 0 if that is unknown."""
-    done = subprocess.run(['stat', _FORMAT, '--', path], capture_output=True, check=False)
-    return _parsed(done.stdout)[0]
+    answer = ctypes.create_string_buffer(_STATX.size)
+    failed = _LIBC.statx(_AT_FDCWD, os.fsencode(path), _AT_SYMLINK_NOFOLLOW, _STATX_BTIME, answer)
+    mask, seconds, nanoseconds = _STATX.unpack(answer.raw)
+    return int(seconds * 10**9 + nanoseconds) if not failed and mask & _STATX_BTIME else 0
 
 
 def restored_file(path: str, from_ns: int, to_ns: int) -> str:
@@ -29,22 +39,19 @@ def restored_file(path: str, from_ns: int, to_ns: int) -> str:
     """
     since = find_time(from_ns)
     command = ['find', '-H', path, '-type', 'f', '-newerct', since, '!', '-newermt', since,
-               '-exec', 'stat', _FORMAT, '--', '{}', '+']
+               '-print0']
     # Files of a running application may vanish meanwhile, so errors do not count.
     with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as find:
-        for line in find.stdout or ():
-            created, name = _parsed(line)
-            if from_ns < created < to_ns:
+        for name in _names(find.stdout) if find.stdout else ():
+            if from_ns < created_ns(os.fsdecode(name)) < to_ns:
                 find.kill()
-                return name
+                return name.decode('utf-8', 'replace')
     return ''
 
 
-def _parsed(line: bytes) -> tuple[int, str]:
-    """(time of creation, name) in a line of "stat"; (0, '') for the rest of a name with a line
-    break.
-    """
-    created, _space, name = line.rstrip(b'\n').partition(b' ')
-    # The decimal separator depends on the locale.
-    digits = created.replace(b'.', b'').replace(b',', b'')
-    return (int(digits), name.decode('utf-8', 'replace')) if digits.isdigit() else (0, '')
+def _names(stream: IO[bytes]) -> Iterator[bytes]:
+    """The names in a stream, each of which ends with a null byte."""
+    rest = b''
+    while chunk := stream.read(1 << 16):
+        *names, rest = (rest + chunk).split(b'\0')
+        yield from names

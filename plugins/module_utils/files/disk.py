@@ -43,7 +43,7 @@ def sync() -> None:
     if not any(each.is_network_storage for each in table):
         os.sync()
         return
-    # sync(2) would wait for a server that hangs, and not even SIGKILL ends that. The command goes
-    # on after a mount that has vanished, or that only its owner may open.
-    subprocess.run(['sync', '-f', '--', *local_disks(table)],
-                   stderr=subprocess.DEVNULL, check=False)
+    # sync(2) would wait for a server that hangs, and not even SIGKILL ends that. A mount may have
+    # vanished, or only its owner may open it. The sync of uutils would then skip all others.
+    for path in local_disks(table):
+        subprocess.run(['sync', '-f', '--', path], stderr=subprocess.DEVNULL, check=False)

@@ -38,6 +38,8 @@ def _unpack(wanted):
     if wanted['python']:
         # The services that run this code cannot write to its folder.
         compileall.compile_dir(partial, quiet=2, stripdir=partial, prependdir=path)
+    # Also after a power failure.
+    run('sync', '-f', partial)
     os.rename(partial, path)
 
 

@@ -92,6 +92,9 @@ def _write(path, content, access, validate):
     try:
         with os.fdopen(handle, 'w', encoding='utf-8', newline='') as stream:
             stream.write(content)
+            # Otherwise a power failure could leave an empty file under the final name.
+            stream.flush()
+            os.fsync(handle)
         set_access(partial, *access)
         if validate:
             run(*[partial if word == '%s' else word for word in validate])

@@ -4,7 +4,6 @@
 """Checks whether a host can become or stay a member of the fleet, before anything is changed there."""
 from __future__ import annotations
 
-import fnmatch
 import glob
 import os
 import platform
@@ -18,6 +17,7 @@ from concurrent.futures import ThreadPoolExecutor
 from .. import tunnel_range
 from ..errors import RingfleetError
 from ..version import VERSION
+from . import sshd
 
 ARCHITECTURES = ('x86_64', 'aarch64')
 PYTHON = ((3, 10), (3, 14))
@@ -55,13 +55,14 @@ def gather(wanted, root='/', watcher=None):
         'python': {'executable': os.path.realpath(getattr(sys, '_base_executable', sys.executable)), 'series': '%d.%d' % sys.version_info[:2]},
         'java': _java(path('usr/lib/jvm/*/bin/java')),
         'systemd': _numbers(r'^systemd (\d+)', _output('systemctl', '--version')) if os.path.isdir('/run/systemd/system') else None,
+        'busybox': shutil.which('busybox') is not None,
         'docker_command': shutil.which('docker') is not None,
         'docker_api': _numbers(r'^(\d+)\.(\d+)$', _output('docker', 'version', '--format', '{{.Server.APIVersion}}')),
         'applications': applications(watcher) if becomes_witness else '',
         'missing_programs': [program for program in (*PROGRAMS, *(['keepalived'] if wanted['virtual_ip'] and not wanted['witness'] else []),
                                                      *(['wg'] if wanted['tunnel_encryption_port'] else [])) if not shutil.which(program)],
-        # [(option of sshd, pattern)] of the rules that decide whether the user ringfleet may log in
-        'ssh_rules': re.findall(r'^((?:allow|deny)(?:users|groups)) (\S+)', _output('sshd', '-T', '-C', 'user=ringfleet,host=,addr=') or '', re.M),
+        **sshd.gather(wanted['address'], wanted.get('ssh_port', 0), wanted['peers'], root, _output),
+        'limits_memory': _limits_memory(path('sys/fs/cgroup/cgroup.controllers')),
         'memory_mb': _memory_mb(),
         'disk_mb': _free_disk_mb(data),
         # {address: its network interface}
@@ -89,15 +90,30 @@ def problems(facts, wanted):
 
     :param facts: what gather() returned. :param wanted: the parameters of the module host_check.
     """
-    return [*_system_problems(facts, wanted), *_program_problems(facts, wanted), *_ssh_problems(facts), *_resource_problems(facts, wanted),
+    return [*_system_problems(facts, wanted), *_program_problems(facts, wanted), *sshd.problems(facts), *_resource_problems(facts, wanted),
             *_ring_problems(facts, wanted), *_network_problems(facts, wanted)]
 
 
-def _system_problems(facts, wanted):
-    system, version = facts['system']
-    if version not in wanted['systems'].get(system, ()):
+def warnings(facts, wanted):
+    """What a user should know about a host that can be a member. Pure. Parameters as for problems()."""
+    if _unknown_system(facts, wanted):
         supported = ', '.join('%s %s' % (name, '/'.join(versions)) for name, versions in sorted(wanted['systems'].items()))
-        yield 'the operating system %s %s is not supported. Use %s, or add it to member_systems at your own risk' % (system or '?', version or '?', supported)
+        yield ('The operating system %s is not among those that are supported: %s. The drill at the end shows whether the fleet works here'
+               % (_unknown_system(facts, wanted), supported))
+    if facts['limits_memory'] is False and not wanted['witness']:
+        yield ('The kernel has no memory controller, so the memory of containers is neither measured nor limited, and containers with a limit cannot '
+               'move here. On Raspberry Pi OS, add cgroup_enable=memory to /boot/firmware/cmdline.txt and reboot')
+
+
+def _unknown_system(facts, wanted):
+    """Name and version of an operating system that is not supported, otherwise ''."""
+    system, version = facts['system']
+    return '' if version in wanted['systems'].get(system, ()) else '%s %s' % (system or '?', version or '?')
+
+
+def _system_problems(facts, wanted):
+    if _unknown_system(facts, wanted) and not facts['java']:
+        yield 'there is no Java, and the playbook installs it only on supported systems. Install version %d, without a desktop' % JAVA[0]
     if facts['architecture'] not in ARCHITECTURES:
         yield 'the architecture %s is not supported. Use %s' % (facts['architecture'], ' or '.join(ARCHITECTURES))
     if not PYTHON[0] <= tuple(map(int, facts['python']['series'].split('.'))) <= PYTHON[1]:
@@ -123,16 +139,6 @@ def _program_problems(facts, wanted):
         yield ('these programs are missing: %s. Install the packages conntrack, iproute2, iptables, nftables, openssh-client, openssh-server, rsync and tar%s%s'
                % (', '.join(facts['missing_programs']), ', and keepalived for ringfleet_virtual_ip' if 'keepalived' in facts['missing_programs'] else '',
                   ', and wireguard-tools for the encryption of the tunnel' if 'wg' in facts['missing_programs'] else ''))
-
-
-def _ssh_problems(facts):
-    """The group of the user ringfleet has the same name."""
-    for option, name in (('allowusers', 'AllowUsers'), ('allowgroups', 'AllowGroups'), ('denyusers', 'DenyUsers'), ('denygroups', 'DenyGroups')):
-        patterns = [pattern for found, pattern in facts['ssh_rules'] if found == option]
-        named = any(fnmatch.fnmatch('ringfleet', pattern.partition('@')[0]) for pattern in patterns)
-        if patterns and named != option.startswith('allow'):
-            yield ('sshd does not let the user ringfleet log in, as which the other hosts send images and data. %s %s in /etc/ssh/sshd_config'
-                   % ('Add it to' if option.startswith('allow') else 'Exclude it from', name))
 
 
 def _resource_problems(facts, wanted):
@@ -235,7 +241,9 @@ def _java(pattern):
     for path in sorted({os.path.realpath(each) for each in [*glob.glob(pattern), shutil.which('java')] if each}):
         version = _numbers(r'^JAVA_VERSION="(\d+)', _read(os.path.join(os.path.dirname(os.path.dirname(path)), 'release')))
         if version:
-            found.setdefault(version[0], path)
+            # On Red Hat's systems, the folder has the full version in its name, and vanishes with each update.
+            stable = pattern.replace('*', 'jre-%d' % version[0])
+            found.setdefault(version[0], stable if os.path.realpath(stable) == path else path)
     return next(({'path': found[version], 'version': version} for version in JAVA if version in found), None)
 
 
@@ -244,6 +252,11 @@ def _memory_mb():
     total = _numbers(r'MemTotal:\s+(\d+)', _read('/proc/meminfo'))[0] // 1024
     limits = [_read(path).strip() for path in ('/sys/fs/cgroup/memory/memory.limit_in_bytes', '/sys/fs/cgroup/memory.max')]
     return min([total] + [int(limit) // 2**20 for limit in limits if limit.isdigit()])
+
+
+def _limits_memory(path):
+    """Whether cgroup v2 has its memory controller, None with cgroup v1."""
+    return 'memory' in _read(path).split() if os.path.exists(path) else None
 
 
 def _free_disk_mb(path):

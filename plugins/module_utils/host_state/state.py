@@ -41,7 +41,7 @@ def _ensure(host, wanted):
     removed = [path for path in wanted['absent'] if files.ensure_absent(host, path)]
     written = [each for each in wanted['files'] if files.ensure_file(host, each)]
     for service in sorted({each['reload'] for each in written if each['reload']}):
-        host.change('reload %s' % service, run, 'systemctl', 'try-reload-or-restart', service)
+        host.change('reload %s' % service, units.reload, service)
     new_units = [unit for unit in wanted['units'] if units.write_unit(host, unit)]
     if not host.check_mode and (new_units or any(path.startswith(UNIT_FOLDERS) for path in removed + [each['path'] for each in written])):
         run('systemctl', 'daemon-reload')

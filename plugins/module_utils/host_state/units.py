@@ -58,6 +58,12 @@ def ensure_stopped(host, names):
             host.change('stop %s' % name, run, 'systemctl', 'disable', '--now', '--quiet', name)
 
 
+def reload(name):
+    """Let a running service read its configuration again. One that got its socket from systemd is restarted: sshd would not survive the reload."""
+    socket = name.rpartition('.')[0] + '.socket'
+    run('systemctl', 'try-restart' if _show([socket])[socket]['ActiveState'] == 'active' else 'try-reload-or-restart', name)
+
+
 def _digest(unit):
     return hashlib.sha256('\0'.join([unit['content'], unit['config']]).encode('utf-8')).hexdigest()[:16]
 

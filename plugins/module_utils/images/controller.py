@@ -11,6 +11,7 @@ from ..cluster.host_states import NORMAL
 from ..errors import RingfleetError
 from ..lib.notes import Notes
 from ..model import RUNNING
+from ..names import DRILL
 from ..cluster.workload_status import OURS
 from .prefetch_receiver import PrefetchReceiver
 from .prefetch_sender import PrefetchSender
@@ -86,5 +87,5 @@ class ImagePrefetcher:
         view = self._core.reconciler.view
         for each in view.managed:
             row = view.rows.get(each.name)
-            if view.statuses.get(each.name) == OURS and each.name not in view.pinned and row is not None and row.desired_state == RUNNING:
+            if view.statuses.get(each.name) == OURS and each.name not in (*view.pinned, DRILL) and row is not None and row.desired_state == RUNNING:
                 yield each

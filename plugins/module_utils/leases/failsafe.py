@@ -14,44 +14,28 @@ notice, and the others read it.
 """
 from __future__ import annotations
 
-import hashlib
-import hmac
-import json
-
 from ..cluster.host_states import LEFT
 from ..errors import EngineError
+from ..hints.notice import signed, verified
 from . import lease_rules
+
+# Other programs import the two functions from here.
+__all__ = ('Failsafe', 'signed', 'verified')
 
 _POLL_S = 1.0
 # Read the notice of a host directly once this share of its lease has passed without a renewal. The rows of the hosts are read every 5 s.
 _LATE = 0.25
 
 
-def signed(key, host, content):
-    """A notice of a host: its content with a code that only members can compute."""
-    return dict(content, code=_code(key, host, content))
-
-
-def verified(key, host, notice):
-    """The content of a notice, {} if the host did not write it."""
-    content = {name: value for name, value in notice.items() if name != 'code'} if isinstance(notice, dict) else {}
-    return content if content and hmac.compare_digest(str(notice.get('code')), _code(key, host, content)) else {}
-
-
-def _code(key, host, content):
-    text = json.dumps([host, content], sort_keys=True)
-    return hmac.new(key, text.encode('utf-8'), hashlib.sha256).hexdigest()
-
-
 class Failsafe:
     """One host's part, as a host with a lease and as a member that promises.
 
     :param lease: leases.lease.Lease. :param watch: leases.expiry_watch.ExpiryWatch.
-    :param routes: detector.probes.Routes, for the notices of the others. :param post: as guard.orders.Post. :param jobs: as lib.workers.Workers.
+    :param routes: detector.probes.Routes, for the notices of the others. :param notice: hints.notice.Notice. :param jobs: as lib.workers.Workers.
     :param count: as leases.failsafe_time.FailsafeTime.add.
     """
 
-    def __init__(self, settings, clock, key, membership, lease, watch, routes, post, jobs, count):
+    def __init__(self, settings, clock, key, membership, lease, watch, routes, notice, jobs, count):
         self._settings = settings
         self._clock = clock
         self._key = key
@@ -59,12 +43,11 @@ class Failsafe:
         self._lease = lease
         self._watch = watch
         self._routes = routes
-        self._post = post
+        self._notice = notice
         self._jobs = jobs
         self._count = count
         # By host: boot id and turn of the last claim that got a promise, and the monotonic second of the promise.
         self._promised = {}
-        self._published = {}
 
     def run(self):
         """Claim, promise and extend what is due. Returns the seconds until the next call. Raises EngineError if the notice cannot be written."""
@@ -86,12 +69,10 @@ class Failsafe:
 
     def _publish(self, claim, promises, others):
         content = dict(claim, promises=promises, members=others) if claim or promises else {}
-        if content != self._published:
-            try:
-                self._post.publish(signed(self._key, self._settings.host, content) if content else {})
-            except OSError as exc:
-                raise EngineError('The notice of this host cannot be written: %s' % exc) from exc
-            self._published = content
+        try:
+            self._notice.publish('failsafe', content)
+        except OSError as exc:
+            raise EngineError('The notice of this host cannot be written: %s' % exc) from exc
 
     # -- a host with a lease ----------------------------------------------------------------------------------------
 

@@ -45,7 +45,7 @@ def install(core):
     core.giving_away = GivingAway(core, core.without_docker)
     jobs = core.pool('failsafe', 4)
     core.failsafe_time = FailsafeTime(core.records, jobs, core.log)
-    failsafe = Failsafe(core.settings, core.clock, core.key, core.members, core.lease, core.lease_watch, core.routes, core.post, jobs, core.failsafe_time.add)
+    failsafe = Failsafe(core.settings, core.clock, core.key, core.members, core.lease, core.lease_watch, core.routes, core.notice, jobs, core.failsafe_time.add)
 
     def renew():
         core.lease.run()

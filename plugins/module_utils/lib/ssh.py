@@ -48,7 +48,7 @@ def ssh_command(row: HostRow, key_file: str, known_file: str, control_path: str)
         'LogLevel=ERROR',
         'ControlPath=%s' % control_path,
     )
-    command = ['ssh', '-T', '-p', str(row.ssh_port), '-i', key_file]
+    command = ['ssh', '-F', '/dev/null', '-T', '-p', str(row.ssh_port), '-i', key_file]
     return command + [word for each in options for word in ('-o', each)]
 
 

@@ -175,6 +175,9 @@ class Mesh:
         owners = claims(rows)
         for port, row in ((port, row) for row in rows for port in row.ports if same_application(owners[port].name, row.name)):
             user = other_user(port, row, taken)
+            if user == _PROGRAM and row.owner == self._core.host:
+                # Docker listens before it lists a container as running. If the port really is taken, the start fails with that cause.
+                user = ''
             found.append((port, row, '%s uses it on %s' % (user, self._core.host) if user else ''))
         return sorted(found, key=lambda each: (int(each[0].partition('/')[0]), each[0]))
 

@@ -38,6 +38,8 @@ def _bridged(side, fleet_range):
 
 # Rules of iptables: (table, chain and the rest).
 _ACCEPT = _rule('filter', 'FORWARD', MARK, 'ACCEPT')
+_IS_ACCEPT = re.compile(r'-A FORWARD -m mark .* --comment "?ringfleet"? -j ACCEPT')
+_REFUSES_ALL = re.compile(r'-A FORWARD( -m comment --comment ("[^"]*"|\S+))? -j (DROP|REJECT( --reject-with \S+)?)')
 _HOLD = tuple(_rule('mangle', chain, HELD, 'NFQUEUE', '--queue-num', str(QUEUE)) for chain in ('PREROUTING', 'OUTPUT'))
 _COMMANDS = ('iptables', 'ip6tables')
 _PROGRAMS = Commands('nftables, iptables, conntrack and iproute2')
@@ -79,6 +81,7 @@ class Netfilter:
 
     def accept_forwarded(self, fleet_range):
         """Accept the forwarded packets, which Docker would drop. The rule comes last, so that those of the user in DOCKER-USER apply first.
+        Only a rule that refuses everything stays behind it, as it does behind Docker's own rules.
 
         Accept also those that containers on shared networks exchange with containers of other hosts, which have addresses in ``fleet_range``.
         """
@@ -86,8 +89,7 @@ class Netfilter:
 
     def _accept_forwarded(self, fleet_range):
         for command in _COMMANDS:
-            if not _succeeds(*_iptables(command, '-C', _ACCEPT)):
-                _run(*_iptables(command, '-A', _ACCEPT))
+            if _place_accept(command):
                 # A reload of firewalld removes all rules.
                 self._is_flushed = True
         if self._held and self._is_flushed:
@@ -179,6 +181,19 @@ class Netfilter:
         until = time.monotonic() + limit_s
         while time.monotonic() < until and any(' ESTABLISHED ' in _run('conntrack', '-L', '-p', 'tcp', '--reply-src', each) for each in addresses):
             time.sleep(_PAUSE_S)
+
+
+def _place_accept(command):
+    """Add the rule for forwarded packets unless they reach it already. Returns whether it was added."""
+    rules = [line for line in _run(command, '-w', '-S', 'FORWARD').splitlines() if line.startswith('-A ')]
+    end = next((number for number, line in enumerate(rules) if _REFUSES_ALL.fullmatch(line)), len(rules))
+    if any(_IS_ACCEPT.fullmatch(line) for line in rules[:end]):
+        return False
+    while _succeeds(*_iptables(command, '-D', _ACCEPT)):
+        continue
+    table, (chain, *rest) = _ACCEPT
+    _run(*(_iptables(command, '-A', _ACCEPT) if end == len(rules) else _iptables(command, '-I', (table, (chain, str(end + 1), *rest)))))
+    return True
 
 
 def _protect_localhost():

@@ -143,7 +143,7 @@ class MigrationApi:
         hidden = ENDED if open else ()
         found = [self._describe(move, True) for move in moves] if id else self._describe_all(moves)
         return {'observer': self._core.settings.host,
-                'moves': [each for each in found if selects(name, each['name']) and each['outcome'] not in hidden]}
+                'moves': [each for each in found if (id and not name or selects(name, each['name'])) and each['outcome'] not in hidden]}
 
     def _recent(self, hours):
         """Ids of the open moves of all hosts, and of those that were planned in the last hours."""

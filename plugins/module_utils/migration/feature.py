@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from ..hints.message import MOVES
 from ..lib.ids import made_at
+from ..names import DRILL
 from ..observability.hooks import FAILOVER_DONE
 from ..observability.prometheus import Gauge
 from ..rpc.peers import PeerRequests
@@ -31,6 +32,9 @@ def install(core):
     core.decisions = DecisionLog(core.store, core.clock, core.new_id, core.host, core.pool('decisions', 2))
 
     def ended(what, outcome):
+        if what.name == DRILL:
+            # Alerts count failovers and aborted moves.
+            return
         core.metrics.move_ended(what.trigger, outcome)
         if outcome in (state_machine.DONE, state_machine.UNHEALTHY):
             core.decisions.forget(what.name)

@@ -111,7 +111,8 @@ class Cgroups:
         text = read_text('%s/proc/%d/cgroup' % (self._root, pid))
         if text is None:
             return None
-        return {name: os.path.normpath('%s%s/%s' % (self._root, self._mounts[name], path.lstrip('/')))
+        # systemd in a container moves itself into this subgroup, and its services into others.
+        return {name: os.path.normpath('%s%s/%s' % (self._root, self._mounts[name], path.removesuffix('/init.scope').lstrip('/')))
                 for name, path in groups(text).items() if name in self._mounts}
 
     def top(self):

@@ -14,6 +14,7 @@ from dataclasses import asdict, dataclass
 
 from ..lib.commands import execute
 from ..lib.fingerprint import without_figures
+from ..names import DRILL
 
 HOST_DOWN = 'host_down'
 HOST_RETURNED = 'host_returned'
@@ -74,7 +75,7 @@ class Hooks:
     def tell(self, kind, host, container='', target='', reason=''):
         """Run the command for an event. Any thread may call."""
         queue = self._queues[kind]
-        if not self._command:
+        if not self._command or container == DRILL:
             return
         if len(queue) >= _QUEUED:
             self._log.warning('the hook is not run for %s of %s: %d events are queued already', kind, container or host, len(queue))

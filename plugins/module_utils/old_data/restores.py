@@ -93,6 +93,10 @@ class Restores:
         self._ended.pop(name, None)
         self._record.put(name, {'found': '', 'checked': now, 'accepted': now})
 
+    def forget(self, name: str) -> None:
+        """Drop the record of a workload."""
+        self._record.drop(name)
+
     def _last_stop(self, name: str, path: str, containers: list[dict[str, Any]]) -> tuple[int, int]:
         """From when to when a workload could not write to a path; from 0 if that is unknown."""
         writers = [each for each in containers if any(

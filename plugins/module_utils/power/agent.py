@@ -16,6 +16,9 @@ from typing import Any
 from ..errors import ConfigError, FenceError
 
 TIMEOUT_S = 60.0
+# power/ledger.py gives an attempt up after 300 s, of which its other waits may take 140 s.
+_LONGEST_S = 160
+_TIMEOUT = 'agent_timeout'
 _OFF = 2
 _ENVIRONMENT = {'PATH': '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
                 'HOME': '/root'}
@@ -38,6 +41,10 @@ def options_of(config: Mapping[str, Any]) -> dict[str, str]:
         if not isinstance(value, str | int | float) or len(text.splitlines()) > 1:
             raise ConfigError('ringfleet_fence: %s must be one line of text' % name, _EXAMPLE)
         found[name] = text
+    seconds = found.get(_TIMEOUT, '1')
+    if not (seconds.isdecimal() and 1 <= int(seconds) <= _LONGEST_S):
+        raise ConfigError('ringfleet_fence: %s must be from 1 to %d' % (_TIMEOUT, _LONGEST_S),
+                          'Write the seconds as a whole number.')
     if not re.fullmatch(r'/.+|[\w.-]+', found.get('agent', '')):
         raise ConfigError('ringfleet_fence needs "agent", the name or absolute path of a program',
                           _EXAMPLE)
@@ -45,7 +52,8 @@ def options_of(config: Mapping[str, Any]) -> dict[str, str]:
 
 
 class Agent:
-    """The agent of one host. Methods block for up to TIMEOUT_S, and raise FenceError.
+    """The agent of one host. Methods raise FenceError. Each call of the program may take
+    TIMEOUT_S, or as many seconds as the option ``agent_timeout`` has.
 
     :param config: as for ``options_of``.
     """
@@ -53,6 +61,7 @@ class Agent:
     def __init__(self, config: Mapping[str, Any], execute: Execute) -> None:
         self._options = options_of(config)
         self.name = self._options.pop('agent')
+        self._timeout_s = float(self._options.pop(_TIMEOUT, TIMEOUT_S))
         self._execute = execute
 
     def is_on(self) -> bool:
@@ -77,7 +86,7 @@ class Agent:
 
     def _call(self, action: str, *accepted: int) -> int:
         text = ''.join('%s=%s\n' % each for each in (*self._options.items(), ('action', action)))
-        status, failure = self._execute([self.name], text, _ENVIRONMENT, TIMEOUT_S)
+        status, failure = self._execute([self.name], text, _ENVIRONMENT, self._timeout_s)
         if status is not None and status in (0, *accepted):
             return status
         for name, value in self._options.items():

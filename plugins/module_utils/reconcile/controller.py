@@ -19,7 +19,7 @@ from ..errors import ContainerLocked, EngineError, EngineUnavailable, LabelError
 from ..lib.time_slice import TimeSlice
 from ..migration.state_machine import took_effect
 from ..model import RUNNING, STOPPED, WorkloadRow, HostRow, Placement
-from ..names import LABEL_MANAGED, LABEL_MOVE, LABEL_PROJECT, UP, has_leftover_name, workload_of
+from ..names import LABEL_MANAGED, LABEL_MOVE, LABEL_PROJECT, UP, has_leftover_name, selects, workload_of
 from ..scheduler.placement_labels import priority, replaces
 from ..cluster.workload_status import ADOPT, COPY, DUPLICATE, OURS, REFUSED, REPLACES, LEFTOVER, STRAY, VERSION
 from . import adoption
@@ -318,7 +318,7 @@ class Reconciler:
 
     def problems(self):
         """{workload: problem} for all workloads that need attention."""
-        return {**self.view.problems, **self.more_problems()}
+        return {name: text for name, text in {**self.view.problems, **self.more_problems()}.items() if selects('', name)}
 
     def settled(self):
         """Whether all events so far were handled."""

@@ -1,18 +1,23 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds out why this host could not start a workload whose host has failed. Changes nothing."""
+"""Finds out why this host could not start a workload whose host has failed."""
 from __future__ import annotations
 
 from typing import Any
 
-from ..cluster.spec_store import kept
+from ..cluster.host_states import DOWN
+from ..cluster.spec_store import Spec, kept
 from ..cluster.standby_copies import StandbyCopies, all_copies
 from ..errors import EngineUnavailable, RingfleetError, StoreError
 from ..migration.admission import Reservations, leftover_copies, reasons_against
 from ..migration.request import failover_plan
 from ..workloads.data import bound_to_host
+from .creation import Creations
 from .remembering import remembering
+
+# A creation takes Docker about a tenth of a second. The others follow in the next passes.
+_CREATIONS_S = 1.0
 
 
 class Specs:
@@ -39,10 +44,16 @@ class Specs:
 class Check:
     """One pass over many workloads, with the state of this host at its begin.
 
+    ``postponed``: the workloads whose containers are still to be created.
+
     :param core: watcher.core.Core.
     """
 
-    def __init__(self, core: Any, specs: Specs) -> None:
+    def __init__(self, core: Any, specs: Specs, creations: Creations) -> None:
+        self._core = core
+        self._creations = creations
+        self._creating_s = 0.0
+        self.postponed: set[str] = set()
         self._specs = specs
         self._copies: dict[str, StandbyCopies] | None = None
         self._parts = remembering(core)
@@ -70,8 +81,21 @@ class Check:
             # It puts the data of a leftover copy aside.
             request = dict(spec.request, data=[]) if former else spec.request
             plan = failover_plan(spec, row, None, copy, id='')
-            return reasons_against(parts, self._reservations, plan, request, leftovers)
+            found: list[str] = reasons_against(parts, self._reservations, plan, request, leftovers)
+            return found + self._create(row, spec)
         except (StoreError, EngineUnavailable):
             raise
         except RingfleetError as exc:
             return [str(exc)]
+
+    def _create(self, row: Any, spec: Spec) -> list[str]:
+        core, began, reason = self._core, self._core.clock.monotonic(), None
+        owner = core.members.of(row.owner)
+        # In a failover, the real creation decides. An outdated refusal would only delay it.
+        if not core.detector.alerted and owner is not None and owner.state != DOWN:
+            may_create = not core.migrations.active and self._creating_s < _CREATIONS_S
+            reason = self._creations.reason(row.name, spec, self._parts.engine, may_create)
+        self._creating_s += core.clock.monotonic() - began
+        if reason is None:
+            self.postponed.add(row.name)
+        return [reason] if reason else []

@@ -17,8 +17,9 @@ from ..errors import Conflict
 from ..lib.fingerprint import without_figures
 from ..migration.standby_data import folder_of
 from ..model import RUNNING, WorkloadRow
-from ..names import WITNESS, is_replica
+from ..names import DRILL, WITNESS, is_replica
 from .check import Check, Specs
+from .creation import Creations
 from .refusals import Refusals
 
 # Everything is checked this often, and earlier if something has changed on this host.
@@ -35,6 +36,7 @@ class Rehearsal:
     def __init__(self, core: Any) -> None:
         self._core = core
         self._specs = Specs(core.store)
+        self.creations = Creations(core)
         self._result: Refusals | None = None
         # {workload: its row when it was checked}, and the reasons that were found.
         self._checked: dict[str, tuple[str, ...]] = {}
@@ -67,10 +69,12 @@ class Rehearsal:
             return
         if core.replicas.are_starting():
             return
+        self.creations.tidy()
         if self._backups is None or now - self._backups[0] >= _CHANGED_S:
             self._backups = now, core.detector.backups()
         backups, copies = self._backups[1], self._copies()
-        single = [row for row in view.rows.values() if not is_replica(row.name)]
+        single = [row for row in view.rows.values()
+                  if not is_replica(row.name) and row.name != DRILL]
         rows = {row.name: row for row in self._rows(single, backups, copies)}
         age_s = _ALL_S if self._all_at is None else now - self._all_at
         # Moves change the view every second, and need Docker more urgently.
@@ -80,15 +84,17 @@ class Rehearsal:
         due = [row for row in rows.values()
                if not row.move and (is_complete or self._is_due(row))]
         if due:
-            check = Check(core, self._specs)
+            check = Check(core, self._specs, self.creations)
             found = {row.name: check.reasons(row, row.name in copies) for row in due}
             self._found.update((name, each or []) for name, each in found.items())
-            self._checked.update((row.name, _state_of(row)) for row in due)
+            self._checked.update((row.name, () if row.name in check.postponed else _state_of(row))
+                                 for row in due)
         if is_complete:
             self._all_at, self._view = now, view
         self._checked = {name: each for name, each in self._checked.items() if name in rows}
         self._found = {name: each for name, each in self._found.items() if each and name in rows}
         self._specs.retain(rows)
+        self.creations.retain(rows, {row.name for row in single if row.owner})
         self._publish(tuple(sorted(
             name for name, row in rows.items()
             if name not in self._found and core.host not in backups.get(row.owner, ()))))

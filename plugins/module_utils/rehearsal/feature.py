@@ -25,6 +25,7 @@ def install(core: Any) -> None:
     core.refusals = FleetRefusals(HostValues(
         core.store, KEY, Refusals, lambda: [row.host for row in core.members.hosts()], number_of))
     core.rehearsal = Rehearsal(core)
+    core.own_problems.watch(core.rehearsal.creations.problems)
     core.loop.every(_PERIOD_S, 'rehearsal', core.members.only(core.rehearsal.run),
                     core.pool('rehearsal', 1))
     core.metrics.watch(lambda: [Gauge(

@@ -11,7 +11,7 @@ import argparse
 import json
 import sys
 
-from . import access, others, removal, replication, schema, setup, status
+from . import access, others, removal, replication, schema, setup, status, unit
 from .config import RingAdminError, load
 
 COMMANDS = {
@@ -20,6 +20,7 @@ COMMANDS = {
     'update': setup.update,
     'removed': removal.removed,
     'others': others.ensure_up,
+    'listens': unit.listens,
     'wait': status.wait,
     'replication': replication.ensure,
     'lower': replication.lower,

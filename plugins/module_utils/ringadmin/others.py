@@ -11,23 +11,29 @@ from __future__ import annotations
 import time
 
 from .config import RingAdminError
-from .session import ADMIN, Refused, Unreachable, ask_each, connect
+from .session import ADMIN, NOT_EXECUTED, TRANSIENT, Refused, Unreachable, ask_each, connect, on_all
 from .status import POLL_S, members
+
+# A scan of a small table asks the copies of all ranges.
+_SCAN = 'SELECT role FROM system_auth.roles'
+_APART = 'it does not reach all other nodes. If they all run, restart ringfleet-node there'
+# The watchers end such a split, but need so many times as long as a node that is just slow.
+_HEALING = 6
 
 
 def ensure_up(config):
-    """Wait up to ``config.timeout`` seconds until all other nodes of the ring answer CQL.
+    """Wait up to ``config.timeout`` seconds until all other nodes of the ring answer CQL and see each other.
 
     A node that is down itself may be restarted in any case: that does not reduce the number of available copies.
 
     :raises RingAdminError: nodes are still down.
     """
-    deadline = time.monotonic() + config.timeout
+    began = time.monotonic()
     while True:
         down = _down(config)
         if not down:
             return {'changed': False}
-        if time.monotonic() > deadline:
+        if time.monotonic() - began > config.timeout * (_HEALING if _APART in down.values() else 1):
             problems = '; '.join(f'{address}: {problem}' for address, problem in sorted(down.items()))
             raise RingAdminError(f'this ring node is not restarted while other nodes are down, because rows could lose their majority ({problems}). '
                                  'Start the other nodes, or remove hosts that never come back with the playbook exit. '
@@ -50,7 +56,10 @@ def _down(config):
 
 def _problem(config, address):
     try:
-        with connect(config, ADMIN, config.admin_password, address):
+        with connect(config, ADMIN, config.admin_password, address) as session:
+            session.execute(on_all(_SCAN))
             return ''
     except (Refused, Unreachable) as error:
         return str(error)
+    except (*TRANSIENT, *NOT_EXECUTED):
+        return _APART

@@ -21,10 +21,11 @@ except ImportError as error:
 # The reader sees only the fleet's tables. Secrets in them are encrypted.
 READER_GRANTS = (f'GRANT SELECT ON KEYSPACE ringfleet TO {READER}',)
 COLUMNS = "SELECT table_name, column_name, kind, position, type FROM system_schema.columns WHERE keyspace_name = 'ringfleet'"
+GRACES = "SELECT table_name, gc_grace_seconds FROM system_schema.tables WHERE keyspace_name = 'ringfleet'"
 
 
 def ensure(config):
-    """Upgrade the tables to this program's version and grant permissions. ``changed``: whether columns, permissions or the version changed.
+    """Upgrade the tables to this program's version and grant permissions. ``changed``: whether tables, permissions or the version changed.
 
     Tables of a newer version are refused, so that an older program cannot take over the fleet. Nothing is dropped and no column's type is
     changed. The version is set last, by a conditional write, so that only one of two concurrent upgrades sets it.
@@ -41,11 +42,16 @@ def ensure(config):
             with agree_once(session):
                 for statement in (*tables.statements(_factor(session, config.datacenter), config.datacenter), *added):
                     session.execute(statement)
+        graces = tables.longer_graces({row['table_name']: row['gc_grace_seconds'] for row in session.execute(GRACES)})
+        if graces:
+            with agree_once(session):
+                for statement in graces:
+                    session.execute(statement)
         for statement in grants:
             session.execute(statement)
         set_here = known[0] != tables.SCHEMA_VERSION and _set_version(session, known)
         after = _snapshot(session, roles)
-    return {'changed': before != after or set_here, 'before': known[0], 'version': tables.SCHEMA_VERSION,
+    return {'changed': before != after or set_here or bool(graces), 'before': known[0], 'version': tables.SCHEMA_VERSION,
             'tables': sorted({column[0] for column in after[0]})}
 
 

@@ -13,14 +13,14 @@ from ..store.connection import WRONG_PASSWORD
 from .config import RingAdminError
 
 try:
-    from cassandra import AuthenticationFailed, ConsistencyLevel, OperationTimedOut, Timeout, Unavailable
+    from cassandra import AuthenticationFailed, ConsistencyLevel, OperationTimedOut, ReadFailure, Timeout, Unavailable
     from cassandra.auth import PlainTextAuthProvider
     from cassandra.cluster import EXEC_PROFILE_DEFAULT, Cluster, ExecutionProfile, NoHostAvailable
-    from cassandra.policies import WhiteListRoundRobinPolicy
+    from cassandra.policies import FallthroughRetryPolicy, WhiteListRoundRobinPolicy
     from cassandra.query import SimpleStatement, dict_factory
     DRIVER_ERROR = None
     # Errors of a busy ring or one whose nodes have just started. Try again.
-    TRANSIENT = (OperationTimedOut, Timeout, Unavailable)
+    TRANSIENT = (OperationTimedOut, ReadFailure, Timeout, Unavailable)
     # No node has executed a statement.
     NOT_EXECUTED = (NoHostAvailable,)
 except ImportError as error:
@@ -64,6 +64,11 @@ def conditional(text):
 def certain(text):
     """A statement that reads every acknowledged write. By default, the driver asks a single copy."""
     return SimpleStatement(text, consistency_level=ConsistencyLevel.QUORUM)
+
+
+def on_all(text):
+    """A statement that fails if its node takes the node of any copy for dead."""
+    return SimpleStatement(text, consistency_level=ConsistencyLevel.ALL, retry_policy=FallthroughRetryPolicy())
 
 
 def ask_each(ask, addresses):

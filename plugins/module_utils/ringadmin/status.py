@@ -5,11 +5,11 @@
 
 from __future__ import annotations
 
-import subprocess
 import time
 
 from .config import RingAdminError
 from .session import ADMIN, DEFAULT, Refused, Unreachable, connect
+from .unit import Start
 
 GOSSIP = 'SELECT address, port, generation, status_with_port FROM system_views.gossip_info'
 CLOCK = 'SELECT cluster_name, toUnixTimestamp(now()) AS now FROM system.local'
@@ -77,16 +77,14 @@ def wait(config):
     """Wait until this node answers CQL and is NORMAL in the gossip of all nodes that answer. Returns its ``host_id``.
 
     Only then may the next node be stopped: the others must have noticed this start. :raises RingAdminError: the node is not up in time."""
-    deadline = time.monotonic() + config.timeout
+    start, deadline = Start(config.unit), time.monotonic() + config.timeout
     while True:
         problem, host_id = _start_problem(config)
         if not problem:
             return {'changed': False, 'host_id': host_id}
-        state = _unit_state(config.unit)
-        if state in ('failed', 'inactive'):
-            raise RingAdminError(f'the ring node stopped ({config.unit} is {state}). Check: journalctl -u {config.unit}')
+        start.check()
         if time.monotonic() > deadline:
-            raise RingAdminError(f'the ring node is not up after {config.timeout:.0f} s: {problem}. Check: journalctl -u {config.unit}')
+            raise start.error(f'the ring node is not up after {config.timeout:.0f} s: {problem}')
         time.sleep(POLL_S)
 
 
@@ -123,8 +121,3 @@ def _unnoticed(config, user, password, generation):
         except (Refused, Unreachable):
             continue
     return ''
-
-
-def _unit_state(unit):
-    """The unit's state in systemd: active, activating, failed, inactive ..."""
-    return subprocess.run(['systemctl', 'is-active', unit], stdout=subprocess.PIPE, universal_newlines=True, check=False).stdout.strip()

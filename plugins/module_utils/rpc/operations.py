@@ -6,12 +6,14 @@ from __future__ import annotations
 
 import time
 
-from ..errors import MoveRefused, ProtocolError, ScaleRefused
+from ..errors import DrillRefused, MoveRefused, ProtocolError, ScaleRefused
 from .envelope import INVALID_PARAMS
 
 _ENDED = ('done', 'unhealthy', 'aborted')
 # Rows follow new replicas within this time, unless their host has a problem that "ringfleet status" shows.
 _ADOPTION_S = 5
+# No step of a drill takes so long.
+_DRILL_STEP_S = 600
 
 
 def move(client, name, host, by, timeout_s, changed=lambda text: None, **more):
@@ -42,6 +44,27 @@ def move(client, name, host, by, timeout_s, changed=lambda text: None, **more):
             result['id'], result['name'], result['outcome'], timeout_s, result['source_step'] or 'none', result['target_step'] or 'none',
             result['target_note'] or 'no note'), 'The move continues. Follow it with "ringfleet moves", and check the watchers of both hosts.')
     return result
+
+
+def drill(client, hosts, by, port=0, ended=lambda line: None):
+    """Run a drill and return it as in drill.info, when it has ended.
+
+    :param ended: called with the line of each step. :raises DrillRefused: it is refused, or its end is not known.
+    """
+    ident, shown = client.call('drill.start', by=by, hosts=list(hosts), port=port)['id'], 0
+
+    def has_news(answer):
+        return answer['id'] != ident or answer['outcome'] != 'running' or len(answer['lines']) > shown
+
+    while True:
+        answer = client.poll(has_news, 'drill.info', timeout_s=_DRILL_STEP_S, every_s=0.5)
+        if answer['id'] != ident or not has_news(answer):
+            raise DrillRefused('The result of the drill is not known', 'Run "ringfleet status".')
+        for line in answer['lines'][shown:]:
+            ended(line)
+        shown = len(answer['lines'])
+        if answer['outcome'] != 'running':
+            return answer
 
 
 def replicas(client, name, timeout_s, changed=lambda text: None):

@@ -14,7 +14,7 @@ from typing import Any
 
 from ..engine.interface import Summary, architecture_of
 from ..errors import NoSuchImage
-from ..names import LABEL_HELPER, UP
+from ..names import LABEL_HELPER, REHEARSAL, UP
 from .endpoints import address_of
 from .image import archive
 from .way import Rules
@@ -70,7 +70,8 @@ class Arrangement:
         :param receivers: running containers that others may reach, as the engine inspects them.
         :param reserved: addresses that containers get when they start here.
         """
-        there = {each.name: each for each in self._engine.helpers()}
+        there = {each.name: each for each in self._engine.helpers()
+                 if each.labels[LABEL_HELPER] != REHEARSAL}
         wanted = {each.request['name']: each for each in helpers}
         self._taken &= {each.address for each in wanted.values()}
         # Clients need their rules before they meet a new helper.

@@ -218,7 +218,7 @@ class SharedNetworks:
         fleet_range = IPv4Network(core.settings.tunnel_range)
         # After a change to a smaller range, a host may not have its new number yet.
         others = {name: book for name, book in self._books.others().items()
-                  if book.host_number < most_hosts(fleet_range)}
+                  if book.host_number < most_hosts(fleet_range) and core.settings.tunnel_port}
         mine, containers = self._books.write(others)
         rows, books, before = core.reconciler.view.rows, {**others, host: mine}, self._memory.known
         found = ambassadors(

@@ -9,11 +9,9 @@ image is made here instead of pulled.
 
 from __future__ import annotations
 
-import hashlib
-import io
-import json
 import struct
-import tarfile
+
+from ..engine.image_archive import image_archive, member
 
 NAME = 'ringfleet-place:1'
 _BASE, _HEADERS = 0x400000, 64 + 56
@@ -40,22 +38,5 @@ def program(architecture: str) -> bytes:
 
 def archive(architecture: str) -> bytes:
     """The image, as ``docker load`` reads it."""
-    layer = _tar({'place': program(architecture)}, 0o755)
-    config = json.dumps({
-        'architecture': architecture, 'os': 'linux', 'config': {'Entrypoint': ['/place']},
-        'rootfs': {'type': 'layers', 'diff_ids': ['sha256:%s' % hashlib.sha256(layer).hexdigest()]},
-    }).encode('utf-8')
-    name = '%s.json' % hashlib.sha256(config).hexdigest()
-    manifest = [{'Config': name, 'RepoTags': [NAME], 'Layers': ['layer.tar']}]
-    return _tar({name: config, 'layer.tar': layer,
-                 'manifest.json': json.dumps(manifest).encode('utf-8')}, 0o644)
-
-
-def _tar(files: dict[str, bytes], mode: int) -> bytes:
-    found = io.BytesIO()
-    with tarfile.open(fileobj=found, mode='w', format=tarfile.USTAR_FORMAT) as whole:
-        for name, content in files.items():
-            member = tarfile.TarInfo(name)
-            member.size, member.mode = len(content), mode
-            whole.addfile(member, io.BytesIO(content))
-    return found.getvalue()
+    return image_archive(NAME, architecture, {'Entrypoint': ['/place']},
+                         [member('place', program(architecture))])

@@ -15,7 +15,7 @@ from ..cluster.standby_copies import StandbyCopies, StandbyCopy, all_copies, cha
 from ..cluster.versions import all_have
 from ..cluster.workload_status import OURS
 from ..engine.labels import standby_max_age_s, standby_s
-from ..errors import EngineError, MoveRefused, RingfleetError
+from ..errors import EngineError, MoveRefused, RingfleetError, StoreError
 from ..files.record import Record
 from ..lib.clock import STEP_MS, offset_ms
 from ..lib.notes import Notes
@@ -68,6 +68,10 @@ class StandbyCopier:
         change_copies(self._core.store, name, StandbyCopies.superseded)
         self._due.retain(())
 
+    def forget(self, name):
+        """Forget when the copies of a workload were filled, because it will not return."""
+        self._filled.drop(name)
+
     def run(self):
         """Start a job for each workload of which a copy is due."""
         self._quiescer.end_long_pause()
@@ -99,8 +103,17 @@ class StandbyCopier:
                 wait_s = self._copy_if_due(backup, workload, row)
                 self._problems.drop((row.name, backup.host))
             except (RingfleetError, OSError) as exc:
-                self._problems.put((row.name, backup.host), 'the data of %s could not be copied to %s: %s' % (row.name, backup.host, exc))
+                if not self._is_moving(row):
+                    self._problems.put((row.name, backup.host), 'the data of %s could not be copied to %s: %s' % (row.name, backup.host, exc))
             self._due.put(_key(row, backup), self._core.clock.monotonic() + wait_s)
+
+    def _is_moving(self, row):
+        """Whether a move has claimed or taken a workload since its row was read. That ends a copy, and is no problem."""
+        try:
+            now = self._parts.store.read(WorkloadRow, row.name)
+        except StoreError:
+            return False
+        return bool(now.move) or now.owner != row.owner
 
     def _copy_if_due(self, backup, workload, row):
         """Copy the data of a workload to one backup, unless the last copy is new enough. Returns the seconds until the next one is due."""

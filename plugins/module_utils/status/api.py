@@ -120,7 +120,8 @@ class StatusApi:
         """
         replicas = {each: found for each, found in self._core.replicas.describe().items() if application_of(name) in ('', each)}
         rows = rows_of(self._core, name) if name else sorted(
-            (row for row in self._core.store.scan(WorkloadRow) if row.owner or not is_replica(row.name) and row.name not in replicas), key=lambda row: row.name)
+            (row for row in self._core.store.scan(WorkloadRow)
+             if selects('', row.name) and (row.owner or not is_replica(row.name) and row.name not in replicas)), key=lambda row: row.name)
         view, has_image, reasons, backups = self._core.reconciler.view, {}, {}, self._core.detector.backups()
         owners = sorted({row.owner for row in rows})
         reports = self._core.scheduler.reports_of(owners)
@@ -172,7 +173,7 @@ class StatusApi:
         since_s = min(max(since_s, 1), self._core.settings.event_ttl_s)
         found = self._core.store.events(self._core.clock.wall() - since_s * 1000)
         return {'observer': self._core.settings.host,
-                'events': [each.to_dict() for each in found if kind in ('', each.kind)]}
+                'events': [each.to_dict() for each in found if kind in ('', each.kind) and selects('', each.name)]}
 
     @query('watcher.status')
     def watcher_status(self):

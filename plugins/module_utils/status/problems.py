@@ -15,13 +15,15 @@ from .workload_states import TROUBLED
 
 def examine(api, accept=()):
     """The answer of watcher.status with more keys: ``headline``, what is down and what is done about it; ``problems``, a list of texts; ``risks``, those
-    of them that only the loss of another host would cause; ``summary`` and ``remedy`` about that loss; ``tolerance`` as in fleet.info.
+    of them that only the loss of another host would cause; ``summary`` and ``remedy`` about that loss; ``tolerance`` as in fleet.info; ``drill``, the
+    ``outcome`` and the ``summary`` of the last one.
 
     :param api: rpc.registry.Registry, or an object with the same ``call``. :param accept: as in failover.plan.
     """
     watcher = api.call('watcher.status')
     problems = ['%s: %s' % item for item in sorted(watcher['failures'].items())]
-    found = dict(watcher, headline='', problems=problems + _own(watcher, problems), risks=[], summary='', remedy='', tolerance=None)
+    found = dict(watcher, headline='', problems=problems + _own(watcher, problems), risks=[], summary='', remedy='', tolerance=None,
+                 drill={'outcome': '', 'summary': ''})
     if watcher['failures']:
         return dict(found, headline=_unknown(watcher))
     hosts, workloads, fleet = api.call('host.info'), api.call('workload.info', prefetched=False), api.call('fleet.info')
@@ -39,7 +41,8 @@ def examine(api, accept=()):
     risks = losses.problems(tolerance, plan)
     problems.extend(_failover_problems(fleet) + risks)
     problems.extend(api.call('standby.info')['problems'])
-    return dict(found, headline=_headline(hosts, workloads, fleet, problems), problems=problems, risks=risks,
+    drill = {key: value for key, value in api.call('drill.info').items() if key in found['drill']}
+    return dict(found, headline=_headline(hosts, workloads, fleet, problems, drill), problems=problems, risks=risks, drill=drill,
                 summary=losses.summary(tolerance, plan), remedy=losses.remedy(plan), tolerance=tolerance)
 
 
@@ -104,7 +107,7 @@ def _waiting_for_maintenance(hosts, workloads):
                 host, texts.listed(names), host)
 
 
-def _headline(hosts, workloads, fleet, problems):
+def _headline(hosts, workloads, fleet, problems, drill):
     """What a person wants to know first: what is down, and what is done about it."""
     down = [each['host'] for each in hosts['hosts'] if each['liveness']['status'] == 'down' and each['state'] != 'left']
     pending = fleet['failover']['pending']
@@ -127,5 +130,7 @@ def _headline(hosts, workloads, fleet, problems):
         return ' '.join(found)
     if problems:
         return '%d problem%s.' % (len(problems), '' if len(problems) == 1 else 's')
+    if drill['outcome'] == 'failed':
+        return 'All applications run, but the last drill has failed.'
     count = len({application_of(each['name']) for each in workloads['workloads'] if each['owner']})
     return 'All is well: %d application%s on %d hosts.' % (count, '' if count == 1 else 's', sum(each['state'] != 'left' for each in hosts['hosts']))

@@ -21,6 +21,9 @@ MOVES_TTL_S = 30 * 86400
 DECISIONS_TTL_S = 30 * 86400
 EVENTS_TTL_S = 7200
 INDEX_GRACE_S = 86400
+# Tables with deletions keep their tombstones this long, as Cassandra's own table of roles does. A node that was down for longer can bring rows back.
+DELETIONS_GRACE_S = 90 * 86400
+_WITH_DELETIONS = ('fleet', 'loads', 'placements')
 
 
 @dataclass(frozen=True)
@@ -86,6 +89,15 @@ TABLES = (
            candidates text, limits text, need text, rules text, decided_at bigint'''),
         '(host, day), id', 'default_time_to_live = %d' % DECISIONS_TTL_S),
 )
+
+
+def longer_graces(graces):
+    """CQL that makes tables keep their tombstones for DELETIONS_GRACE_S. Older versions work with it, so it needs no new SCHEMA_VERSION.
+
+    :param graces: {table: its gc_grace_seconds}.
+    """
+    return ['ALTER TABLE %s.%s WITH gc_grace_seconds = %d' % (KEYSPACE, name, DELETIONS_GRACE_S)
+            for name in _WITH_DELETIONS if graces.get(name, DELETIONS_GRACE_S) < DELETIONS_GRACE_S]
 
 
 def statements(replication, datacenter):

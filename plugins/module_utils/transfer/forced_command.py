@@ -80,7 +80,11 @@ def main(folder, host, command, stream):
         receive_image(os.path.join(folder, 'incoming', '%s.tar' % image.group(1)), stream)
         return 0
     if command.startswith(('data ', 'logs ')) or command in ('call', 'docker'):
-        return hand_over(os.path.join(folder, SOCKET), host, command)
+        try:
+            return hand_over(os.path.join(folder, SOCKET), host, command)
+        except (FileNotFoundError, ConnectionError):
+            sys.stderr.write('ringfleet: the watcher of this host does not run\n')
+            return 1
     sys.stderr.write('ringfleet: this key may only copy images and data, show logs and use Docker\n')
     return 2
 

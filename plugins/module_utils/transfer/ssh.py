@@ -28,6 +28,8 @@ from .prefill import prefill
 
 # Times are compared with their nanoseconds: by default rsync misses a second write of the same size within one second.
 _OPTIONS = ('-aHAXS', '--numeric-ids', '--modify-window=-1', '--stats', '--info=progress2',
+            # Numbers without separators, which depend on the language.
+            '--no-human-readable',
             # Neither sent nor deleted on the target.
             *('--exclude=%s' % pattern for pattern in NOT_DATA))
 _PROGRESS = re.compile(rb'\r *([0-9,]+) +[0-9]+%')
@@ -158,6 +160,8 @@ class SshTransfer:
 
         :raises EngineError: with the first line that rsync printed.
         """
+        # From version 3.5, rsync refuses a destination that leads through a link of another user.
+        new = os.path.realpath(new)
         if not without:
             prefill(path, new)
         ends = ['--exclude=%s' % each for each in without] + ([path, new] if os.path.isfile(path) else ['--delete', path + '/', new + '/'])

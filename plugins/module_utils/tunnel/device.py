@@ -21,6 +21,7 @@ from .ruleset import REMOVE, Plan, ruleset
 from .steering import steer
 
 _ID = 7253
+_KINDS = ('bridge', 'veth')
 _ADDRESS = '127.72.53.1/32'
 # Before the rules of Tailscale, which begin at 5210.
 _PREFERENCE = 5200
@@ -39,7 +40,7 @@ _RULE = 'pref %d fwmark {fwmark}/{fwmask} table {table} protocol kernel' % _PREF
 class Interface:
     """A network interface of this host.
 
-    ``mtu``: bytes of its largest packet. ``kind``: such as ``bridge``, '' for hardware.
+    ``mtu``: bytes of its largest packet. ``kind``: ``bridge``, ``veth`` or ''.
     """
     name: str
     mtu: int
@@ -63,10 +64,13 @@ class Device:
     @staticmethod
     def interfaces() -> list[Interface]:
         """The interfaces of this host, with addresses that other hosts can reach."""
+        # Without "-d": with it, ip of Ubuntu 24.04 crashes at a VXLAN device of kernel 6.14.
+        kinds = {each.get('ifname'): kind for kind in _KINDS
+                 for each in listed('ip', 'link', 'show', 'type', kind)}
         found = []
-        for each in listed('ip', '-d', 'address'):
+        for each in listed('ip', 'address'):
             addresses = (one['local'] for one in each['addr_info'] if one['scope'] == 'global')
-            kind = each.get('linkinfo', {}).get('info_kind', '')
+            kind = kinds.get(each['ifname'], '')
             found.append(Interface(each['ifname'], each['mtu'], tuple(addresses), kind))
         return found
 
@@ -145,10 +149,8 @@ class Device:
 
 def _create(address: str, port: int, mtu: int) -> None:
     """Create the device, or change it."""
-    link = _link()
-    data = link['linkinfo']['info_data'] if link else {}
-    present = data.get('local', data.get('local6')), data.get('port')
-    if link and present != (address, port):
+    link, alias = _link(), '%s port %d' % (address, port)
+    if link and link.get('ifalias', alias if _is_older(link, address, port) else '') != alias:
         _run('ip', 'link', 'delete', DEVICE)
         link = {}
     if not link:
@@ -160,14 +162,20 @@ def _create(address: str, port: int, mtu: int) -> None:
         set_option('ipv4/conf/%s/rp_filter' % DEVICE, '2')
         # Without any address, it would still drop them. Nothing uses this one.
         _run('ip', 'address', 'add', _ADDRESS, 'dev', DEVICE, 'scope', 'host')
-    if not link or link['mtu'] != mtu or 'UP' not in link['flags']:
-        _run('ip', 'link', 'set', DEVICE, 'mtu', str(mtu), 'up')
+    if not link or link['mtu'] != mtu or 'UP' not in link['flags'] or 'ifalias' not in link:
+        _run('ip', 'link', 'set', DEVICE, 'alias', alias, 'mtu', str(mtu), 'up')
+
+
+def _is_older(link: Entry, address: str, port: int) -> bool:
+    """Whether a version that set no alias has created the device for this address and port."""
+    return 'ifalias' not in link and link['address'] == mac(address) and bool(
+        _run('ss', '-Huln', 'sport', '=', ':%d' % port).strip())
 
 
 def _link() -> Entry:
     """The device of the tunnel, {} if there is none."""
-    return next((each for each in listed('ip', '-d', 'link', 'show', 'type', 'vxlan')
-                 if (each['ifname'], each['linkinfo']['info_data']['id']) == (DEVICE, _ID)), {})
+    return next((each for each in listed('ip', 'link', 'show', 'type', 'vxlan')
+                 if each.get('ifname') == DEVICE), {})
 
 
 def _routes(version: int) -> list[Entry]:

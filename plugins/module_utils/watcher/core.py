@@ -10,8 +10,10 @@ from __future__ import annotations
 import threading
 from dataclasses import dataclass
 
+from ..drill import busybox, http_client
 from ..failover.prepared_containers import PreparedContainers, WithoutPrepared
 from ..hints.exchange import Hints
+from ..hints.notice import Notice
 from ..hints.store import HintingStore
 from ..lib.ids import new_id
 from ..lib.workers import for_each
@@ -36,7 +38,8 @@ class Outside:
     ``host_files``: workloads.host_files.HostFiles. ``for_each``: lib.workers.for_each.
     ``run_command``: observability.hooks.run_command. ``processes``: guard.processes.Processes. ``new_id(clock)``: lib.ids.new_id.
     ``lock()``: a new lock for jobs of ``pool``. ``tunnel_device``: tunnel.device.Device. ``datagrams``: hints.udp.Datagrams.
-    ``execute``: lib.commands.execute. ``fence``: the variable ringfleet_fence of this host, or None.
+    ``execute``: lib.commands.execute. ``fence``: the variable ringfleet_fence of this host, or None. ``ring_node``: ring.node.Node.
+    ``busybox``: drill.busybox.files. ``http_get``: drill.http_client.get.
     """
     settings: object
     key: bytes
@@ -61,9 +64,12 @@ class Outside:
     datagrams: object
     execute: object
     fence: object
+    ring_node: object
     new_id: object = new_id
     for_each: object = for_each
     lock: object = threading.Lock
+    busybox: object = busybox.files
+    http_get: object = http_client.get
 
 
 class Core:
@@ -73,6 +79,7 @@ class Core:
     |---|---|---|
     | members, events, config, drains | cluster/ | hosts, events, fleet-wide settings, requests to drain a host |
     | heartbeats, routes, detector | detector/ | heartbeats, probes and failure detection |
+    | ring | ring/ | ring nodes that take each other for dead |
     | load | monitoring/ | load of this host and its workloads |
     | lease, lease_watch, start_gate, leases | leases/ | leases of exclusive workloads |
     | reconciler | reconcile/ | desired and actual state of this host's workloads |
@@ -83,6 +90,7 @@ class Core:
     | scheduler, decisions, migrations | migration/ | target hosts, recorded decisions, open moves |
     | images, standby, replicas, failover, pending, drain, balance, compose | the folder of that name | |
     | early_plans, prepared | failover/ | plans and containers for the failover of a quiet host |
+    | drills | drill/ | tries moves, ports and failover with an application of the fleet's own |
     | fence_agents | power/ | the programs that switch hosts off |
     | page, logs | status/ | the page about the whole fleet, and the logs of its workloads |
 
@@ -98,7 +106,8 @@ class Core:
         self.processes, self.for_each, self.namespaces = outside.processes, outside.for_each, outside.namespaces
         self.workloads = Workloads(self.engine, outside.host_files, outside.for_each, self.clock, self.host, self.lock)
         self.netfilter, self.tunnel_device = outside.netfilter, outside.tunnel_device
-        self.execute, self.fence = outside.execute, outside.fence
+        self.execute, self.fence, self.ring_node = outside.execute, outside.fence, outside.ring_node
+        self.busybox, self.http_get = outside.busybox, outside.http_get
         # Notes that survive a crash of this host.
         self.records = outside.host_files
         self.version = VERSION
@@ -108,6 +117,7 @@ class Core:
         # What this host finds wrong with itself. Every host shows it.
         self.own_problems = OwnProblems()
         self.hints = Hints(self.host, self.key, outside.datagrams, self.clock)
+        self.notice = Notice(self.key, self.host, outside.post.publish, outside.lock())
         self.store = HintingStore(InstrumentedStore(outside.store, outside.clock, self.metrics), self.hints)
         self.loop = Loop(outside.clock, self.metrics, outside.log)
         # Methods for this host's socket, and methods that other hosts call.

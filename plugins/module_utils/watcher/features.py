@@ -12,6 +12,7 @@ from ..cluster import feature as cluster
 from ..compose import feature as compose
 from ..detector import feature as detector
 from ..drain import feature as drain
+from ..drill import feature as drill
 from ..exit import feature as exit_
 from ..failover import feature as failover
 from ..images import feature as images
@@ -26,6 +27,7 @@ from ..rehearsal import feature as rehearsal
 from ..replacement import feature as replacement
 from ..replicas import feature as replicas
 from ..restarts import feature as restarts
+from ..ring import feature as ring
 from ..shared_networks import feature as shared_networks
 from ..standby import feature as standby
 from ..status import feature as status
@@ -33,8 +35,8 @@ from ..tunnel import feature as tunnel
 from .core import Core
 
 FEATURES = (
-    cluster, locks, detector, monitoring, leases, reconcile, restarts, mesh, tunnel, shared_networks, migration, replacement, images, standby, rehearsal,
-    replicas, failover, power, drain, exit_, balance, compose, status)
+    cluster, locks, detector, ring, monitoring, leases, reconcile, restarts, mesh, tunnel, shared_networks, migration, replacement, images, standby,
+    rehearsal, replicas, failover, power, drain, exit_, balance, compose, drill, status)
 
 
 def build(outside, wake):

@@ -36,6 +36,7 @@ from ..monitoring.cgroup import Cgroups, read_text
 from ..networking.filter_cache import FilterCache
 from ..observability.hooks import run_command
 from ..power.agent import options_of
+from ..ring.node import SystemdNode
 from ..rpc.server import Server
 from ..shared_networks.namespaces import Namespaces
 from ..status.server import serve as serve_page
@@ -108,7 +109,8 @@ def _build_core(settings, secrets, log, wake, make_store):
     cache = FilterCache()
     core = build(Outside(settings, secrets.seal_key, clock, store, engine, Cgroups(), transfer, lambda name, size: Workers(name, size, on_bug, wake),
                          events, me, free_disk, probe, post, HostFiles(settings.state_dir, WriteWatch()), Netfilter(cache), log, run_command,
-                         Processes(), Namespaces(), Device(cache=cache), Datagrams(settings.address, settings.guard_port), execute, secrets.fence), wake)
+                         Processes(), Namespaces(), Device(cache=cache), Datagrams(settings.address, settings.guard_port), execute, secrets.fence,
+                         SystemdNode(settings.repaired_file)), wake)
     return core, on_bug
 
 

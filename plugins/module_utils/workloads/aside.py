@@ -174,6 +174,9 @@ class Aside:
         """Delete the data of a copy for good."""
         for path in all_paths(self.listed().get(ident, {'paths': {}})).values():
             self._files.delete(path)
+            folder = posixpath.dirname(path)
+            if folder.endswith('/ringfleet/' + ident[:12]) and not self._files.children(folder):
+                self._files.delete(folder)
         with self._lock:
             self._write({other: each for other, each in self.listed().items() if other != ident})
 

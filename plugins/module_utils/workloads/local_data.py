@@ -183,6 +183,11 @@ class LocalData:
         self.restores.accept(name)
         self.ancestry.forget(name)
 
+    def forget(self, name):
+        """Forget all about the data of a workload that will not return. Deletes none of it."""
+        for each in (self.placeholders, self.places, self.contents, self.restores, self.ancestry, self.storage):
+            each.forget(name)
+
     def lineage(self, name, data, containers):
         """Which data a move of a workload copies; '' if it is not known."""
         return self.places.lineage(name, self._places_of(data, containers)) if data else ''

@@ -13,7 +13,9 @@ import threading
 
 from ..devices.names import in_words
 from ..devices.shared import missing, needed
+from ..engine.compose_label import manifest_digest, uses_manifest
 from ..engine.create_request import differences, labels_of, name_of, request_of, shared_with, unsupported_options, with_ids
+from ..engine.interface import architecture_of
 from ..engine.layer import copied_in, paths_of
 from ..engine.used_images import UsedImages
 from ..errors import EngineError
@@ -218,21 +220,31 @@ class Workloads:
                 # A crash interrupted its creation before it was attached to all of its networks.
                 self._engine.remove(ident)
                 ident = None
-            ident = idents[each['name']] = ident or self._engine.create(with_ids(self._with_image_id(each), idents), move, NO_RESTART)
-            differ = self._differences(each, ident, idents)
-            if differ:
-                raise EngineError('The new copy of container %s differs from the original in %s' % (each['name'], ', '.join(differ)))
+            ident = self.create_container(each, move, idents, ident)
             if each['copied']:
                 self._engine.write_files(ident, base64.b64decode(each['copied']))
         return idents[min(each['name'] for each in request['containers'])]
+
+    def create_container(self, request, move, idents, ident=None):
+        """Create one container, unless its ``ident`` is given, and compare it with its request. Returns its id.
+
+        :param idents: {name: id} of the containers of its workload, to which it is added. :raises EngineError: as ``create``.
+        """
+        ident = idents[request['name']] = ident or self._engine.create(with_ids(self._with_image_id(request), idents), move, NO_RESTART)
+        differ = self._differences(request, ident, idents)
+        if differ:
+            raise EngineError('The new copy of container %s differs from the original in %s' % (request['name'], ', '.join(differ)))
+        return ident
 
     def _with_image_id(self, request):
         """The request with this host's id of the image, so that "docker compose up" does not recreate the container."""
         config = request['config']
         if LABEL_IMAGE not in config['Labels']:
             return request
-        labels = dict(config['Labels'], **{LABEL_IMAGE: self.used_images.id_of(config['Image'])})
-        return dict(request, config=dict(config, Labels=labels))
+        ident = self.used_images.id_of(config['Image'])
+        if uses_manifest(config['Labels']):
+            ident = manifest_digest(self._engine.image_with_manifests(config['Image']), architecture_of(self._engine))
+        return dict(request, config=dict(config, Labels=dict(config['Labels'], **{LABEL_IMAGE: ident})))
 
     def _differences(self, request, ident, idents):
         """Names of the options in which a new container differs from its request."""

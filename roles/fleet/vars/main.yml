@@ -85,6 +85,12 @@ fleet_variables:
     type: dict
     no_log: true
     description: the fence agent that switches this host off, and its options (default none)
+  ringfleet_drill:
+    type: bool
+    description: whether the playbooks join and upgrade end with a drill (default true)
+  ringfleet_drill_port:
+    type: int
+    description: "port that the application of a drill publishes (default: a free one from 29000 to 29099)"
   ringfleet_uninstall_confirm:
     type: str
     description: the ring's name, which confirms that the fleet should be uninstalled; set as an extra variable
@@ -130,6 +136,11 @@ fleet_playbook_variables:
       type: bool
       description: move only the containers for which the other hosts have room (default false)
   exit: *drain
+  drill:
+    ringfleet_target:
+      type: list
+      elements: str
+      description: "the hosts to try, separated by commas, or a list (default: all members)"
   failover_plan:
     ringfleet_target:
       type: list

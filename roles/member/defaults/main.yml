@@ -7,6 +7,7 @@ member_facts: {}
 member_more_addresses: []
 member_virtual_ip: ""
 member_witness: false
+member_busybox: true
 member_ca_certificate: ""
 member_ca_key: ""
 
@@ -58,4 +59,4 @@ member_min_memory_mb: 1500
 member_min_disk_mb: 4096
 member_systems:
   debian: ["12", "13"]
-  ubuntu: ["22.04", "24.04"]
+  ubuntu: ["22.04", "24.04", "26.04"]

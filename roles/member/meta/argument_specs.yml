@@ -207,9 +207,13 @@ argument_specs:
         description: MiB of disk space that must be free.
         type: int
         default: 4096
+      member_busybox:
+        description: Whether to install the package busybox-static for drills if the host has no BusyBox.
+        type: bool
+        default: true
       member_systems:
-        description: Supported operating systems, ID and list of VERSION_ID as in C(/etc/os-release).
+        description: Supported operating systems, ID and list of VERSION_ID as in C(/etc/os-release). Others get a warning, and must have Java.
         type: dict
         default:
           debian: ["12", "13"]
-          ubuntu: ["22.04", "24.04"]
+          ubuntu: ["22.04", "24.04", "26.04"]

@@ -8,6 +8,7 @@
     peers: "{{ member_peers }}"
     reachable: "{{ member_reachable or member_hosts.keys() | list }}"
     peer_ports: "{{ [member_storage_port, member_native_port, member_ssh_port, member_guard_port] }}"
+    ssh_port: "{{ member_ssh_port }}"
     own_ports: "{{ [member_storage_port, member_native_port] }}"
     tunnel_port: "{{ member_tunnel_port }}"
     tunnel_range: "{{ member_tunnel_range }}"

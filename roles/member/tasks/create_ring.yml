@@ -30,6 +30,14 @@
           - -Dcassandra.superuser_setup_delay_ms=2000
         member_token_count: "{{ member_cassandra_settings.num_tokens | default(member_tokens) }}"
 
+    # On each host, because only that host knows why its node has failed.
+    - name: Wait until the ring nodes accept clients
+      ringfleet.core.ring_admin:
+        command: listens
+        config: "{{ member_ring_config }}"
+        passwords: "{{ member_passwords }}"
+        program: "{{ member_ringadmin }}"
+
     - name: Create the users and the tables
       ringfleet.core.ring_admin:
         command: create

@@ -10,6 +10,9 @@
     folders:
       - { path: /opt/ringfleet }
       - { path: /opt/ringfleet/bin }
+      - { path: "{{ member_native_dir }}", owner: ringfleet-node, group: ringfleet-node, mode: "0700" }
+      - { path: /etc/needrestart }
+      - { path: /etc/needrestart/conf.d }
       - { path: /etc/ringfleet }
       - { path: /etc/ringfleet/tls }
       - { path: /etc/ringfleet/ssh, mode: "0700" }
@@ -63,6 +66,10 @@
         content: "{{ lookup('ansible.builtin.template', 'logback-tools.xml.j2') }}"
         group: ringfleet-node
         mode: "0640"
+      - path: "{{ member_config_dir }}/logging.properties"
+        content: "{{ lookup('ansible.builtin.template', 'logging.properties.j2') }}"
+        group: ringfleet-node
+        mode: "0640"
       - path: "{{ member_nodetool }}"
         content: "{{ lookup('ansible.builtin.template', 'ringfleet-nodetool.j2') }}"
         mode: "0755"
@@ -72,9 +79,13 @@
       - path: /etc/ssh/sshd_config.d/ringfleet.conf
         content: "{{ lookup('ansible.builtin.template', 'sshd.conf.j2') }}"
         validate: [/usr/sbin/sshd, -t, -f, "%s"]
-        reload: ssh.service
+        reload: "{{ member_checked.ssh_unit }}"
       - path: /etc/systemd/system/ringfleet-repair.service
         content: "{{ lookup('ansible.builtin.template', 'ringfleet-repair.service.j2') }}"
+      - path: /etc/systemd/system/ringfleet-ring-view.service
+        content: "{{ lookup('ansible.builtin.template', 'ringfleet-ring-view.service.j2') }}"
+      - path: /etc/needrestart/conf.d/ringfleet.conf
+        content: "{{ lookup('ansible.builtin.template', 'needrestart.conf.j2') }}"
     units:
       - name: ringfleet-guard.service
         content: "{{ lookup('ansible.builtin.template', 'ringfleet-guard.service.j2') }}"

@@ -17,6 +17,15 @@
   ansible.builtin.include_tasks: java.yml
   when: not member_checked.java
 
+- name: Install BusyBox, from which drills make their image
+  ansible.builtin.apt:
+    name: busybox-static
+    install_recommends: false
+    update_cache: true
+  # Without it, the drill says what is missing.
+  failed_when: false
+  when: member_busybox and not member_witness and not member_checked.busybox and member_checked.system[0] in member_systems
+
 - name: Install ringfleet
   ansible.builtin.import_tasks: install.yml
 

@@ -17,6 +17,15 @@
   ansible.builtin.include_tasks: start_node.yml
   loop: "{{ [] if member_checked.joined or member_creates_ring else [inventory_hostname] }}"
 
+# systemd restarts a broken node forever, so its unit may have looked well.
+- name: Check that the node accepts clients
+  ringfleet.core.ring_admin:
+    command: listens
+    config: "{{ member_ring_config }}"
+    passwords: "{{ member_passwords }}"
+    program: "{{ member_ringadmin }}"
+  when: member_checked.joined and not member_restarts
+
 # The watchers need the tables of their version.
 - name: Update the ring
   ansible.builtin.include_tasks: update_ring.yml

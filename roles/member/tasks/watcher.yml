@@ -32,10 +32,17 @@
       - name: ringfleet-watcher.service
         content: "{{ lookup('ansible.builtin.template', 'ringfleet-watcher.service.j2') }}"
         config: "{{ [member_watcher_config, member_watcher_secrets | to_json | hash('sha256'), member_program.key] | to_json }}"
+  register: member_watcher
 
 - name: Wait until the host is a full member
   ringfleet.core.join:
     host: "{{ inventory_hostname }}"
+  register: member_joined
+
+- name: Remember what has changed, for the drill
+  ansible.builtin.set_fact:
+    member_is_new: "{{ not member_checked.joined }}"
+    member_changed: "{{ not member_checked.joined or member_installed is changed or member_watcher is changed or member_joined is changed }}"
 
 - name: Drop the password that older versions share once no host needs it
   ringfleet.core.ring_admin:

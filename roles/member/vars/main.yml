@@ -3,6 +3,7 @@ member_address: "{{ member_hosts[inventory_hostname] }}"
 member_peers: "{{ member_hosts | dict2items | rejectattr('key', 'equalto', inventory_hostname) | items2dict }}"
 
 member_data_dir: /var/lib/ringfleet/node
+member_native_dir: /opt/ringfleet/native
 member_config_dir: /etc/ringfleet/node
 member_home: "/opt/ringfleet/cassandra-{{ member_cassandra_checksum.split(':') | last | truncate(12, true, '') }}"
 member_python: /opt/ringfleet/venv/bin/python
@@ -97,6 +98,9 @@ member_base:
   range_request_timeout: 1s
   # A granted lease must survive a power cut on every replica that acknowledged it.
   commitlog_sync: batch
+  # By default, a node whose disk was full once keeps running without serving. systemd starts a node again that has ended.
+  commit_failure_policy: die
+  disk_failure_policy: die
   commitlog_segment_size: 16MiB
   commitlog_total_space: 512MiB
   # Only v2 stays linearizable while nodes join and leave.

@@ -16,7 +16,8 @@
       - ringfleet-node.service
     uninstall_files: >-
       {{ uninstall_units | map('regex_replace', '^', '/etc/systemd/system/') | list
-         + ['/etc/systemd/system/ringfleet-repair.service', '/usr/local/bin/ringfleet', '/etc/ssh/sshd_config.d/ringfleet.conf'] }}
+         + ['/etc/systemd/system/ringfleet-repair.service', '/etc/systemd/system/ringfleet-ring-view.service', '/usr/local/bin/ringfleet',
+            '/etc/ssh/sshd_config.d/ringfleet.conf', '/etc/needrestart/conf.d/ringfleet.conf'] }}
     uninstall_data: [/var/lib/ringfleet, /etc/ringfleet, /opt/ringfleet]
 
 - name: Delete the users

@@ -264,12 +264,13 @@ def test_lost_datagrams_alone_prepare_nothing_if_rounds_are_rare(fleet, monkeypa
         host.settings = {"heartbeat_s": 3.0, "suspect_after_s": 15.0}
         host.boot()
     fleet.run(60)
+    rehearsed = [fleet[host].engine.created for host in OTHERS]
     for _phase in range(6):
         monkeypatch.setattr(fleet["h1"], "delivers_to", lambda _there: False)
         fleet.run(3.5)
         monkeypatch.undo()
         fleet.run(6)
-    assert [fleet[host].engine.created for host in OTHERS] == [0, 0]
+    assert [fleet[host].engine.created for host in OTHERS] == rehearsed
 
 
 def test_nothing_is_created_early_for_an_exclusive_workload(fleet):

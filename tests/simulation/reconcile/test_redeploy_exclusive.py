@@ -47,7 +47,7 @@ def test_the_new_copy_starts_only_after_the_old_one_has_stopped(fleet, monkeypat
     real = engine.stop
 
     def stop(ref, timeout_s):
-        armed.append(guard.files.orders().deadlines[ref] > NEVER)
+        armed.extend([guard.files.orders().deadlines[ref] > NEVER] if ref == old else ())
         real(ref, timeout_s)
 
     monkeypatch.setattr(engine, 'stop', stop)

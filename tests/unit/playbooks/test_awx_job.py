@@ -42,6 +42,7 @@ def answered(name: str, **answers: object) -> dict:
     ("uninstall", {"ringfleet_uninstall_confirm": "another", "ringfleet_purge": "true"}, ", and all data of the fleet are deleted. To confirm"),
     ("report", {}, "no watcher of the fleet answers"),
     ("failover_plan", {}, "Nothing was changed: no watcher of the fleet answers"),
+    ("drill", {"ringfleet_target": "h1"}, "Nothing was changed: no watcher of the fleet answers"),
     ("rebalance", {}, "Nothing was changed: no watcher of the fleet answers"),
     ("reboot", {"ringfleet_target": "h1"}, "Nothing was changed: no watcher of the fleet answers"),
     ("upgrade", {"ringfleet_target": "h1,h2"}, "Nothing was changed: no watcher of the fleet answers"),

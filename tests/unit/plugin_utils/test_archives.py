@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import io
 import pathlib
 import subprocess
 import sys
@@ -110,6 +111,21 @@ def test_a_file_with_a_wrong_checksum_is_refused(tmp_path: pathlib.Path) -> None
         assert archives.fetch(place, good, tmp_path / "cache").read_bytes() == b"content"
         with pytest.raises(AnsibleError, match="has the sha256 checksum ed70.* instead of 00"):
             archives.fetch(place, "sha256:00", tmp_path / "cache")
+
+
+def test_a_download_from_the_archive_of_apache_tries_its_network_first_and_is_repeated(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    asked = []
+
+    def open_url(url: str, timeout: int) -> io.BytesIO:
+        asked.append(url)
+        if len(asked) < 3:
+            raise OSError("throttled")
+        return io.BytesIO(b"content")
+
+    monkeypatch.setattr(archives, "open_url", open_url)
+    checksum = "sha256:ed7002b439e9ac845f22357d822bac1444730fbdb6016d3ec9432297b9ec9f73"
+    assert archives.fetch("https://archive.apache.org/dist/a.tar", checksum, tmp_path).read_bytes() == b"content"
+    assert asked == ["https://dlcdn.apache.org/a.tar", *["https://archive.apache.org/dist/a.tar"] * 2]
 
 
 def test_a_download_needs_a_checksum_and_a_path_must_exist(tmp_path: pathlib.Path) -> None:

@@ -104,6 +104,10 @@ class Contents:
         """Take whatever is there as right until the next copy."""
         self._record.put(name, None)
 
+    def forget(self, name: str) -> None:
+        """Drop the record of a workload."""
+        self._record.drop(name)
+
     def _has_lost_all(self, before: Any, now: dict[str, Any], has_shrunk: bool) -> bool:
         """Other files of about the same size are usual, for example in a folder of dumps."""
         former = [posixpath.join(path, name) for path, each in before.get('volumes', {}).items()

@@ -151,6 +151,10 @@ class Places:
         known = self._record.entries().get(name, {'instance': ''})
         return str(known['lineage']) if known['instance'] == instance else ''
 
+    def forget(self, name: str) -> None:
+        """Drop the record of a workload."""
+        self._record.drop(name)
+
     def record(self, name: str, instance: str, places: dict[str, list[str]], lineage: str) -> None:
         """Record where the data of a workload is."""
         self._record.put(name, _entry(lineage, instance, places))

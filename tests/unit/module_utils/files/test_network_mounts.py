@@ -58,4 +58,5 @@ def test_flushing_the_disks_does_not_wait_for_the_storage(tmp_path, nas, monkeyp
         patch.setattr(os, "sync", lambda: pytest.fail("it flushes all file systems"))
         patch.setattr(subprocess, "run", run := Mock(wraps=subprocess.run))
         HostFiles(str(tmp_path)).sync()
-    assert {"/", str(nas)} & set(run.call_args.args[0]) == {"/"}
+    # One call for each disk: the sync of uutils does nothing if one of its paths is missing.
+    assert {"/", str(nas)} & {path for (_sync, _option, _end, path), in (each.args for each in run.call_args_list)} == {"/"}

@@ -11,7 +11,7 @@ import socket
 import pytest
 import yaml
 
-from ansible_collections.ringfleet.core.plugins.module_utils.host_state import preflight
+from ansible_collections.ringfleet.core.plugins.module_utils.host_state import preflight, sshd
 
 WANTED = {
     "systems": {"debian": ["12", "13"]}, "memory_mb": 3072, "disk_mb": 4096, "ring": "ringfleet", "address": "10.0.0.1", "more_addresses": [], "virtual_ip": "",
@@ -26,6 +26,7 @@ SUITABLE = {
     "routes": ["128.0.0.0/1", "10.0.0.0/24", "198.20.0.1"],
     "ports_in_use": [], "tunnel_port_in_use": False, "tunnel_encryption_port_in_use": False, "unreachable": [],
     "joined": False, "authority": "", "ssh_rules": [], "applications": "",
+    "ssh_silent_at": 0, "ssh_ports": ["22"], "ssh_lacks_include": False, "limits_memory": True,
 }
 JOINED = {"joined": True, "authority": "CERT"}
 
@@ -37,7 +38,7 @@ def test_a_suitable_host_has_no_problems() -> None:
 
 
 @pytest.mark.parametrize(("found", "text"), [
-    ({"system": ("debian", "11")}, "operating system debian 11 is not supported. Use debian 12/13"),
+    ({"system": ("rocky", "9.6"), "java": None}, "there is no Java, and the playbook installs it only on supported systems"),
     ({"architecture": "riscv64"}, "architecture riscv64"),
     ({"python": {"series": "3.9"}}, "Python 3.9 is not supported. Set ansible_python_interpreter to a Python from 3.10 to 3.14"),
     ({"systemd": None}, "does not run systemd"),
@@ -49,6 +50,9 @@ def test_a_suitable_host_has_no_problems() -> None:
     ({"ssh_rules": [("allowusers", "ada"), ("allowusers", "bob")]}, "sshd does not let the user ringfleet log in"),
     ({"ssh_rules": [("allowgroups", "admins")]}, "Add it to AllowGroups in /etc/ssh/sshd_config"),
     ({"ssh_rules": [("denyusers", "ring*")]}, "Exclude it from DenyUsers"),
+    ({"ssh_silent_at": 22, "ssh_ports": ["2222"]}, "Set ringfleet_ssh_port to 2222"),
+    ({"ssh_silent_at": 22}, "no SSH server answers at port 22"),
+    ({"ssh_lacks_include": True}, 'Add the line "Include /etc/ssh/sshd_config.d/ringfleet.conf"'),
     ({"memory_mb": 1000}, "1000 MiB of memory, but needs 3072 MiB"),
     ({"disk_mb": 10}, "only 10 MiB of disk space"),
     ({"addresses": ["10.9.9.9"]}, "10.0.0.1 is not an address of this host, which has 10.9.9.9"),
@@ -119,6 +123,46 @@ def test_the_facts_are_read_from_the_files_of_the_host(tmp_path: pathlib.Path) -
     facts = preflight.gather({**WANTED, "own_ports": [], "peers": {}}, str(tmp_path))
     assert (facts["ring"], facts["seeds"], facts["has_data"], facts["joined"]) == ("other", ["10.0.0.1", "10.0.0.2"], True, False)
     assert (facts["place"], facts["version"], facts["system"]) == ({"datacenter": "dc1", "rack": "r2", "tokens": "16"}, (1, 2, 30), ("debian", "12"))
+
+
+@pytest.mark.parametrize(("config", "lacks"), [
+    ("Include /etc/ssh/sshd_config.d/*.conf\r\n", False), ('\tinclude = other.conf "sshd_config.d/ringfleet.conf"\n', False),
+    ("#Include /etc/ssh/sshd_config.d/*.conf\n", True), ("Include /etc/ssh/local.d/*.conf\n", True), ("", True)])
+def test_the_configuration_of_sshd_must_include_the_file_of_the_fleet(tmp_path: pathlib.Path, config: str, lacks: bool) -> None:
+    (tmp_path / "etc/ssh").mkdir(parents=True)
+    (tmp_path / "etc/ssh/sshd_config").write_text(config, encoding="utf-8")
+    assert sshd.gather("127.0.0.1", 1, {"h2": "10.0.0.2"}, str(tmp_path), lambda *_argv: None)["ssh_lacks_include"] is lacks
+    assert sshd.gather("127.0.0.1", 1, {}, str(tmp_path), lambda *_argv: None)["ssh_lacks_include"] is False
+
+
+def test_the_rules_of_sshd_are_read_for_each_peer_and_in_any_case(tmp_path: pathlib.Path) -> None:
+    def output(*argv: str) -> str:
+        return "Port 22\nAllowUsers ada" + ("" if "addr=10.0.0.3," in argv[-1] else "\nAllowUsers ringfleet")
+
+    (problem,) = sshd.problems(sshd.gather("10.0.0.1", 0, WANTED["peers"], str(tmp_path), output))
+    assert "Add it to AllowUsers" in problem
+
+
+@pytest.mark.parametrize(("controllers", "count"), [("cpuset cpu io pids\n", 1), ("cpu memory pids\n", 0), (None, 0)])
+def test_a_kernel_without_the_memory_controller_gets_a_warning(tmp_path: pathlib.Path, controllers: str | None, count: int) -> None:
+    (tmp_path / "sys/fs/cgroup").mkdir(parents=True)
+    if controllers:
+        (tmp_path / "sys/fs/cgroup/cgroup.controllers").write_text(controllers, encoding="utf-8")
+    facts = preflight.gather({**WANTED, "own_ports": [], "peers": {}}, str(tmp_path))
+    facts["system"] = ("debian", "12")
+    assert ["cgroup_enable=memory" in each for each in preflight.warnings(facts, WANTED)] == [True] * count
+
+
+def test_another_system_with_java_gets_a_warning_and_a_path_that_survives_updates(tmp_path: pathlib.Path) -> None:
+    home = tmp_path / "usr/lib/jvm/java-17-openjdk-17.0.19.0.10-2.el9.x86_64"
+    (home / "bin").mkdir(parents=True)
+    (home / "bin/java").touch()
+    (home / "release").write_text('JAVA_VERSION="17.0.19"', encoding="utf-8")
+    (home.parent / "jre-17").symlink_to(home)
+    facts = dict(preflight.gather({**WANTED, "own_ports": [], "peers": {}}, str(tmp_path)), system=("rocky", "9.6"))
+    assert facts["java"]["path"] == str(home.parent / "jre-17/bin/java")
+    assert not any("rocky" in each or "Java" in each for each in preflight.problems(facts, WANTED))
+    assert "rocky 9.6 is not among those that are supported" in next(preflight.warnings(facts, WANTED))
 
 
 def test_a_supported_java_is_found_beside_the_default_one(tmp_path: pathlib.Path) -> None:

@@ -4,12 +4,14 @@
 """Failsafe mode as one host sees it: the notices that it publishes, and what it makes of the notices of h2 and h3."""
 from __future__ import annotations
 
+import threading
 from collections import defaultdict
 from types import SimpleNamespace
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.detector.probes import Answers
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
+from ansible_collections.ringfleet.core.plugins.module_utils.hints.notice import Notice
 from ansible_collections.ringfleet.core.plugins.module_utils.leases.expiry_watch import ExpiryWatch
 from ansible_collections.ringfleet.core.plugins.module_utils.leases.failsafe import Failsafe, signed, verified
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
@@ -28,7 +30,11 @@ class Member:
         self.watch = ExpiryWatch(host)
         self.watch.run()
         routes = SimpleNamespace(ask=lambda row: self.asked.append(row.host), answers_of=self.answers.__getitem__)
-        self.failsafe = Failsafe(host.settings, host.clock, KEY, host.members, host.lease, self.watch, routes, host.files, InlineJobs(), lambda *_time: None)
+        self.failsafe = Failsafe(host.settings, host.clock, KEY, host.members, host.lease, self.watch, routes,
+                                 Notice(KEY, 'h1', self._write, threading.Lock()), InlineJobs(), lambda *_time: None)
+
+    def _write(self, notice):
+        self.host.files.publish(notice)
 
     def hear(self, name, boot_id='boot', **content):
         self.answers[name] = Answers(boot_id=boot_id, notice=signed(KEY, name, content))
@@ -105,6 +111,7 @@ def test_a_notice_is_written_only_when_it_changes_and_again_after_an_error(host,
     def refuse(_notice):
         raise OSError('No space left on device')
 
+    member.notice_after(1)
     host.files.publish = refuse
     member.notice_after(10)
     member.hear('h2', renewals=7, turn=500)

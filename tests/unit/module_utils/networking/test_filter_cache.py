@@ -140,3 +140,29 @@ def test_held_connections_are_renewed_and_keep_their_packets(watcher: Watcher) -
         server.settimeout(10)
         assert server.recv(99) == b"question"
     assert programs == ["nft"]
+
+
+@pytest.mark.parametrize("last", [("-j", "REJECT", "--reject-with", "icmp-host-prohibited"), ("-m", "comment", "--comment", "the rest", "-j", "DROP")])
+def test_forwarded_packets_are_accepted_before_a_rule_that_refuses_all_but_after_the_others(watcher: Watcher, last: tuple[str, ...]) -> None:
+    run("iptables", "-I", "FORWARD", *last)
+    run("iptables", "-I", "FORWARD", "-s", "192.0.2.0/24", "-j", "DROP")
+    watcher.now = 300
+    watcher.check()
+    _policy, first, accept, end = run("iptables", "-S", "FORWARD").splitlines()
+    assert ("192.0.2.0/24" in first, accept.endswith("-j ACCEPT"), last[-1] in end) == (True, True, True)
+
+
+def test_the_tunnel_needs_no_details_from_ip_and_keeps_the_device_of_an_older_version(watcher: Watcher, monkeypatch: pytest.MonkeyPatch) -> None:
+    def index_after(plan: Plan) -> str:
+        Device().connect(plan)
+        return run("ip", "-o", "link", "show", "ringfleet").partition(":")[0]
+
+    recorded = subprocess.run
+    monkeypatch.setattr(subprocess, "run", lambda argv, check=False, **options: recorded(["false"] if "-d" in argv else argv, check=check, **options))
+    first = index_after(PLAN)
+    assert {each.name: each.kind for each in Device.interfaces()} == {"lo": "", "eth0": "veth", "ringfleet": ""}
+    run("ip", "link", "set", "ringfleet", "alias", "")
+    assert index_after(PLAN) == first
+    second = index_after(replace(PLAN, port=9055))
+    run("ip", "link", "set", "ringfleet", "alias", "")
+    assert len({first, second, index_after(PLAN)}) == 3

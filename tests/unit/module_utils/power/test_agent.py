@@ -44,7 +44,14 @@ def test_a_failure_names_its_cause(config, text):
         Agent(config, execute).test()
 
 
+def test_a_slow_agent_gets_its_own_time_out():
+    calls = []
+    Agent({"agent": "fence_azure_arm", "agent_timeout": 155}, lambda _argv, text, _environment, timeout_s: calls.append((text, timeout_s)) or (0, "")).test()
+    assert calls == [("action=status\n", 155.0)]
+
+
 @pytest.mark.parametrize("more", [
+    {"agent_timeout": 161}, {"agent_timeout": "long"},
     {"agent": ""}, {"agent": "fence_dummy -o off"}, {"action": "off"}, {"plug": "1\naction=off"}, {"plug": [1]}, {"plug": None}, {"--ip": "x"}])
 def test_unclear_options_are_refused(more):
     with pytest.raises(ConfigError, match="ringfleet_fence"):

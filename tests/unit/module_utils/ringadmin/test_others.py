@@ -9,6 +9,7 @@ import contextlib
 import types
 
 import pytest
+from cassandra import ConsistencyLevel, Unavailable
 
 from ansible_collections.ringfleet.core.plugins.module_utils.ringadmin import others
 from ansible_collections.ringfleet.core.plugins.module_utils.ringadmin.config import Config, RingAdminError
@@ -20,8 +21,8 @@ CONFIG = Config(ME, "secret", "secret", timeout=0.0)
 
 @pytest.fixture
 def ring(monkeypatch):
-    """``down``: addresses that do not answer; ``asked``: every address that was connected to, in order."""
-    asked, down = [], set()
+    """``down``: addresses that do not answer; ``split``: those that take another node for dead; ``asked``: every address that was connected to, in order."""
+    asked, down, split = [], set(), set()
 
     @contextlib.contextmanager
     def connect(config, _user, _password, address=None):
@@ -29,11 +30,17 @@ def ring(monkeypatch):
         asked.append(address)
         if address in down:
             raise Unreachable("timed out")
-        yield types.SimpleNamespace(execute=lambda _cql: [{"peer": A}, {"peer": B}])
+
+        def execute(query):
+            if address in split and getattr(query, "consistency_level", None) == ConsistencyLevel.ALL:
+                raise Unavailable("Cannot achieve consistency level ALL")
+            return [{"peer": A}, {"peer": B}]
+
+        yield types.SimpleNamespace(execute=execute)
 
     monkeypatch.setattr(others, "connect", connect)
     monkeypatch.setattr(others, "POLL_S", 0.0)
-    return types.SimpleNamespace(down=down, asked=asked)
+    return types.SimpleNamespace(down=down, asked=asked, split=split)
 
 
 def test_every_other_node_is_checked(ring) -> None:
@@ -44,6 +51,12 @@ def test_every_other_node_is_checked(ring) -> None:
 def test_a_node_that_is_down_prevents_the_restart_and_the_error_names_the_remedy(ring) -> None:
     ring.down.add(B)
     with pytest.raises(RingAdminError, match=r"not restarted while other nodes are down.*10\.0\.0\.3: timed out.*playbook exit"):
+        others.ensure_up(CONFIG)
+
+
+def test_nodes_that_take_each_other_for_dead_prevent_the_restart(ring) -> None:
+    ring.split.add(B)
+    with pytest.raises(RingAdminError, match=r"10\.0\.0\.3: it does not reach all other nodes"):
         others.ensure_up(CONFIG)
 
 

@@ -30,6 +30,7 @@ class Ring:
         self.changes = []
         self.row = None if version is None else {"value": str(version), "nonce": "seen"}
         self.concurrent = None
+        self.graces = {}
         self.cluster = types.SimpleNamespace(max_schema_agreement_wait=10.0, control_connection=types.SimpleNamespace(
             wait_for_schema_agreement=lambda wait_time: self.changes.append("AGREE")))
 
@@ -40,12 +41,16 @@ class Ring:
         if "system_schema.columns" in query:
             return [{"table_name": table, "column_name": column, "kind": "regular", "position": -1, "type": kind}
                     for table, columns in self.columns.items() for column, kind in columns.items()]
+        if "system_schema.tables" in query:
+            return [{"table_name": table, "gc_grace_seconds": seconds} for table, seconds in self.graces.items()]
         if "system_schema.keyspaces" in query:
             return types.SimpleNamespace(one=lambda: {"replication": {"dc1": "3"}})
         if query.startswith("LIST"):
             return []
         self.changes.append(query)
-        if query.startswith("ALTER"):
+        if found := re.fullmatch(r"ALTER TABLE ringfleet\.(\w+) WITH gc_grace_seconds = (\d+)", query):
+            self.graces[found[1]] = int(found[2])
+        elif query.startswith("ALTER"):
             table, column, kind = re.fullmatch(r'ALTER TABLE ringfleet\.(\w+) ADD IF NOT EXISTS "(\w+)" (\w+)', query).groups()
             self.columns[table][column] = kind
         return []
@@ -97,6 +102,14 @@ def test_missing_columns_are_added_once(monkeypatch) -> None:
     ring.changes.clear()
     assert run_schema(ring, monkeypatch)["changed"] is False
     assert not any("ALTER" in query for query in ring.changes)
+
+
+def test_deletions_are_remembered_for_90_days_or_as_long_as_a_user_has_set(monkeypatch) -> None:
+    ring = Ring(current_columns(), SCHEMA_VERSION)
+    ring.graces = {"fleet": 864000, "loads": 864000, "placements": 10**8, "moves_by_host": 86400}
+    assert run_schema(ring, monkeypatch)["changed"] is True
+    assert ring.graces == {"fleet": 7776000, "loads": 7776000, "placements": 10**8, "moves_by_host": 86400}
+    assert run_schema(ring, monkeypatch)["changed"] is False
 
 
 def test_a_missing_table_is_created_with_all_columns(monkeypatch) -> None:

@@ -11,6 +11,7 @@ import subprocess
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
+from lab.engine import install_missing
 
 from unit.module_utils.transfer.conftest import MOVE, TARGET
 
@@ -38,6 +39,17 @@ def listing(folder):
     """Everything that must be equal on both sides."""
     found = subprocess.run(['find', '.', '-printf', '%P %y %m %U %G %s %T@ %l %n\\n'], cwd=folder, check=True, capture_output=True, text=True)
     return sorted(found.stdout.splitlines())
+
+
+def test_the_size_of_a_copy_is_read_in_german_too(transfer, tmp_path, monkeypatch):
+    install_missing({'locale-gen': 'locales'})
+    subprocess.run(['localedef', '-i', 'de_DE', '-f', 'UTF-8', tmp_path / 'de_DE.UTF-8'], check=True)
+    monkeypatch.setenv('LOCPATH', str(tmp_path))
+    monkeypatch.setenv('LC_ALL', 'de_DE.UTF-8')
+    (tmp_path / 'file').write_bytes(os.urandom(3_000_000))
+    seen = []
+    assert transfer.copy(TARGET, MOVE, 1, str(tmp_path / 'file'), progress=seen.append) > 3_000_000
+    assert seen[-1] == 3_000_000
 
 
 def test_a_copy_equals_the_original(transfer, source, tmp_path):

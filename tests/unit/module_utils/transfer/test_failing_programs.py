@@ -140,3 +140,9 @@ def test_the_bandwidth_is_limited_only_if_the_settings_say_so(transfer, settings
         transfer.copy(TARGET, MOVE, 0, data)
     assert [[word for word in each.split() if 'bwlimit' in word] for each in runs()] == [[], ['--bwlimit=500']]
     assert runs()[0].endswith(' ringfleet@10.0.0.2:./')
+
+
+def test_the_configuration_of_ssh_is_not_read(transfer, program):
+    runs = program('ssh', 'cat > stream')
+    transfer.send(TARGET, MOVE, [b'image'])
+    assert runs()[0].startswith('-F /dev/null ')

@@ -19,6 +19,11 @@ def test_everything_but_copies_is_rejected(tmp_path, command, capsys):
     assert 'only copy images and data' in capsys.readouterr().err
 
 
+def test_a_watcher_that_does_not_run_is_named_as_the_cause(tmp_path, capsys):
+    assert main(str(tmp_path), 'h1', 'call', None) == 1
+    assert capsys.readouterr().err == 'ringfleet: the watcher of this host does not run\n'
+
+
 def test_an_image_is_written_into_one_file(tmp_path):
     (tmp_path / 'incoming').mkdir()
     with open(__file__, 'rb') as stream:

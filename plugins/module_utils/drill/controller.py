@@ -1,0 +1,156 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs the drills that were requested on this host, and ends those whose coordinator is gone."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import Any
+
+from ..cluster.lookups import hosts_of
+from ..errors import Conflict, DrillRefused, EngineError, FilesError
+from ..names import DRILL
+from ..rpc.registry import method, query
+from ..store.retry import tried
+from ..store.values import change_value, value_at
+from . import texts
+from .participant import Participant
+from .result import KEY, Drill, Step
+from .script import Script
+
+TASK = 'drill'
+_BUSY_S, _IDLE_S = 0.25, 2.0
+
+
+class Drills:
+    """The API methods ``drill.*``, and the task that takes the steps.
+
+    :param core: watcher.core.Core.
+    """
+
+    def __init__(self, core: Any, participant: Participant) -> None:
+        self._core = core
+        self._participant = participant
+        self._lock = core.lock()
+        # The drill that this host coordinates: as last stored, as it is now, and its further steps.
+        self._stored = self._own = Drill()
+        self._steps: Iterator[Step | None] = iter(())
+        # The nonce of the application's row. A change shows that a drill is running somewhere.
+        self._seen = ''
+        self._problem = ''
+
+    @query('drill.info')
+    def info(self) -> dict[str, Any]:
+        """The running or last Drill, with its ``outcome``, a ``summary``, and ``lines``."""
+        drill = self._read()
+        return dict(drill.to_dict(), outcome=drill.outcome, summary=texts.summary(drill),
+                    lines=[texts.line(each) for each in drill.steps])
+
+    @method('drill.start')
+    def start(self, by: str, hosts: list = (), port: int = 0  # type: ignore[type-arg,assignment]
+              ) -> dict[str, str]:
+        """Begin a drill, and return its ``id``. It goes on without the caller.
+
+        :param hosts: those to try, by default all. :param port: to publish, by default a free one.
+        :raises DrillRefused: another one is running, or the port is none. :raises UnknownHost:
+        """
+        core = self._core
+        if not 0 <= port <= 65535:
+            raise DrillRefused('%d is no port' % port, 'Choose a number from 1 to 65535.')
+        for host in hosts:
+            hosts_of(core, host)
+        new = Drill(core.new_id(), core.host, by, tuple(sorted(set(hosts))), core.clock.wall())
+
+        def begin(last: Drill) -> Drill:
+            if self._is_running(last):
+                raise DrillRefused(texts.summary(last), 'Wait for its end.')
+            return new
+
+        with self._lock:
+            tried(lambda: change_value(core.store, KEY, Drill, begin))
+            self._stored = self._own = new
+            self._steps = Script(core, new.hosts, port).steps()
+        core.hurry(TASK)
+        return {'id': new.id}
+
+    def period_s(self) -> float:
+        """Seconds until the next ``run``."""
+        return _BUSY_S if self._stored.is_open else _IDLE_S
+
+    def problems(self) -> list[str]:
+        """Why the traces of a drill cannot be removed from this host."""
+        return [self._problem] if self._problem else []
+
+    def run(self) -> None:
+        """Take the steps that are possible now. Reads nothing without a drill. Raises as the store
+        does."""
+        core = self._core
+        if self._stored.is_open:
+            with self._lock:
+                self._advance()
+            return
+        row = core.reconciler.view.rows.get(DRILL)
+        if row is not None and row.nonce != self._seen:
+            self._seen, self._participant.may_have_traces = row.nonce, True
+        if self._participant.may_have_traces and not core.engine_watch.silent_s():
+            self._remove_traces()
+
+    def _advance(self) -> None:
+        try:
+            for step in self._steps:
+                if step is None:
+                    break
+                self._own = replace(self._own, steps=(*self._own.steps, step))
+            else:
+                self._own = replace(self._own, ended_at=self._core.clock.wall())
+        except Exception:
+            # After a bug there are no further steps. That must not look like a success.
+            self._own = replace(self._own, is_interrupted=True)
+            raise
+        if self._own != self._stored:
+            # The others end the drill if this host was silent for too long.
+            self._stored = self._own if self._store(self._own) else Drill()
+
+    def _store(self, drill: Drill) -> bool:
+        """Store a new state of an open drill. Returns false if another host has ended it."""
+        found = [False]
+
+        def change(last: Drill) -> Drill:
+            found[0] = last.id == drill.id and last.is_open
+            return drill if found[0] else last
+
+        tried(lambda: change_value(self._core.store, KEY, Drill, change))
+        return found[0]
+
+    def _remove_traces(self) -> None:
+        if not self._read().id:
+            self._participant.may_have_traces = False
+            return
+        try:
+            self._participant.remove_unless(self._end_if_abandoned)
+            self._problem = ''
+        except (EngineError, FilesError) as exc:
+            self._problem = 'what a drill has left cannot be removed: %s' % exc
+        except Conflict:
+            self._core.log.info('another host is removing the drill, too')
+
+    def _end_if_abandoned(self) -> bool:
+        """Returns whether a drill is running."""
+        drill = self._read()
+        if self._is_running(drill):
+            return True
+        if drill.is_open:
+            self._store(replace(drill, ended_at=self._core.clock.wall(), is_interrupted=True))
+        return False
+
+    def _is_running(self, drill: Drill) -> bool:
+        if drill.is_open and drill.coordinator == self._core.host:
+            # A watcher that has restarted cannot go on.
+            return drill.id == self._stored.id
+        return drill.is_open and drill.coordinator not in self._core.failover.gone()
+
+    def _read(self) -> Drill:
+        drill: Drill = value_at(self._core.store, KEY, Drill)
+        return drill
