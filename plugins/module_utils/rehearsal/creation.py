@@ -79,7 +79,7 @@ class Creations:
                     with contextlib.suppress(NoSuchContainer):
                         # Somebody may have started all containers of the host.
                         self._core.engine.stop(each.id, 0)
-                        self._core.engine.remove(each.id, anonymous_volumes=True)
+                        self._core.engine.remove(each.id, True)  # With its anonymous volumes.
             self._is_tidy = True
 
     def reason(self, name: str, spec: Spec, engine: Any, may_create: bool) -> str | None:

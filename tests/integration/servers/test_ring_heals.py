@@ -52,7 +52,8 @@ def test_a_node_that_restarts_behind_a_blocked_port_is_seen_again(fleet, number)
     try:
         restarted.sh("systemctl", "restart", "--no-block", "ringfleet-node")
         fleet.until(lambda: "cannot reach port 7000" in fleet[1].sh("ringfleet", "status", check=False), "the problem", 180)
-        assert fleet[1].call("fleet.info")["failover"]["tolerance"]["hosts"] == 0
+        # The problem comes with a heartbeat. This host counts the nodes in its own next passes.
+        fleet.until(lambda: fleet[1].call("fleet.info")["failover"]["tolerance"]["hosts"] == 0, "no promise to tolerate a loss", 60)
         assert not any("restarting the ring node" in each for each in fleet.each(lambda host: journal(host, "ringfleet-watcher", began)))
     finally:
         restarted.sh("sh", "-c", rules, "-D")

@@ -203,3 +203,12 @@ def test_a_failover_does_not_wait_for_the_routes_and_its_first_change_holds_the_
     assert not h2.netfilter.loaded
     h2.watcher.mesh.update(replace(row, name='wiki', owner='h3', ports=('81/tcp',)))
     assert 'timeout 30s' in h2.netfilter.loaded
+
+
+def test_the_port_of_a_container_that_starts_slowly_is_not_that_of_another_program(fleet):
+    run(fleet, 'h1', 'web')
+    fleet['h1'].engine.stop('web', 1)
+    # Docker listens already, and does not list the container as running yet.
+    fleet['h1'].netfilter.programs.add('8080/tcp')
+    fleet.run(30)
+    assert [each['problem'] for each in fleet['h1'].call('port.info')['ports']] == ['']

@@ -65,6 +65,13 @@ def test_every_control_group_layout_gives_the_same_figures(tmp_path, layout):
     assert cgroups.of_process(43) is None
 
 
+def test_a_container_with_systemd_inside_is_measured_as_a_whole(tmp_path):
+    cgroups = Cgroups(v2(tmp_path))
+    whole = cgroups.of_process(42)
+    tree(tmp_path, {'/proc/42/cgroup': '0::/docker/abc/init.scope\n'})
+    assert cgroups.of_process(42) == whole
+
+
 def test_an_oom_kill_below_the_containers_own_limit_is_not_counted(tmp_path):
     for folder, layout, name, text in ((tmp_path / '1', hybrid, 'memory/docker/abc/memory.failcnt', '0\n'),
                                        (tmp_path / '2', v2, 'docker/abc/memory.events', 'oom 0\noom_kill 2\n')):
