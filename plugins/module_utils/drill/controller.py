@@ -54,11 +54,12 @@ class Drills:
         """Begin a drill, and return its ``id``. It goes on without the caller.
 
         :param hosts: those to try, by default all. :param port: to publish, by default a free one.
-        :raises DrillRefused: another one is running, or the port is none. :raises UnknownHost:
+        :raises DrillRefused: another one is running, or the port is invalid.
+        :raises UnknownHost: a host is not in the fleet.
         """
         core = self._core
         if not 0 <= port <= 65535:
-            raise DrillRefused('%d is no port' % port, 'Choose a number from 1 to 65535.')
+            raise DrillRefused('There is no port %d' % port, 'Choose a number from 1 to 65535.')
         for host in hosts:
             hosts_of(core, host)
         new = Drill(core.new_id(), core.host, by, tuple(sorted(set(hosts))), core.clock.wall())
@@ -115,17 +116,19 @@ class Drills:
 
     def _store(self, drill: Drill) -> bool:
         """Store a new state of an open drill. Returns false if another host has ended it."""
-        found = [False]
+        is_open = False
 
         def change(last: Drill) -> Drill:
-            found[0] = last.id == drill.id and last.is_open
-            return drill if found[0] else last
+            nonlocal is_open
+            is_open = last.id == drill.id and last.is_open
+            return drill if is_open else last
 
         tried(lambda: change_value(self._core.store, KEY, Drill, change))
-        return found[0]
+        return is_open
 
     def _remove_traces(self) -> None:
-        if not self._read().id:
+        # If the application has a row, there has been a drill.
+        if not self._seen and not self._read().id:
             self._participant.may_have_traces = False
             return
         try:

@@ -10,7 +10,7 @@ import http.client
 
 from ..errors import NetworkError
 
-# The message if not even an error has come back.
+# The message if nothing answers, not even with an error.
 TIMED_OUT = 'timed out'
 _TIMEOUT_S = 3.0
 _MOST_BYTES = 1 << 16
@@ -27,4 +27,4 @@ def get(address: str, port: int) -> str:
     except OSError as exc:
         raise NetworkError(exc.strerror or str(exc)) from exc
     except http.client.HTTPException as exc:
-        raise NetworkError('the answer is no HTTP') from exc
+        raise NetworkError('the answer is not HTTP') from exc

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A drill from its begin to its end: which hosts take part, their routes, and the clean-up."""
+"""A drill from start to finish: which hosts take part, their routes, and the clean-up."""
 
 from __future__ import annotations
 

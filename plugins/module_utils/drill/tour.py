@@ -189,8 +189,9 @@ class Tour:
         if found or not backups:
             yield Step(COPY, owner, PASSED if found else SKIPPED,
                        'to %s' % listed(found) if found else 'it has no backup host that is ready')
-        answer = (yield from self._wait.calls(participant.READ, {owner: {}} if found != backups
-                                              else {})).get(owner)
+        if found == backups:
+            return found
+        answer = (yield from self._wait.calls(participant.READ, {owner: {}}))[owner]
         for host in (each for each in backups if each not in found):
             cause = answer['copies'].get(host, '') if isinstance(answer, dict) else str(answer)
             if not cause and isinstance(answer, dict) and answer['is_busy']:

@@ -91,9 +91,9 @@ class PendingWorkloads:
 
     def _moves(self, row, reason):
         """Whether a workload of a failed host is on its way to another one. A move that was open when the host failed does not go on."""
-        if not row.move or is_replacing(row) or not reason:
-            return bool(row.move) and not is_replacing(row)
-        plan = readable_plan(self._core.store.move(row.move))
+        if not row.move or is_replacing(row):
+            return False
+        plan = readable_plan(self._core.store.move(row.move)) if reason else None
         return plan is None or (plan.mode, plan.source) == (FAILOVER, row.owner)
 
     @staticmethod

@@ -87,5 +87,6 @@ class ImagePrefetcher:
         view = self._core.reconciler.view
         for each in view.managed:
             row = view.rows.get(each.name)
-            if view.statuses.get(each.name) == OURS and each.name not in (*view.pinned, DRILL) and row is not None and row.desired_state == RUNNING:
+            is_movable = each.name not in view.pinned and each.name != DRILL
+            if view.statuses.get(each.name) == OURS and is_movable and row is not None and row.desired_state == RUNNING:
                 yield each

@@ -17,7 +17,7 @@ from .status import POLL_S, members
 # A scan of a small table asks the copies of all ranges.
 _SCAN = 'SELECT role FROM system_auth.roles'
 _APART = 'it does not reach all other nodes. If they all run, restart ringfleet-node there'
-# The watchers end such a split, but need so many times as long as a node that is just slow.
+# Multiplies the timeout during a split, so that the watchers have time to end it.
 _HEALING = 6
 
 

@@ -17,7 +17,7 @@
   ansible.builtin.include_tasks: start_node.yml
   loop: "{{ [] if member_checked.joined or member_creates_ring else [inventory_hostname] }}"
 
-# systemd restarts a broken node forever, so its unit may have looked well.
+# systemd restarts a broken node forever, so its unit may have looked healthy.
 - name: Check that the node accepts clients
   ringfleet.core.ring_admin:
     command: listens

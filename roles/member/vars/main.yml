@@ -98,7 +98,7 @@ member_base:
   range_request_timeout: 1s
   # A granted lease must survive a power cut on every replica that acknowledged it.
   commitlog_sync: batch
-  # By default, a node whose disk was full once keeps running without serving. systemd starts a node again that has ended.
+  # By default, a node whose disk was full once keeps running without serving. If it exits instead, systemd restarts it.
   commit_failure_policy: die
   disk_failure_policy: die
   commitlog_segment_size: 16MiB
