@@ -40,6 +40,8 @@ def summary(output):
             task = line.split('[', 1)[1].split(']')[0]
         elif line.startswith(('fatal:', 'failed:', 'changed:', '[ERROR]')):
             found.append('%s: %s' % (task, line[:200]))
+        elif line.lstrip().startswith(('"FAILED ', '"skipped ')):
+            found.append('drill: %s' % line.strip())
     return '; '.join(sorted(found, key=lambda each: ': changed:' in each))
 
 

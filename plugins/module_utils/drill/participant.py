@@ -24,9 +24,9 @@ from .traces import Traces
 
 BY = 'a drill'
 WRONG_ANSWER = 'something else answers'
-FACTS, DEPLOY, READ, ASK, ASK_BY_NAME, LOSE, REMOVE = (
+FACTS, DEPLOY, READ, ASK, ASK_BY_NAME, LOSE, REMOVE, RETRY = (
     'drill.facts', 'drill.deploy', 'drill.read', 'drill.ask', 'drill.ask_by_name', 'drill.lose',
-    'drill.remove')
+    'drill.remove', 'drill.retry')
 # For the image and the archive in which it arrives.
 _NEEDED_BYTES = 16 << 20
 _COMMAND_S = 10
@@ -85,6 +85,14 @@ class Participant:
         return {'data': self._output(DRILL, application.READ),
                 'copies': {host: text for (name, host), text in failed.items() if name == DRILL},
                 'is_busy': any(name != DRILL for name in self._core.standby.copying.all())}
+
+    @method(RETRY)
+    def retry(self) -> dict[str, Any]:
+        """Try now to adopt the application, and to copy its data."""
+        self._core.look_again()
+        if row := self._core.reconciler.view.rows.get(DRILL):
+            self._core.standby.hurry(row)
+        return {}
 
     @method(ASK)
     def ask(self, addresses: dict, port: int, data: str  # type: ignore[type-arg]

@@ -10,9 +10,9 @@ the copy. The code that real applications use does all of that; this file only a
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from functools import partial
-from typing import Any
+from typing import Any, TypeVar
 
 from ..cluster.host_states import NORMAL, PARTING
 from ..cluster.standby_copies import copies_of
@@ -28,8 +28,11 @@ from .result import COPY, FAILED, FAILOVER, MOVE, NETWORK, PASSED, SKIPPED, STAR
 from .route import Facts
 from .waiting import Steps, Waiting, Waits
 
+_T = TypeVar('_T')
 # Limits for busy hosts. Each step usually takes a few seconds.
-_ADOPT_S, _MOVE_S, _NETWORK_S, _COPY_S = 60.0, 300.0, 45.0, 60.0
+_TASK_S, _MOVE_S, _NETWORK_S = 60.0, 300.0, 45.0
+# On busy hosts, a request to the ring times out now and then. That must not fail a drill.
+_TASK_TRIES = 4
 _DOCKER = 'Check Docker on %s: journalctl -u docker.'
 _SSH = ('Check that %(source)s reaches the SSH server of %(target)s, and that the user ringfleet '
         'may log in: "journalctl -u ssh" on %(target)s. The playbook join names wrong settings.')
@@ -103,40 +106,66 @@ class Tour:
     def _start(self, host: str) -> Waits[str]:
         try:
             yield from self._wait.call(host, participant.DEPLOY, port=self._port)
+            row = yield from self._wait_for_task(host, self._read_row, _is_adopted)
+            if not _is_adopted(row):
+                raise MoveRefused('the fleet has not adopted the application within %d s' % _TASK_S,
+                                  'Run "ringfleet status" on %s.' % host)
         except RingfleetError:
             # The next host could not use the name of a container that has stayed here.
             yield from self._wait.calls(participant.REMOVE, {host: {}})
             raise
-        self._row = yield from self._wait.until(
-            self._read_row, lambda row: bool(row.spec_hash and row.ports), _ADOPT_S)
-        if not (self._row.spec_hash and self._row.ports):
-            raise MoveRefused('the fleet has not adopted the application within %d s' % _ADOPT_S,
-                              'Run "ringfleet status" on %s.' % host)
+        self._row = row
         yield from self._arrive(host, '')
         return 'with a volume and port %d' % self._port
 
     def _move(self, target: str) -> Waits[str]:
         source = self._row.owner
-        asked = yield from self._wait.result(partial(
-            self._core.api.call, 'move.ask', name=DRILL, target=target, by=participant.BY))
-        yield from self._follow(asked['id'], target)
+
+        def request() -> Waits[str]:
+            asked = yield from self._wait.result(partial(
+                self._core.api.call, 'move.ask', name=DRILL, target=target, by=participant.BY))
+            return str(asked['id'])
+
+        yield from self._bring(target, request)
         return 'from %s, with its data' % source
 
-    def _follow(self, ident: str, target: str) -> Waits[None]:
-        """Wait for the end of a move, and check its result. ``_data`` is '' if the tour must end.
+    def _bring(self, target: str, request: Callable[[], Waits[str]]) -> Waits[None]:
+        """Let a move run, and check its result. ``_data`` is '' if the tour must end.
 
+        :param request: requests the move, and returns its id. An aborted one is tried once more.
         :raises RingfleetError: the application does not run on the target with its data.
         """
-        before, self._data = self._data, ''
-        move = yield from self._wait.until(
-            lambda: self._core.api.call('move.info', id=ident)['moves'][0],
-            lambda found: found['outcome'] in ENDED, _MOVE_S)
+        before = self._data
+        move = yield from self._follow((yield from request()))
+        if move['outcome'] == state_machine.ABORTED:
+            self._data = before
+            move = yield from self._follow((yield from request()))
         if move['outcome'] == state_machine.ABORTED:
             self._data = before
         if move['outcome'] != state_machine.DONE:
             raise _failure_of(move)
         self._row = yield from self._wait.result(self._read_row)
         yield from self._arrive(target, before)
+
+    def _follow(self, ident: str) -> Waits[Mapping[str, Any]]:
+        """The move as in move.info, after its end or after ``_MOVE_S``."""
+        self._data = ''
+        move: Mapping[str, Any] = yield from self._wait.until(
+            lambda: self._core.api.call('move.info', id=ident)['moves'][0],
+            lambda found: found['outcome'] in ENDED, _MOVE_S)
+        if move['outcome'] in ENDED:
+            yield from self._wait.until(self._read_row, lambda row: row.move != ident, _TASK_S)
+        return move
+
+    def _wait_for_task(self, host: str, look: Callable[[], _T],
+                       is_done: Callable[[_T], bool]) -> Waits[_T]:
+        """As Waiting.until. By itself, a host repeats a failed task only after a minute."""
+        for _try in range(_TASK_TRIES - 1):
+            found = yield from self._wait.until(look, is_done, _TASK_S / _TASK_TRIES)
+            if is_done(found):
+                return found
+            yield from self._wait.calls(participant.RETRY, {host: {}})
+        return (yield from self._wait.until(look, is_done, _TASK_S / _TASK_TRIES))
 
     def _arrive(self, host: str, before: str) -> Waits[None]:
         data = (yield from self._wait.call(host, participant.READ))['data']
@@ -185,7 +214,7 @@ class Tour:
             return [host for host in backups
                     if host in known and known[host].instance == self._row.instance]
 
-        found = yield from self._wait.until(complete, lambda hosts: hosts == backups, _COPY_S)
+        found = yield from self._wait_for_task(owner, complete, lambda hosts: hosts == backups)
         if found or not backups:
             yield Step(COPY, owner, PASSED if found else SKIPPED,
                        'to %s' % listed(found) if found else 'it has no backup host that is ready')
@@ -197,7 +226,7 @@ class Tour:
             if not cause and isinstance(answer, dict) and answer['is_busy']:
                 yield Step(COPY, host, SKIPPED, '%s is copying other applications' % owner)
             else:
-                yield Step(COPY, host, FAILED, cause or 'none has arrived within %d s' % _COPY_S,
+                yield Step(COPY, host, FAILED, cause or 'none has arrived within %d s' % _TASK_S,
                            _SSH % {'source': owner, 'target': host})
         return found
 
@@ -211,10 +240,19 @@ class Tour:
 
     def _lose(self, target: str) -> Waits[str]:
         """The failover after a lost disk. It needs no host that is marked down."""
-        source, ident = self._row.owner, self._core.new_id()
-        yield from self._wait.call(source, participant.LOSE, move=ident, target=target)
-        yield from self._follow(ident, target)
+        source = self._row.owner
+
+        def request() -> Waits[str]:
+            ident: str = self._core.new_id()
+            yield from self._wait.call(source, participant.LOSE, move=ident, target=target)
+            return ident
+
+        yield from self._bring(target, request)
         return 'after its data on %s was deleted' % source
+
+
+def _is_adopted(row: WorkloadRow) -> bool:
+    return bool(row.spec_hash and row.ports)
 
 
 def _failure_of(move: Mapping[str, Any]) -> MoveRefused:

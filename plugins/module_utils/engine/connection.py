@@ -51,6 +51,9 @@ def translated(missing: type[EngineError] = NoSuchContainer) -> Iterator[None]:
     except docker.errors.NotFound as exc:
         raise missing(exc.explanation or str(exc)) from exc
     except docker.errors.APIError as exc:
+        # Docker still lists a container while it removes it.
+        if missing is NoSuchContainer and 'is marked for removal' in (exc.explanation or ''):
+            raise missing(exc.explanation) from exc
         raise EngineError('Docker refused: %s' % (exc.explanation or exc)) from exc
     except (docker.errors.DockerException, requests.exceptions.RequestException, OSError) as exc:
         raise EngineUnavailable('The Docker engine cannot be reached: %s' % exc,

@@ -65,7 +65,7 @@ def to_restart(view: View, reports: Reports) -> str | None:
     pairs = [(one, other) for one, other in _pairs(serving) if other in serving
              if other not in serving[one].blocked and one not in serving[other].blocked]
     return next((node for node in _by_pairs(pairs)
-                 if not serving[node].pauses and _keeps_quorums(node, serving, view.copies)), None)
+                 if not serving[node].pauses and _keeps_quorums(node, serving, view)), None)
 
 
 def _pairs(reports: Reports) -> list[tuple[str, str]]:
@@ -78,12 +78,21 @@ def _by_pairs(pairs: list[tuple[str, str]]) -> list[str]:
     return sorted(counts, key=lambda node: (counts[node], node), reverse=True)
 
 
-def _keeps_quorums(node: str, serving: Reports, copies: int) -> bool:
-    """Whether each watcher that has a quorum of all rows keeps it while a node restarts.
+def _keeps_quorums(node: str, serving: Reports, view: View) -> bool:
+    """Whether each watcher keeps the quorum of each row while a node restarts.
 
     A watcher asks its own node, and others only while that is down.
     """
-    spare = (copies - 1) // 2
-    before = {name for name, each in serving.items() if len(each.down) <= spare}
-    after = {name for name in before - {node} if len({node, *serving[name].down}) <= spare}
-    return after == before - {node} and bool(after) == bool(before)
+    others = [set(each.down) for name, each in serving.items() if name != node]
+    return not any(_loses_a_row(view, down, down | {node}) for down in others) and not all(
+        _loses_a_row(view, set(serving[node].down), down | {node}) for down in others)
+
+
+def _loses_a_row(view: View, down: set[str], then_down: set[str]) -> bool:
+    """Whether a row can have a quorum without ``down``, and none without ``then_down``.
+
+    Each node has many ranges of tokens, so any choice of nodes may have the copies of a row.
+    """
+    quorum = view.copies // 2 + 1
+    return (len(view.nodes - down) >= quorum and not then_down <= down
+            and len(then_down) > view.copies - quorum)

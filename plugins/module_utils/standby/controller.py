@@ -68,6 +68,10 @@ class StandbyCopier:
         change_copies(self._core.store, name, StandbyCopies.superseded)
         self._due.retain(())
 
+    def hurry(self, row):
+        """Make the missing copies of a workload now, even if the last try has just failed. :param row: its WorkloadRow."""
+        self._due.retain({key for key in self._due.all() if key[0] != row.instance})
+
     def forget(self, name):
         """Forget when the copies of a workload were filled, because it will not return."""
         self._filled.drop(name)

@@ -96,6 +96,8 @@ member_base:
   dynamic_snitch_update_interval: 500ms
   read_request_timeout: 1s
   range_request_timeout: 1s
+  # By default, the age of a message is measured from the sender's clock. If that is behind, all its messages are dropped as expired.
+  internode_timeout: false
   # A granted lease must survive a power cut on every replica that acknowledged it.
   commitlog_sync: batch
   # By default, a node whose disk was full once keeps running without serving. If it exits instead, systemd restarts it.

@@ -5,9 +5,11 @@
 
 from __future__ import annotations
 
+import random
+
 import pytest
 
-from ansible_collections.ringfleet.core.plugins.module_utils.errors import DrillRefused, EngineError, NetworkError, UnknownHost
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import DrillRefused, EngineError, NetworkError, StoreUnavailable, UnknownHost
 from simulator.fake_drill import PAGE
 from simulator.fake_images import image_of
 from simulator.fixtures import standby
@@ -111,6 +113,36 @@ def test_the_others_are_tried_if_the_first_host_cannot_start_it():
     answer = drill(fleet)
     assert steps(answer, "failed") == [("start", "h1")]
     assert (("start from the copy", "h3") in steps(answer, "passed"), traces(fleet)) == (True, []), answer["lines"]
+
+
+def test_a_standby_copy_that_fails_twice_is_no_failure():
+    fleet = settled()
+    copy, failed = fleet["h1"].transfer.copy, []
+
+    def fail_twice(row, ident, *more, **options):
+        if "-" not in ident and failed.count((ident, row.host)) < 2:
+            failed.append((ident, row.host))
+            refuse()
+        return copy(row, ident, *more, **options)
+
+    fleet["h1"].transfer.copy = fail_twice
+    answer = drill(fleet)
+    assert (answer["outcome"], steps(answer, "skipped"), len(failed) > 1) == ("passed", [], True), answer["lines"]
+
+
+@pytest.mark.parametrize("seed", [0, 5, 8, 11])
+def test_requests_to_the_ring_that_time_out_now_and_then_are_no_failure(seed):
+    fleet, chance = settled(), random.Random(seed)
+    fleet["h1"].call("drill.start", by="ada")
+    for host in fleet.hosts.values():
+        def guard(name, call, guard=host.fuse.guard):
+            if name.startswith(("put_", "_cas", "index", "unindex", "drop_")) and chance.random() < 0.02:
+                raise StoreUnavailable("timed out")
+            return guard(name, call)
+        host.fuse.guard = guard
+    fleet.run_until(lambda: fleet["h1"].call("drill.info")["outcome"] != "running", 900)
+    answer = fleet["h1"].call("drill.info")
+    assert answer["outcome"] == "passed", answer["lines"]
 
 
 def drain(host):

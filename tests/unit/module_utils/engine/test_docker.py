@@ -14,7 +14,7 @@ from unittest.mock import Mock
 import docker
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.docker import DockerEngine
-from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, EngineUnavailable, NoSuchImage
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, EngineUnavailable, NoSuchContainer, NoSuchImage
 from simulator.docker_api import DockerApi
 
 NO = {"Name": "no", "MaximumRetryCount": 0}
@@ -130,6 +130,13 @@ def test_only_the_status_404_means_that_something_is_gone(api: DockerApi) -> Non
     api.path.unlink()
     with pytest.raises(EngineUnavailable):
         engine.inspect("web")
+
+
+def test_a_container_that_docker_is_removing_is_gone(api: DockerApi, monkeypatch: pytest.MonkeyPatch) -> None:
+    answer = 'Cannot update container abc: container is marked for removal and cannot be "update"'
+    monkeypatch.setattr(docker.APIClient, "update_container", Mock(side_effect=docker.errors.APIError("500", explanation=answer)))
+    with pytest.raises(NoSuchContainer):
+        DockerEngine(api.url).set_restart("abc", {"Name": "no"})
 
 
 @pytest.mark.parametrize("method, call", [("changes", "diff"), ("layer_size", "containers")])

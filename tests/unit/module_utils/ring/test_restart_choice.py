@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which ring node is restarted, for every way in which three or four nodes can take each other for dead."""
+"""Which ring node is restarted, for every way in which three to five nodes can take each other for dead."""
 
 from __future__ import annotations
 
@@ -19,22 +19,25 @@ def ring(nodes, *pairs, copies=3, off=""):
     return View(frozenset(nodes), frozenset(), copies), {node: Report(1, True, (*each, *off), each, each) for node, each in splits.items()}
 
 
-def with_quorum(reports, without=""):
-    return {node for node, each in reports.items() if node != without and len({*each.down, *without}) <= 1}
+def rows_with_quorum(nodes, down):
+    """A row is the three nodes that have its copies."""
+    return {row for row in itertools.combinations(nodes, 3) if len(set(row).difference(down)) >= 2}
 
 
-@pytest.mark.parametrize(("nodes", "off"), [("abc", ""), ("abc", "a"), ("abcd", ""), ("abcd", "a")])
+def is_harmless(node, nodes, reports):
+    before = {name: rows_with_quorum(nodes, each.down) for name, each in reports.items()}
+    after = {name: rows_with_quorum(nodes, (*each.down, node)) for name, each in reports.items() if name != node}
+    return all(rows == before[name] for name, rows in after.items()) and any(rows >= before[node] for rows in after.values())
+
+
+@pytest.mark.parametrize(("nodes", "off"), [("abc", ""), ("abc", "a"), ("abcd", ""), ("abcd", "a"), ("abcde", "ab"), ("abcde", "abc")])
 def test_no_restart_costs_a_quorum(nodes, off):
-    possible = [pair for pair in itertools.permutations(nodes, 2) if off not in pair]
+    possible = [pair for pair in itertools.permutations(nodes, 2) if set(off).isdisjoint(pair)]
     for pairs in (each for count in range(7) for each in itertools.combinations(possible, count)):
         view, reports = ring(nodes, *pairs, off=off)
-        chosen, before = to_restart(view, reports), with_quorum(reports)
+        harmless = {node for node in set(itertools.chain(*pairs)) if is_harmless(node, nodes, reports)}
         assert all(apart(reports).intersection(pair) for pair in pairs)
-        if chosen:
-            assert any(chosen in pair for pair in pairs)
-            assert with_quorum(reports, chosen) == before - {chosen} and (not before or before != {chosen}), pairs
-        else:
-            assert before or not pairs
+        assert to_restart(view, reports) in (harmless or {None}), pairs
 
 
 @pytest.mark.parametrize(("pairs", "chosen"), [
