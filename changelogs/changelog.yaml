@@ -770,6 +770,8 @@ releases:
       bugfixes:
         - A copy to a host whose watcher was restarting showed a Python traceback
           as its cause.
+        - A host whose clock was more than a second behind lost its contact with the
+          ring.
         - A host without a tunnel created gateways for shared networks.
         - A move during a standby copy showed a problem for some seconds.
         - A power failure soon after ``join`` could leave installed files empty.

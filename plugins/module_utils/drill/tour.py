@@ -33,6 +33,7 @@ _T = TypeVar('_T')
 _TASK_S, _MOVE_S, _NETWORK_S = 60.0, 300.0, 45.0
 # On busy hosts, a request to the ring times out now and then. That must not fail a drill.
 _TASK_TRIES = 4
+_REFUSALS = (state_machine.DECLINED, state_machine.FAILED)
 _DOCKER = 'Check Docker on %s: journalctl -u docker.'
 _SSH = ('Check that %(source)s reaches the SSH server of %(target)s, and that the user ringfleet '
         'may log in: "journalctl -u ssh" on %(target)s. The playbook join names wrong settings.')
@@ -132,12 +133,13 @@ class Tour:
     def _bring(self, target: str, request: Callable[[], Waits[str]]) -> Waits[None]:
         """Let a move run, and check its result. ``_data`` is '' if the tour must end.
 
-        :param request: requests the move, and returns its id. An aborted one is tried once more.
+        :param request: requests the move, and returns its id. An aborted move is tried once more,
+            unless the target has refused it.
         :raises RingfleetError: the application does not run on the target with its data.
         """
         before = self._data
         move = yield from self._follow((yield from request()))
-        if move['outcome'] == state_machine.ABORTED:
+        if move['outcome'] == state_machine.ABORTED and not _has_step(move, *_REFUSALS):
             self._data = before
             move = yield from self._follow((yield from request()))
         if move['outcome'] == state_machine.ABORTED:
@@ -255,6 +257,11 @@ def _is_adopted(row: WorkloadRow) -> bool:
     return bool(row.spec_hash and row.ports)
 
 
+def _has_step(move: Mapping[str, Any], *names: str) -> bool:
+    """Whether the target of a move has taken one of these steps."""
+    return any(each['step'] == 'target ' + name for each in move['steps'] for name in names)
+
+
 def _failure_of(move: Mapping[str, Any]) -> MoveRefused:
     """The cause and the remedy of a move that is not done. :param move: as in move.info."""
     if move['outcome'] not in ENDED:
@@ -262,12 +269,10 @@ def _failure_of(move: Mapping[str, Any]) -> MoveRefused:
                            'Run "ringfleet why %s".' % DRILL)
     if move['outcome'] == state_machine.UNHEALTHY:
         return MoveRefused('the application is not healthy: %s' % move['target_note'])
-    steps = {each['step'] for each in move['steps']}
     cause = 'from %(source)s: %(source_note)s' % move
-    if 'target ' + state_machine.DECLINED in steps or not move['mode']:
+    if _has_step(move, state_machine.DECLINED) or not move['mode']:
         return MoveRefused(cause, 'Correct that on %(target)s.' % move)
-    if not steps.isdisjoint('target ' + each
-                            for each in (state_machine.FAILED, state_machine.COMMITTED)):
+    if _has_step(move, state_machine.FAILED, state_machine.COMMITTED):
         return MoveRefused(cause)
     # The target was willing, so the source has given up sending the image or the data.
     return MoveRefused(cause, _SSH % move)

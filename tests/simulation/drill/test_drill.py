@@ -72,6 +72,15 @@ def refuse_to_create(host):
     host.engine.create = refuse
 
 
+def refuse_and_keep_the_name(host):
+    errors = ["read-only file system"]
+
+    def create(*_arguments):
+        raise EngineError(errors.pop() if errors else "the name is already in use")
+
+    host.engine.create = create
+
+
 def lose_what_arrives(host):
     start = host.engine.on_start
     host.engine.on_start = lambda box: (host.host_files.content.pop(PAGE, None), start(box))
@@ -79,6 +88,7 @@ def lose_what_arrives(host):
 
 @pytest.mark.parametrize(("fault", "step", "cause", "remedy"), [
     (refuse_to_create, "move", "authorization denied", "Check Docker on h2"),
+    (refuse_and_keep_the_name, "move", "read-only file system", "Check Docker on h2"),
     (lambda host: host.engine.refuses_start.add("ringfleet.drill"), "move", "external connectivity", "Check Docker on h2"),
     (lambda host: setattr(host, "disk", 1 << 20), "prepare", "its disk is full", "Free space in /var/lib/docker"),
     (lambda host: setattr(host.drill, "forwards", False), "published port", "does not pass port 29000 on to h3", "iptables -S FORWARD"),
