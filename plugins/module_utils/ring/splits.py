@@ -94,5 +94,5 @@ def _loses_a_row(view: View, down: set[str], then_down: set[str]) -> bool:
     Each node has many ranges of tokens, so any choice of nodes may have the copies of a row.
     """
     quorum = view.copies // 2 + 1
-    return (len(view.nodes - down) >= quorum and not then_down <= down
-            and len(then_down) > view.copies - quorum)
+    has_some = len(view.nodes - down) >= quorum
+    return has_some and not then_down <= down and len(then_down) > view.copies - quorum

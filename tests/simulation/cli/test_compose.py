@@ -48,7 +48,9 @@ if "DOCKER_HOST" in os.environ:
         engine = conn.recv(100).decode()
 print(json.dumps({"engine": engine, "words": words, "context": os.environ.get("DOCKER_CONTEXT")}), flush=True)
 if "run" in words:
-    time.sleep(600)
+    # If a signal arrives just before a sleep begins, Python handles it only after that sleep.
+    for _ in range(3000):
+        time.sleep(0.2)
 sys.stdout.buffer.write(sys.stdin.buffer.read())
 sys.exit(0 if words == ["version"] else 7)
 """
