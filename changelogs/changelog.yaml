@@ -848,3 +848,54 @@ releases:
         name: drill
         namespace: ''
     release_date: '2026-12-30'
+  1.7.0:
+    changes:
+      bugfixes:
+        - Check - the playbook failed on hosts with a Compose project.
+        - Command - ``ps`` listed released applications after their removal, and ``status``
+          called an application missing right after ``docker compose down``.
+        - Compose - ``ringfleet compose`` sent files to a host whose ``compose_from``
+          excludes the sender.
+        - Images - a move or failover gave the name of its image, such as ``latest``,
+          to that image, so ``docker compose up -d`` could downgrade another project.
+        - Moves - a refusal could advise removing data that another container uses.
+        - Standby copies - containers with a health check were ``unhealthy`` after
+          each pause, so Traefik dropped them. They are now frozen in their control
+          groups.
+      major_changes:
+        - Surroundings - an application stays on its host if it uses a program there,
+          or if a systemd unit, a cron job or Portainer starts it. No host takes it
+          on which its private files would belong to another user. The label ``ringfleet.ignore``
+          overrules that. See ``docs/surroundings.md``.
+      minor_changes:
+        - Command - ``move`` says what it does and that it still waits. ``status``
+          shows each problem once. ``why`` names the files that a move would lose
+          on every host.
+        - Command - ``status`` reports files that were renewed on an application's
+          old host, and ``ringfleet send-files`` or ``ringfleet compose`` brings them.
+        - Command - ``why``, ``status``, ``plan`` and the playbook ``check`` name
+          files and addresses that do not move with an application.
+        - Command - members of the group in the new setting ``deploy_group`` can run
+          ``ringfleet compose`` without root. That makes them root on all hosts.
+        - Command - messages and tables say "application" instead of "workload". Keys
+          in JSON, metrics and modules keep their names.
+        - Module ``workload_check`` - new options ``members``, ``ports`` and ``others``,
+          and new return values ``dependencies`` and ``refusals``.
+        - Moves - a service that has ended runs again if it has writable volumes and
+          all of them start empty.
+        - Standby copies - one pause serves both backup hosts.
+      release_summary: The fleet finds what an application takes from its host, such
+        as firewall rules, a database at ``host.docker.internal`` or a unit that starts
+        it, and no longer moves it into harm. Run the playbook ``upgrade`` with ``--check``
+        first. It lists the ports and applications that will be held back.
+      security_fixes:
+        - Ports - a port that firewall rules protect on its host was reachable through
+          other hosts, and lost the rules in a move. Now only hosts with the same
+          rules pass it on or take the application.
+        - Ports - while a container was stopped or deployed again, its clients could
+          reach another application with the same port. The port now stays with the
+          stopped container, and no other application moves or fails over onto it.
+          ``status`` reports two applications with one port.
+    fragments:
+      - release.yml
+    release_date: '2026-12-31'

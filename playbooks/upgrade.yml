@@ -27,6 +27,16 @@
         tasks_from: versions
       when: inventory_hostname == fleet_speaker
 
+    - name: Show what the surroundings of the applications will hold back
+      ansible.builtin.include_role:
+        name: ringfleet.core.maintenance
+        tasks_from: surroundings
+      when:
+        - ansible_check_mode
+        - inventory_hostname in fleet_members
+        - not fleet_answer.unreachable | default(false)
+        - not hostvars[fleet_speaker].maintenance_together
+
     - name: Resume automatic moves that an interrupted run has paused
       ansible.builtin.include_role:
         name: ringfleet.core.maintenance

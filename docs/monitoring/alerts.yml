@@ -9,9 +9,9 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Host {{ $labels.host }} is down. Its workloads are rescheduled to other hosts.
+          summary: Host {{ $labels.host }} is down. Its applications are rescheduled to other hosts.
           description: >-
-            Check the host. Its workloads start on other hosts automatically; the alert RingfleetFailoverPending names those that
+            Check the host. Its applications start on other hosts automatically; the alert RingfleetFailoverPending names those that
             cannot. See docs/troubleshooting.md#a-host-is-lost.
 
       - alert: RingfleetTwoHostsSuspected
@@ -46,7 +46,7 @@ groups:
         annotations:
           summary: "Workload {{ $labels.workload }} is down: its host is down, and it cannot run on another one."
           description: >-
-            Start the host again, or remove the workload from the fleet. See
+            Start the host again, or remove the application from the fleet. See
             docs/troubleshooting.md#an-application-waits-for-its-host.
 
       - alert: RingfleetFailoverImpossible
@@ -70,7 +70,7 @@ groups:
         annotations:
           summary: The watcher of host {{ $labels.host }} has been down for 5 minutes; the host itself is up.
           description: >-
-            Its workloads keep running, except for exclusive ones, and none of them can move. Check the service ringfleet-watcher on
+            Its applications keep running, except for exclusive ones, and none of them can move. Check the service ringfleet-watcher on
             that host. See docs/troubleshooting.md#a-watcher-is-down.
 
       - alert: RingfleetRingNodeDown
@@ -92,7 +92,7 @@ groups:
         annotations:
           summary: The guard of host {{ $labels.host }} has been unreachable from another host for 5 minutes.
           description: >-
-            Without the guard no exclusive workload starts on its host, and the route to the host is not measured. Check the service
+            Without the guard no exclusive application starts on its host, and the route to the host is not measured. Check the service
             ringfleet-guard there and the network between the hosts. See docs/troubleshooting.md#a-guard-is-unreachable.
 
       - alert: RingfleetWorkloadMissing
@@ -103,7 +103,7 @@ groups:
         annotations:
           summary: Workload {{ $labels.workload }} has been missing on its owner {{ $labels.instance }} for 5 minutes.
           description: >-
-            A missing workload is normally recreated after 30 s. Run `ringfleet status` on that host for the reason why this one is not.
+            A missing application is normally recreated after 30 s. Run `ringfleet status` on that host for the reason why this one is not.
             See docs/troubleshooting.md#an-application-is-missing.
 
       - alert: RingfleetWorkloadTroubled
@@ -122,7 +122,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Docker on {{ $labels.instance }} does not answer. Its workloads may be down.
+          summary: Docker on {{ $labels.instance }} does not answer. Its applications may be down.
           description: >-
             Run `systemctl status docker` on that host. See docs/troubleshooting.md#docker-does-not-answer.
 
@@ -153,7 +153,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The lease of host {{ $labels.host }} expired. Its exclusive workloads are stopped there and start on other hosts.
+          summary: The lease of host {{ $labels.host }} expired. Its exclusive applications are stopped there and start on other hosts.
           description: >-
             Either the host is down, which has an alert of its own, or its watcher could not reach the ring for 20 s. See
             docs/troubleshooting.md#a-lease-ran-out.
@@ -188,7 +188,7 @@ groups:
         annotations:
           summary: The watcher at {{ $labels.instance }} has not reached the ring for a minute.
           description: >-
-            Its workloads keep running, but none of them can move. Start ring nodes until a majority is up. See
+            Its applications keep running, but none of them can move. Start ring nodes until a majority is up. See
             docs/troubleshooting.md#the-store-is-out-of-reach.
 
       - alert: RingfleetLoopOverruns
@@ -249,5 +249,5 @@ groups:
         annotations:
           summary: The data of workload {{ $labels.workload }} could not be copied to another host for an hour.
           description: >-
-            If its host fails, the workload starts with older data or waits for its host. See
+            If its host fails, the application starts with older data or waits for its host. See
             docs/troubleshooting.md#data-is-not-copied.

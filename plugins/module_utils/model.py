@@ -233,7 +233,7 @@ class MovePlan(FromDict):
     An ``exclusive`` workload starts after the commit, under the target's lease. ``containers``: {name: id}, those in ``idle`` stay stopped. ``images``:
     {name: ImageIdentity as a dictionary}. ``changed_files`` are not copied. ``replacement``: what differs for the target (migration/request.py).
     ``data``: names of what only the source has. ``lineage``, ``seals``: which data that is (old_data/ancestry.py). ``data_size``: in bytes, with layers.
-    ``source_digest``: of a large project folder from which images are built (files/source_digest.py).
+    ``source_digest``: of a large project folder from which images are built (files/source_digest.py). ``again``: those in ``idle`` that the target starts.
     """
     id: str
     name: str
@@ -263,6 +263,7 @@ class MovePlan(FromDict):
     planned_at: int = 0
     replacement: dict = field(default_factory=dict)
     source_digest: str = ''
+    again: tuple = ()
 
 
 @dataclass(frozen=True)

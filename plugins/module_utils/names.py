@@ -40,14 +40,17 @@ LABEL_VOLUMES = 'ringfleet.volumes'
 LABEL_DOCKER = 'ringfleet.docker'
 LABEL_MESH = 'ringfleet.mesh'
 LABEL_REPLICAS = 'ringfleet.replicas'
+LABEL_IGNORE = 'ringfleet.ignore'
+# Set by ringfleet: the name of a container's image, if another image has that name on its host (engine/images.py).
+LABEL_IMAGE_NAME = 'ringfleet.image'
 LABEL_STANDBY = 'ringfleet.standby'
 LABEL_STANDBY_MAX_AGE = 'ringfleet.standby.max_age'
 LABEL_STANDBY_BEFORE = 'ringfleet.standby.before'
 LABEL_STANDBY_AFTER = 'ringfleet.standby.after'
-# All labels that users may set. Every other ringfleet.* label except LABEL_MOVE is reported as unknown.
+# All labels that users may set. Every other ringfleet.* label except those that ringfleet sets is reported as unknown.
 USER_LABELS = (LABEL_MANAGED, LABEL_MODE, LABEL_LOG_ERRORS, LABEL_REQUIRE, LABEL_PREFER, LABEL_AVOID, LABEL_REBALANCE, LABEL_PRIORITY,
                LABEL_EXCLUSIVE, LABEL_RESTART, LABEL_RESTART_UNHEALTHY, LABEL_ON_CONFLICT, LABEL_VOLUMES, LABEL_DOCKER, LABEL_MESH, LABEL_STANDBY,
-               LABEL_STANDBY_MAX_AGE, LABEL_STANDBY_BEFORE, LABEL_STANDBY_AFTER, LABEL_REPLICAS)
+               LABEL_STANDBY_MAX_AGE, LABEL_STANDBY_BEFORE, LABEL_STANDBY_AFTER, LABEL_REPLICAS, LABEL_IGNORE)
 
 # Part of the names of data that was put aside (workloads/aside.py).
 ASIDE = '.ringfleet-'
@@ -56,6 +59,8 @@ NOT_DATA = ('.*%s*' % ASIDE, 'lost+found')
 
 # The name of the application of a drill (drill/), and of its volume and network. No Compose project can have it.
 DRILL = 'ringfleet.drill'
+# The repository of images whose own name belongs to another image on their host.
+ALIAS = 'ringfleet-image'
 # The value of LABEL_HELPER on the container that a rehearsal creates for a moment.
 REHEARSAL = 'rehearsal'
 

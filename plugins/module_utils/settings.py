@@ -61,13 +61,14 @@ KEYS = {
     'secret_file': Key(str, '/etc/ringfleet/secret.json', about='file with the password of the store and the sealing key, mode 0600'),
     'socket': Key(str, '/run/ringfleet/watcher.sock', about='socket of the watcher'),
     'reader_group': Key(str, 'docker', about='group whose members may run the commands that only read; empty for root only'),
+    'deploy_group': Key(str, '', about='group whose members may use "ringfleet compose", and so are root on all hosts; empty for root only'),
     'state_dir': Key(str, '/var/lib/ringfleet', about='directory for the files of the watcher'),
     'ssh_key_file': Key(str, '/etc/ringfleet/ssh/id_ed25519', about='private SSH key for sending images'),
     'ssh_host_key_file': Key(str, '/etc/ssh/ssh_host_ed25519_key.pub', about='public key of the SSH server'),
     'program_python': Key(str, '/opt/ringfleet/venv/bin/python', about='Python interpreter for the command that receives images'),
     'docker_url': Key(str, 'unix:///var/run/docker.sock', about='address of the Docker engine, empty for a witness, which has none'),
-    'compose_from': Key(list, ['*'], about='hosts whose root user may use Docker here with "ringfleet compose", as patterns; empty for none'),
-    'hook_command': Key(list, [], about='command to run when hosts or workloads fail or recover, empty for none'),
+    'compose_from': Key(list, ['*'], about='hosts that may use Docker here with "ringfleet compose", as patterns; empty for none'),
+    'hook_command': Key(list, [], about='command to run when hosts or applications fail or recover, empty for none'),
     'heartbeat_s': Key(float, 1.0, 0.2, 'shortest time between reads of the heartbeats, in seconds; a host writes its own half as often'),
     'suspect_after_s': Key(float, 5.0, 2.0, 'seconds after which a host is suspected if heartbeats, gossip and probes are all silent'),
     'maintenance_s': Key(float, 600.0, 30.0, 'seconds that a planned reboot may take before the failure detector counts the silence of the host'),
@@ -171,7 +172,7 @@ def _lease_problems(ttl_s, renew_s):
     """Why the lease leaves the guard too little time to kill, or tolerates too few failed renewals."""
     found = []
     if ttl_s / 3.0 < LEAST_KILL_S:
-        found.append('lease_ttl_s: is %g, must be at least %g: the guard stops workloads in the last third of the lease and needs %g s' % (
+        found.append('lease_ttl_s: is %g, must be at least %g: the guard stops applications in the last third of the lease and needs %g s' % (
             ttl_s, 3 * LEAST_KILL_S, LEAST_KILL_S))
     if ttl_s * 2.0 / 3.0 < LEAST_RENEWALS * renew_s:
         found.append('lease_renew_s: is %g, must be at most %g: %d renewals must fit into two thirds of lease_ttl_s' % (

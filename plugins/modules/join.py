@@ -78,7 +78,7 @@ def join(module, client):
     if not joined['state'] or not is_seen(seen):
         raise StateRefused('The fleet does not know host %s after %d s' % (name, timeout), 'Run "ringfleet status" on it to find the cause.')
     ports = client.poll(lambda answer: answer['complete'], 'port.info', timeout_s=min(timeout, _PORTS_S))['ports']
-    taken = ['Port %(port)s of workload %(name)s on %(host)s does not answer here: %(problem)s.' % each for each in ports if each['problem']]
+    taken = ['Port %(port)s of application %(name)s on %(host)s does not answer here: %(problem)s.' % each for each in ports if each['problem']]
     return {'changed': joined['changed'], 'state': joined['state'], **({'warnings': taken} if taken else {})}
 
 

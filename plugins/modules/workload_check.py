@@ -14,9 +14,27 @@ description:
   - The host need not be a member of a fleet, and nothing has to be installed on it. The playbook C(ringfleet.core.check) uses this module.
 options:
   docker_socket:
-    description: Socket of the Docker engine.
+    description: Socket of the Docker engine. Empty for a host without Docker.
     type: path
     default: /var/run/docker.sock
+  members:
+    description: Addresses of the hosts of the fleet. Firewall rules that admit just these do not make two hosts different.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.7.0
+  ports:
+    description: Ports that the fleet passes on, such as V(8080/tcp). By default, those that are published on this host.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.7.0
+  others:
+    description: Applications of other hosts, as RV(workloads) has them there.
+    type: list
+    elements: dict
+    default: []
+    version_added: 1.7.0
 extends_documentation_fragment:
   - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.info
@@ -47,21 +65,43 @@ workloads:
     reasons:
       description: Why it cannot move.
       type: list
+    dependencies:
+      description: What it takes from its host. Each has a C(kind), a C(subject), a C(text), and C(pins), whether it keeps the application there.
+      type: list
+      elements: dict
+      version_added: 1.7.0
     text:
       description: All of this in one line, and what happens if its host fails.
       type: str
+refusals:
+  description: What this host will not do for the applications in O(others), because its firewall or its users differ.
+  returned: success
+  type: list
+  elements: str
+  version_added: 1.7.0
 """
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine.reader import EngineReader
 from ..module_utils.errors import report
-from ..module_utils.workloads.check import examine, workloads_of
+from ..module_utils.surroundings.check import Check
+from ..module_utils.surroundings.host import Host
+
+
+def check(warn, docker_socket, members, ports, others):
+    here = Check(Host(), members)
+    for each in here.warnings:
+        warn(each)
+    workloads = here.workloads(EngineReader(docker_socket), ports) if docker_socket else []
+    return {'changed': False, 'workloads': workloads, 'refusals': list(here.refusals(others))}
 
 
 def main():
-    module = AnsibleModule({'docker_socket': {'type': 'path', 'default': '/var/run/docker.sock'}}, supports_check_mode=True)
-    report(module, lambda: {'changed': False, 'workloads': examine(workloads_of(EngineReader(module.params['docker_socket'])))})
+    module = AnsibleModule({'docker_socket': {'type': 'path', 'default': '/var/run/docker.sock'},
+                            'members': {'type': 'list', 'elements': 'str', 'default': []}, 'ports': {'type': 'list', 'elements': 'str', 'default': []},
+                            'others': {'type': 'list', 'elements': 'dict', 'default': []}}, supports_check_mode=True)
+    report(module, lambda: check(module.warn, **module.params))
 
 
 if __name__ == '__main__':

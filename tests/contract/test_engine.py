@@ -253,7 +253,9 @@ def test_a_network_is_created_listed_and_removed(bench):
 def test_a_saved_and_loaded_image_keeps_its_layers(bench):
     before = identity_of(bench.engine.image(bench.image))
     stream = io.BytesIO(b''.join(bench.engine.save(bench.image)))
-    bench.engine.load(stream)
+    assert bench.engine.load(stream) == [bench.image]
+    (unnamed,) = bench.engine.load(io.BytesIO(b''.join(bench.engine.save(before.id))))
+    assert unnamed.startswith('sha256:') and identity_of(bench.engine.image(unnamed)).layers == before.layers
     assert is_here(bench.engine, bench.image, before.id, before.layers)
     bench.engine.tag(bench.image, 'rflab-contract:2')
     assert identity_of(bench.engine.image('rflab-contract:2')).layers == before.layers

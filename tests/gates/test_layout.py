@@ -26,7 +26,7 @@ LEVELS = (
     ("old_data", "transfer"),
     ("scheduler", "workloads"),
     ("cluster", "monitoring"),
-    ("tunnel",),
+    ("tunnel", "surroundings"),
     ("detector", "locks", "mesh", "shared_networks"),
     ("migration", "ring"),
     ("reconcile", "leases", "drain", "exit", "balance", "images", "standby", "rehearsal", "replacement", "restarts", "compose"),
@@ -50,6 +50,8 @@ PURE = (
     "mesh/routes.py", "mesh/ruleset.py", "monitoring/anomaly.py", "monitoring/condition.py", "monitoring/history.py", "migration/state_machine.py",
     "tunnel/paths.py", "tunnel/peers.py", "tunnel/ruleset.py", "balance/offload.py", "balance/rebalance.py",
     "replicas/placement.py", "replicas/progress.py", "replicas/replica_set.py", "replicas/rollout.py", "hints/message.py", "power/ledger.py",
+    "surroundings/firewall/*.py", "surroundings/addresses.py", "surroundings/compose_inputs.py", "surroundings/dependencies.py",
+    "surroundings/starters.py", "mesh/port_users.py",
     "ring/view.py", "ring/splits.py", "drill/result.py", "drill/route.py", "drill/texts.py", "drill/application.py",
 )
 # Clocks, randomness and I/O. A pure file receives such values as arguments.

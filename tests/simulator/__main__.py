@@ -25,7 +25,7 @@ def main(argv=None):
     parser.add_argument('--seeds', type=int, default=100)
     parser.add_argument('--trace', action='store_true', help='print the whole trace of each seed')
     parser.add_argument('--jobs', type=int, default=os.cpu_count())
-    parser.add_argument('--about', nargs='*', default=(), help='kinds of events; with "data", all workloads have data')
+    parser.add_argument('--about', nargs='*', default=(), help='kinds of events; with "data", all applications have data')
     options = parser.parse_args(argv)
     failed, sums = 0, {}
     seeds = range(options.first, options.first + options.seeds)

@@ -16,6 +16,8 @@ WRITES = frozenset((
     # engine
     'create', 'start', 'stop', 'remove', 'rename', 'set_restart', 'load', 'tag', 'create_network', 'remove_network', 'write_files',
     'create_volume', 'remove_volume', 'pause', 'unpause', 'remove_image',
+    # control groups
+    'freeze', 'end',
     # transfer
     'send', 'discard', 'copy', 'copy_back',
     # orders for the guard

@@ -31,6 +31,8 @@ class FakeHostFiles:
         self._remembered = {}
         self._records = {}
         self.content = {}
+        # {path of a file that others cannot read: the id of its owner}
+        self.private = {}
         self.has_reflinks = False
         self.disk = Room(1, 100 << 30, 200 << 30)
         # {folder: number of its creation}
@@ -256,6 +258,12 @@ class FakeHostFiles:
                     self.write(hidden(path, aside), self.content[path])
                 del self.content[path]
         self.note(after_unpacking(texts, self._remembered, stay, personal))
+
+    def texts(self, paths):
+        return {each: self.content[each] for path in paths for each in self._below(path) if '/.git/' not in each}
+
+    def private_owners(self, paths):
+        return {owner for path, owner in self.private.items() if is_below(path, paths)}
 
     def is_remembered(self, path):
         return all(self._remembered.get(each) == self.content[each] for each in self._below(path))

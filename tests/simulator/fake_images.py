@@ -48,12 +48,14 @@ class FakeImages:
     def load(self, stream):
         data = stream.read()
         if data.startswith(b'['):
-            for image in json.loads(data):
-                self.add_image(image)
-            return
-        with tarfile.open(fileobj=io.BytesIO(data)) as archive:
-            for image in json.load(archive.extractfile('manifest.json')):
-                self.add_image(dict(image_of(*image['RepoTags']), Architecture=json.load(archive.extractfile(image['Config']))['architecture']))
+            found = json.loads(data)
+        else:
+            with tarfile.open(fileobj=io.BytesIO(data)) as archive:
+                found = [dict(image_of(*each['RepoTags']), Architecture=json.load(archive.extractfile(each['Config']))['architecture'])
+                         for each in json.load(archive.extractfile('manifest.json'))]
+        for image in found:
+            self.add_image(image)
+        return [name for image in found for name in image['RepoTags'] or [image['Id']]]
 
     def remove_image(self, name):
         ident = self.images.get(name, {}).get('Id')

@@ -27,6 +27,7 @@ from simulator.fake_drill import FakeDrill
 from simulator.fake_engine import FakeEngine
 from simulator.crash_injection import Crash, Fuse, Guarded, guarded_store
 from simulator.fake_guard import FakeGuard, FakeProcesses
+from simulator.fake_host import FakeFreezer, FakeHost
 from simulator.fake_host_files import FakeHostFiles
 from simulator.fake_namespaces import FakeNamespaces
 from simulator.fake_netfilter import FakeNetfilter
@@ -125,6 +126,7 @@ class SimulatedHost:
         self.engine = FakeEngine(name, self.clock, cgroup=1 if number % 3 == 1 else 2)
         self.docker = EngineSocket(self.engine)
         self.host_files = FakeHostFiles(self.clock)
+        self.local_host, self.freezer = FakeHost(self.address), FakeFreezer(self.engine, self.clock)
         self.netfilter = FakeNetfilter()
         self.namespaces = FakeNamespaces()
         self.tunnel = FakeTunnel(self)
@@ -187,7 +189,8 @@ class SimulatedHost:
             HostRow(host=self.name, address=self.address, boot_id=self.boot_id, ssh_host_key='ssh-ed25519 AAAA'), lambda: self.disk, self.probe,
             Guarded(self.guard.files, self.fuse), self.host_files, self.netfilter, StrictLog(logging.getLogger('simulator.%s' % self.name), {}),
             self.hook.run, FakeProcesses(self.engine), self.namespaces, self.tunnel, self.datagrams, self.run_agent, self.fence,
-            self.ring_node, self.new_id, one_after_the_other, busybox=lambda: self.drill.files, http_get=self.drill.get)
+            self.ring_node, self.local_host, Guarded(self.freezer, self.fuse), self.new_id, one_after_the_other,
+            busybox=lambda: self.drill.files, http_get=self.drill.get)
 
     def probe(self, address, port):
         """Like detector.probes.probe."""
@@ -208,6 +211,7 @@ class SimulatedHost:
     def cycle(self, rests=False):
         """Run the guard and the watcher once. After a crash the watcher starts again with an empty memory. ``rests``: see pace.py."""
         self.guard.step()
+        self.freezer.thaw_if_late(self.clock.boottime())
         if not self.up or not self.alive:
             return
         now = self.fleet.time.now

@@ -74,7 +74,7 @@ class RebalanceApi:
         if pause.reason:
             raise MoveRefused('The fleet is paused (%s)' % pause.reason, 'End the pause with the module fleet.')
         if not row.owner:
-            raise MoveRefused('Workload %s has no owner' % name, 'Start it on a host of the fleet first.')
+            raise MoveRefused('Application %s has no owner' % name, 'Start it on a host of the fleet first.')
         ident = core.new_id()
         send(core.store, ident, MoveRequest(name, row.owner, target, by, REBALANCE, resource, (reason,) if reason else ()))
         self._core.hurry('moves')

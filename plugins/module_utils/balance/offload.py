@@ -74,7 +74,7 @@ def relieve(source, tenants, views, weights, lacking, reasons):
     # Sorted by name: the order by load changes with each sample, and would look like a new decision (scheduler/decision_log.py).
     limits.sort()
     cause = Cause(ANOMALY, lacking[0] if lacking else '', severe[0].severe) if severe else Cause(CONTENTION, lacking[0], reasons)
-    why, trouble = '; '.join(limits) or 'no managed workload runs here', _trouble(source, cause)
+    why, trouble = '; '.join(limits) or 'no managed application runs here', _trouble(source, cause)
     return Relief('', cause, trouble, '%s; %s' % (trouble, NONE_MOVED % why), tuple(limits), last)
 
 
@@ -122,7 +122,7 @@ def reason_to_stay(source, tenant, cause):
     if tenant.lock:
         return 'it is %s' % tenant.lock
     if cause.trigger in FOR_BALANCE and tenant.mode != START_FIRST and not tenant.rebalance:
-        return 'it would have to stop for the move: only %s workloads and those labelled ringfleet.rebalance=true move automatically' % START_FIRST
+        return 'it would have to stop for the move: only %s applications and those labelled ringfleet.rebalance=true move automatically' % START_FIRST
     share = _share(source, tenant.need, cause.resource)
     if cause.trigger in FOR_BALANCE and share < LEAST_GAIN:
         # No target can improve on this, so skip the search for one.

@@ -6,11 +6,13 @@ from __future__ import annotations
 
 import re
 
+from ..lib import texts
 from ..rpc import operations
-from ..rpc.client import person
+from ..rpc.client import deploying, person
 from . import tables
+from .move_progress import MoveProgress
 
-_MOVE_S, _MORE_S, _RELEASE_S = 3600, 300, 30
+_MOVE_S, _MORE_S, _RELEASE_S, _SEND_S = 3600, 300, 30, 120
 
 
 def move(client, arguments):
@@ -18,12 +20,11 @@ def move(client, arguments):
     more = {'undo': True} if arguments.undo else {}
     check = client.call('move.check', name=arguments.name, target=arguments.host, **more)
     if not check['moves']:
-        return check, 'Workload %s is on %s already.' % (check['name'], check['target']), True
+        return check, 'Application %s is on %s already.' % (check['name'], check['target']), True
     if arguments.dry_run:
-        return check, 'Workload %s would move from %s to %s: %s' % (check['name'], check['source'], check['target'], check['reason']), True
+        return check, 'Application %s would move from %s to %s: %s' % (check['name'], check['source'], check['target'], check['reason']), True
     arguments.say('Moving %s from %s to %s.' % (check['name'], check['source'], check['target']))
-    answer = operations.move(client, arguments.name, arguments.host, person(), _MOVE_S,
-                             lambda text: arguments.say('  %s' % (text or 'requested')), **more)
+    answer = operations.move(client, arguments.name, arguments.host, person(), _MOVE_S, MoveProgress(arguments.say).show, **more)
     return answer, operations.outcome_of(answer), answer['outcome'] == 'done'
 
 
@@ -93,13 +94,22 @@ def resume(client, arguments):
 def lock(client, arguments):
     """Keep an application where it is, for example during a backup."""
     answer = client.call('lock.take', name=arguments.name, by=person(), reason=arguments.reason, for_s=arguments.seconds)
-    return answer, 'Workload %s is locked until %s UTC.' % (answer['name'], tables.clock(answer['lock']['until'])), True
+    return answer, 'Application %s is locked until %s UTC.' % (answer['name'], tables.clock(answer['lock']['until'])), True
 
 
 def unlock(client, arguments):
     """Release the lock of an application."""
     answer = client.call('lock.release', name=arguments.name, by=person(), force=arguments.force)
-    return answer, 'Workload %s %s.' % (answer['name'], 'is no longer locked' if answer['changed'] else 'was not locked'), True
+    return answer, 'Application %s %s.' % (answer['name'], 'is no longer locked' if answer['changed'] else 'was not locked'), True
+
+
+def send_files(client, arguments):
+    """Bring files that have changed on this host, such as a renewed certificate, to an application that mounted them here before it moved."""
+    answer = deploying(client, _SEND_S).call('compose.send_renewed', name=arguments.name, check=arguments.dry_run)
+    if not answer['write']:
+        return answer, '%s on %s has all changes of this host.' % (arguments.name, answer['host']), True
+    return answer, '%s to %s: %s\nMost programs read them only after a reload or restart.' % (
+        'Would send' if arguments.dry_run else 'Sent', answer['host'], texts.listed(answer['write'])), True
 
 
 def release(client, arguments):

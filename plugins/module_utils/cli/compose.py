@@ -90,7 +90,7 @@ def _become(
         arguments.say(json.dumps({'name': project.name, 'host': place['host'], 'files': files}))
     else:
         _report(sent, place['host'], project.folder, words.is_dry_run, arguments.say)
-    run(arguments.words, _connect(place, lock))
+    run(arguments.words, _connect(client, place, lock))
 
 
 def run(words: list[str], environment: dict[str, str]) -> NoReturn:
@@ -240,19 +240,23 @@ def _report(
         ('large', 'Too large to be sent to %s'),
         ('data', 'Not sent, because containers on %s write there'),
     ):
-        paths = [os.path.relpath(each, folder) for each in sent.get(key, ())]
+        paths = [os.path.relpath(each, folder) if each.startswith(folder + '/') else each
+                 for each in sent.get(key, ())]
         more = ' and %d more' % (len(paths) - _SHOWN) if len(paths) > _SHOWN else ''
         if paths:
             say('%s: %s%s' % (text % host, ', '.join(paths[:_SHOWN]), more))
 
 
-def _connect(place: dict[str, Any], lock: _Lock) -> dict[str, str]:
+def _connect(client: Client, place: dict[str, Any], lock: _Lock) -> dict[str, str]:
     """Start what has to last as long as Compose. Returns the environment for Compose."""
     row = HostRow.from_dict(place['row']) if place['row'] is not None else None
     if row is None and not lock.is_wanted:
         return {}
-    folder = tempfile.mkdtemp(prefix='ringfleet-compose-', dir='/run') if row is not None else ''
-    link = EngineLink(row, place['key_file'], folder) if row is not None else None
+    link, folder, is_root = None, '', not os.geteuid()
+    if row is not None:
+        key = '' if is_root else client.call('compose.key')
+        folder = tempfile.mkdtemp(prefix='ringfleet-compose-', dir='/run' if is_root else '/tmp')
+        link = EngineLink(row, place['key_file'], folder, key)
     process = os.getpid()
 
     def work(ready: Callable[[], None]) -> None:

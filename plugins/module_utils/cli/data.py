@@ -146,7 +146,7 @@ def _table(answer: dict[str, Any]) -> Table | str:
     return Table(
         (
             'COPY',
-            'WORKLOAD',
+            'APPLICATION',
             'KIND',
             'SIZE',
             'SINCE (UTC)',
@@ -157,7 +157,8 @@ def _table(answer: dict[str, Any]) -> Table | str:
             'PROBLEM',
         ),
         rows,
-        ('COPY', 'WORKLOAD', 'KIND', 'SIZE', 'NOW', 'NEEDED FOR', 'DELETED AFTER (UTC)', 'PROBLEM'),
+        ('COPY', 'APPLICATION', 'KIND', 'SIZE', 'NOW', 'NEEDED FOR', 'DELETED AFTER (UTC)',
+         'PROBLEM'),
         'What has no date stays until you delete it: ringfleet delete-data COPY',
     )
 

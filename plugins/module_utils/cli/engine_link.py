@@ -34,9 +34,12 @@ class EngineLink:
     connection.
 
     :param folder: a private folder for its files.
+    :param key: the content of ``key_file``, if this user cannot read it.
     """
 
-    def __init__(self, row: HostRow, key_file: str, folder: str) -> None:
+    def __init__(self, row: HostRow, key_file: str, folder: str, key: str = '') -> None:
+        self._key = key
+        self._key_file = key_file
         self.path = os.path.join(folder, 'docker.sock')
         self._host = row.host
         self._control = os.path.join(folder, 'ssh')
@@ -49,6 +52,13 @@ class EngineLink:
 
     def open(self) -> None:
         """Connect. :raises EngineError: the host or its Docker engine does not answer."""
+        if self._key:
+            # In memory, so that no crash leaves it on a disk.
+            descriptor = os.memfd_create('key')
+            os.fchmod(descriptor, 0o600)
+            os.write(descriptor, self._key.encode('ascii'))
+            path = '/proc/%d/fd/%d' % (os.getpid(), descriptor)
+            self._ssh[self._ssh.index(self._key_file)] = path
         command = [self._ssh[0], '-M', '-N', *self._ssh[1:]]
         with tempfile.TemporaryFile() as errors:
             master = subprocess.Popen(command, stdin=subprocess.DEVNULL, stderr=errors)

@@ -14,7 +14,7 @@ import time
 
 from ..errors import RingfleetError, WatcherUnavailable
 from ..notation import duration_s
-from ..rpc.client import SOCKET, Client
+from ..rpc.client import SOCKET, Client, deploying
 from ..version import VERSION
 from . import act, data, show
 from .completion import SCRIPT, words
@@ -40,7 +40,7 @@ def compose(client, arguments):
     """Run any command of Docker Compose on the host where the project of this folder runs."""
     # Its imports would make the start of all other commands take 60 % longer.
     from . import compose as command
-    return command.compose(client, arguments)
+    return command.compose(deploying(client), arguments)
 
 
 def _option(*names, **settings):
@@ -71,6 +71,7 @@ COMMANDS = {
     'delete-data': (data.delete_data, [_COPY, _YES]),
     'accept-data': (data.accept_data, [_NAME, _YES]),
     'compose': (compose, []),
+    'send-files': (act.send_files, [_NAME, _DRY_RUN]),
     'page': (show.page, [_option('--html', action='store_true', help='print the page itself, to save it as a file')]),
     'move': (act.move, [_NAME, _option('host', nargs='?', default='', metavar='HOST'), _DRY_RUN,
                         _option('--undo', action='store_true', help='run the version again that the present one has replaced, on its host and with the data')]),

@@ -4,11 +4,15 @@
 """The commands that only show something. Each returns the watcher's answer, a tables.Table or a text, and whether all is well."""
 from __future__ import annotations
 
+import contextlib
+import re
 import time
 
+from ..errors import StateRefused
 from . import tables
 
 _POLL_S = 1.0
+_COUNT = re.compile(r'\d+ applications? here')
 # States of applications that should run and do not.
 _TROUBLED = ('exited', 'missing', 'restarting', 'unhealthy', 'unknown')
 
@@ -21,10 +25,17 @@ def status(client, arguments):
         if not answer['problems'] or time.monotonic() >= deadline:
             break
         time.sleep(_POLL_S)
-    lines = [answer['headline'], answer['summary'], *('PROBLEM: %s' % each for each in answer['problems']), answer['remedy'],
-             answer.get('drill', {}).get('summary'),
-             'Seen by %s, version %s: %s' % (answer['host'], answer['version'], answer['message'])]
+    count, *notes = sorted(answer.get('notes') or [answer['message']], key=lambda text: not _COUNT.fullmatch(text))
+    notes = [text for text in dict.fromkeys(notes) if not any(_bare(text) in _bare(each) for each in answer['problems'])]
+    lines = [answer['headline'], answer['summary'], *('PROBLEM: %s' % each for each in dict.fromkeys(answer['problems'])), answer['remedy'],
+             *('NOTE: %s' % each for each in notes), tables.dependencies(answer.get('dependencies', {})), answer.get('drill', {}).get('summary'),
+             'Seen by %s, version %s: %s' % (answer['host'], answer['version'], count)]
     return answer, '\n'.join(filter(None, lines)), not answer['problems']
+
+
+def _bare(text):
+    """Times in two texts about one thing may differ by a second."""
+    return re.sub(r'\d+ (s|min)\b', '', text).lower().rstrip('.')
 
 
 def ps(client, arguments):
@@ -33,7 +44,7 @@ def ps(client, arguments):
     shown = answer if arguments.all else tables.without_removed(answer)
     # Hosts that do not report may be in maintenance.
     well = not answer['problems'] and not any(each['missing'] or each['not_reporting'] == 'down' or not each['not_reporting'] and each['state'] in _TROUBLED
-                                              for each in answer['workloads'])
+                                              for each in answer['workloads'] if not each.get('removed'))
     return answer, tables.workloads(shown, len(answer['workloads']) - len(shown['workloads'])), well
 
 
@@ -54,7 +65,13 @@ def why(client, arguments):
     name = arguments.name
     answers = (client.call('workload.info', name=name), client.call('load.info', name=name),
                client.call('decision.info', name=name, days=7), client.call('move.info', name=name))
-    return dict(zip(('workloads', 'load', 'decisions', 'moves'), answers)), tables.why(name, *answers), True
+    row, plan, files = answers[0]['workloads'][0], None, None
+    if row['owner'] and row['name'] == name and arguments.output != 'json':
+        files = row['changed_files'] if row['owner'] == answers[0]['observer'] else client.call('workload.uncopied', name=name)
+        # There is no forecast for a host that is down.
+        with contextlib.suppress(StateRefused):
+            plan = client.call('failover.plan', hosts=[row['owner']])
+    return dict(zip(('workloads', 'load', 'decisions', 'moves'), answers)), tables.why(name, *answers, files, plan), True
 
 
 def plan(client, arguments):

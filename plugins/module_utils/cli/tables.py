@@ -7,7 +7,7 @@ from __future__ import annotations
 from datetime import datetime, timezone
 from typing import NamedTuple
 
-from ..lib.texts import age, liveness, stuck
+from ..lib.texts import age, listed, liveness, stuck
 from ..names import WITNESS
 
 
@@ -59,14 +59,14 @@ def copies(answer):
     rows = [(each['name'], each['host'], age(each['age_s']), '%.1f' % (each['size'] / 1e6), '%.1f s' % (each['pause_ms'] / 1000.0),
              each['folder'], 'yes' if each['usable'] else 'no') for each in answer['copies']]
     if not rows:
-        return 'There are no copies. The label ringfleet.standby=15m on a workload asks for them.'
-    return Table(('WORKLOAD', 'COPY ON', 'AGE', 'MB', 'PAUSED FOR', 'FOLDER', 'USABLE'), rows)
+        return 'There are no copies. The label ringfleet.standby=15m on an application asks for them.'
+    return Table(('APPLICATION', 'COPY ON', 'AGE', 'MB', 'PAUSED FOR', 'FOLDER', 'USABLE'), rows)
 
 
 def ports(answer):
     """The table for port.info."""
     rows = [(each['port'], each['name'], each['host'], each['connections'], each['problem']) for each in answer['ports']]
-    return Table(('PORT', 'WORKLOAD', 'HOST', 'CONNECTIONS', 'NOT ANSWERED HERE'), rows)
+    return Table(('PORT', 'APPLICATION', 'HOST', 'CONNECTIONS', 'NOT ANSWERED HERE'), rows)
 
 
 def lease(state):
@@ -84,8 +84,8 @@ def lock(row):
 def without_removed(answer):
     """The answer of workload.info without workloads that were removed. Their rows are kept forever, because they hold the epoch."""
     def matters(each):
-        return each['owner'] or each['desired_state'] == 'released' or each['move'] or each['missing'] or each['locked_by'] or each['local_status'] \
-            or each['name'] in answer['problems']
+        return each['owner'] or each['desired_state'] == 'released' and each['instance'] or each['move'] or each['missing'] or each['locked_by'] \
+            or each['local_status'] or each['name'] in answer['problems']
     return dict(answer, workloads=[each for each in answer['workloads'] if matters(each)])
 
 
@@ -94,10 +94,10 @@ def workloads(answer, unshown=0):
     rows, named = [], {each['name'] for each in answer['workloads']}
     for each in answer['workloads']:
         notes = ['exclusive'] if each['exclusive'] else []
-        notes.extend(['missing on its host'] if each['missing'] else [])
+        notes.extend(['just removed' if each.get('removed') else 'missing on its host'] if each['missing'] else [])
         if each['not_reporting']:
             notes.append('host %s: %s' % (each['owner'], each['not_reporting']))
-        if not each['owner'] and each['desired_state'] == 'released':
+        if not each['owner'] and each['desired_state'] == 'released' and each['instance']:
             notes.append('still on %s' % each['previous'])
         if each['local_status'] not in ('', 'ours'):
             notes.append('on this host: %s' % each['local_status'])
@@ -112,9 +112,9 @@ def workloads(answer, unshown=0):
             notes.append('moving to %s' % each['move_to'])
         rows.append((each['name'], each['owner'], each['state'], each['epoch'], each['move'], each['image'], '; '.join(notes)))
     rows.extend((name, 'not managed', '', '', '', '', problem) for name, problem in sorted(answer['problems'].items()) if name not in named)
-    after = '%d removed workload%s not shown, see --all' % (unshown, '' if unshown == 1 else 's') if unshown else ''
+    after = '%d removed application%s not shown, see --all' % (unshown, '' if unshown == 1 else 's') if unshown else ''
     after = '\n'.join(filter(None, [*('%(name)s: %(message)s' % each for each in answer.get('replicas', {}).values()), after]))
-    return Table(('WORKLOAD', 'HOST', 'STATE', 'EPOCH', 'OPEN MOVE', 'IMAGE', 'NOTES'), rows, ('WORKLOAD', 'HOST', 'STATE', 'NOTES'), after)
+    return Table(('APPLICATION', 'HOST', 'STATE', 'EPOCH', 'OPEN MOVE', 'IMAGE', 'NOTES'), rows, ('APPLICATION', 'HOST', 'STATE', 'NOTES'), after)
 
 
 def top(answer):
@@ -122,7 +122,7 @@ def top(answer):
     reports = [each for host in answer['hosts'] if not host['not_reporting'] for each in host['workloads']]
     rows = [(each['name'], each['host'], '%.2f' % each['cpu_used'], each['memory_used'] >> 20, each['health'] if each['health'] != 'none' else each['status'],
              '; '.join(each['reasons'])) for each in sorted(reports, key=lambda each: (-each['cpu_used'], -each['memory_used'], each['name']))]
-    return Table(('WORKLOAD', 'HOST', 'CORES', 'MiB', 'HEALTH', 'ANOMALY'), rows)
+    return Table(('APPLICATION', 'HOST', 'CORES', 'MiB', 'HEALTH', 'ANOMALY'), rows)
 
 
 def plan(answer):
@@ -132,12 +132,18 @@ def plan(answer):
         starts = ', '.join('%s on %s' % (take['name'], take['target']) for take in each['takes'])
         waits = '; '.join('%s (%s)' % (wait['name'], wait['reason']) for wait in each['waits'] if not wait['stopped'])
         rows.append((each['host'], 'yes' if each['can_be_lost'] else 'no', starts, waits or '; '.join(each['reasons'])))
-    return Table(('HOST', 'CAN BE LOST', 'WOULD START ELSEWHERE', 'WOULD STAY DOWN'), rows)
+    return Table(('HOST', 'CAN BE LOST', 'WOULD START ELSEWHERE', 'WOULD STAY DOWN'), rows, after=dependencies(answer.get('dependencies', {})))
+
+
+def dependencies(found):
+    """A line about what applications take from their hosts, or ''. :param found: as in the answer of failover.plan."""
+    named = ['%s (%s)' % (name, listed([each['subject'] for each in its], 2)) for name, its in found.items()]
+    return 'NOTE: some things do not move with their application: %s. "ringfleet why" explains each' % listed(named) if named else ''
 
 
 def drain_plan(answer):
     """The table for drain.plan: where each workload would go."""
-    return Table(('WORKLOAD', 'FROM', 'TO', 'WHY'), [
+    return Table(('APPLICATION', 'FROM', 'TO', 'WHY'), [
         (each['name'], each['host'], each['target'] or ('' if each.get('ends') else 'stays'), each['pinned'] or each['reason'])
         for each in answer['departures']])
 
@@ -146,14 +152,14 @@ def moves(answer):
     """The table for move.info."""
     rows = [(each['id'], each['name'], each['source'], each['target'], each['outcome'], each['source_step'],
              each['target_step'], stuck(each) if each['stuck_s'] else each['waits_for'] or each['source_note']) for each in answer['moves']]
-    return Table(('MOVE', 'WORKLOAD', 'FROM', 'TO', 'OUTCOME', 'SOURCE STEP', 'TARGET STEP', 'WAITS FOR, OR REASON'), rows,
-                 ('WORKLOAD', 'FROM', 'TO', 'OUTCOME', 'WAITS FOR, OR REASON'))
+    return Table(('MOVE', 'APPLICATION', 'FROM', 'TO', 'OUTCOME', 'SOURCE STEP', 'TARGET STEP', 'WAITS FOR, OR REASON'), rows,
+                 ('APPLICATION', 'FROM', 'TO', 'OUTCOME', 'WAITS FOR, OR REASON'))
 
 
 def events(answer):
     """The table for event.info."""
     rows = [(clock(each['sent_at']), each['host'], each['kind'], each['name'], each['detail']) for each in answer['events']]
-    return Table(('TIME (UTC)', 'HOST', 'EVENT', 'WORKLOAD', 'DETAIL'), rows)
+    return Table(('TIME (UTC)', 'HOST', 'EVENT', 'APPLICATION', 'DETAIL'), rows)
 
 
 def replicas(found):
@@ -163,12 +169,15 @@ def replicas(found):
         for each in found['replicas'])])
 
 
-def why(name, workloads_answer, load_answer, decisions_answer, moves_answer):
-    """Sentences that explain the state of a workload and why it runs where it does."""
+def why(name, workloads_answer, load_answer, decisions_answer, moves_answer, uncopied=None, plan_answer=None):
+    """Sentences that explain the state of a workload and why it runs where it does.
+
+    :param uncopied: the files that a move would lose, None if that is not known. :param plan_answer: that of failover.plan for its host, or None.
+    """
     row = workloads_answer['workloads'][0]
     if name in workloads_answer.get('replicas', {}):
         return replicas(workloads_answer['replicas'][name])
-    lines = ['Workload %s: %s, epoch %d, desired state %s.' % (
+    lines = ['Application %s: %s, epoch %d, desired state %s.' % (
         name, 'owner %s' % row['owner'] if row['owner'] else 'no owner', row['epoch'], row['desired_state'])]
     if row['locked_by']:
         lines.append('It is %s. Until then it cannot be moved or removed.' % lock(row))
@@ -200,10 +209,12 @@ def why(name, workloads_answer, load_answer, decisions_answer, moves_answer):
                  for device, hosts in (row.get('devices') or {}).items())
     lines.extend('If its host failed now, it could not start on %s: %s.' % (host, '; '.join(reasons))
                  for host, reasons in sorted((row.get('refused') or {}).items()))
-    if row['changed_files']:
-        lines.append('A move would lose the files that changed in its containers: %s.' % ', '.join(row['changed_files']))
-    elif row['changed_files'] is None and row['owner'] not in ('', workloads_answer['observer']):
-        lines.append('Run this command on %s to see which files a move would lose.' % row['owner'])
+    if plan_answer and not row['pinned'] and not row.get('refused'):
+        lines.extend('If %s fails, it stays down: %s.' % (host['host'], each['reason'])
+                     for host in plan_answer['hosts'] for each in host['waits'] if each['name'] == name and not each['stopped'])
+    lines.extend('Note: %s.' % each['text'] for each in (plan_answer or {}).get('dependencies', {}).get(name, ()))
+    if uncopied:
+        lines.append('A move would lose the files that changed in its containers: %s.' % ', '.join(uncopied))
     for decision in decisions_answer['decisions'][:3]:
         lines.append('Decision by %s at %s: %s' % (decision['host'], clock(decision['decided_at']), decision['reason']))
         # The candidates' scores hold only for the workload of the decision, which may be another one or the whole host.

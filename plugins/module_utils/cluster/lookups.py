@@ -41,8 +41,8 @@ def rows_of(core, name):
         for workload in core.reconciler.view.managed:
             if any(each.name == name for each in workload.containers):
                 raise UnknownWorkload('Container %s is part of the Compose project %s' % (name, workload.name), 'Use the name %s.' % workload.name)
-        raise UnknownWorkload('No workload %s is managed in this fleet' % name,
-                              'Add the label ringfleet.managed=true to manage it. See workload_info for all managed workloads.')
+        raise UnknownWorkload('No application %s is managed in this fleet' % name,
+                              'Add the label ringfleet.managed=true to manage it. See workload_info for all managed applications.')
     others = core.store.scan(WorkloadRow) if not row.owner and name in core.replicas.sets.known else ()
     return sorted((each for each in others if each.owner and application_of(each.name) == name), key=lambda each: each.name) or [row]
 

@@ -112,8 +112,8 @@ def stray_advice(workload: Workload, row: WorkloadRow) -> str:
     else:
         cause, remedy = 'it does not run here', 'start it'
     return (
-        'Workload %s is not adopted: it was last on %s, and %s. Deploy it on %s, and remove this '
-        'copy. To use it here without the data of %s, %s'
+        'Application %s is not adopted: it was last on %s, and %s. Deploy it on %s, and remove '
+        'this copy. To use it here without the data of %s, %s'
         % (workload.name, row.previous, cause, row.previous, row.previous, remedy)
     )
 
@@ -142,7 +142,7 @@ def advice(here: Deployed, workload: Workload, row: Any, rival: Rival, own_data:
             'Compose file'
             % (row.owner, here.name, rival.folder, labels[_FOLDER])
         )
-    problem = 'Workload %s here is a duplicate: %s owns the workload of this name (epoch %d)' % (
+    problem = 'Application %s here is a duplicate: %s owns the one of this name (epoch %d)' % (
         here.name,
         row.owner,
         row.epoch,

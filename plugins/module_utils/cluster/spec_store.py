@@ -58,6 +58,6 @@ def kept(store, key, name, digest):
 def opened(sealed, key, name, digest):
     """The same for what the store has returned."""
     if sealed is None:
-        raise EngineError('The specification of %s is not in the store' % name, 'Its owner stores it when it adopts the workload and at every move.')
+        raise EngineError('The specification of %s is not in the store' % name, 'Its owner stores it when it adopts the application and at every move.')
     found = unseal(key, name, digest, sealed)
     return Spec(found['request'], digest, {name: ImageIdentity.from_dict(each) for name, each in found['images'].items()})

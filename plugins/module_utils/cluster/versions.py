@@ -27,6 +27,17 @@ def all_have(core: Any, version: str) -> bool:
     return True
 
 
+def has_older(core: Any, version: str) -> bool:
+    """Whether a host that is up is known to run an older version.
+
+    For protections: unlike ``all_have``, it does not lift them while a heartbeat is still unknown.
+    """
+    heartbeats = (core.heartbeats.heartbeat_of(row.host) for row in core.members.hosts()
+                  if row.host != core.host and row.state not in (DOWN, LEFT))
+    return any(each is not None and _numbers(each.version) < _numbers(version)
+               for each in heartbeats)
+
+
 def _numbers(version: str) -> tuple[int, ...]:
     """A version in a form that can be compared. One that is no number counts as the oldest."""
     found = re.match(r'\d+(\.\d+)*', version)

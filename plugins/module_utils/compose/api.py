@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import socket
-from fnmatch import fnmatchcase
 from typing import Any
 
 from ..cluster.host_states import DOWN, LEFT, describe
@@ -18,7 +17,8 @@ from ..errors import EngineError, EngineUnavailable, FilesError, NotPermitted, S
 from ..model import HostRow, WorkloadRow
 from ..names import check_workload_name
 from ..rpc.registry import method
-from .files import ProjectFiles
+from .files import ProjectFiles, check_open
+from .renewed import RenewedFiles
 
 _UNIX = 'unix://'
 _CONNECT_S = 10.0
@@ -30,7 +30,8 @@ class ComposeApi:
     :param core: watcher.core.Core.
     """
 
-    def __init__(self, core: Any, files: ProjectFiles) -> None:
+    def __init__(self, core: Any, files: ProjectFiles, renewed: RenewedFiles) -> None:
+        self._renewed = renewed
         self._core = core
         self._files = files
 
@@ -141,7 +142,14 @@ class ComposeApi:
         """Bring the files of a project to its host. Arguments, result and errors as for
         ProjectFiles.send.
         """
-        return self._files.send(hosts_of(self._core, host)[0], name, folder, named, used, check)
+        sent = self._files.send(hosts_of(self._core, host)[0], name, folder, named, used, check)
+        renewed = self._renewed.send_to(self._core.store.read(WorkloadRow, name), check)
+        return {**sent, 'write': (*sent['write'], *renewed)}
+
+    @method('compose.key')
+    def key(self) -> str:
+        """The private SSH key of this host, for members of ``deploy_group``, who cannot read it."""
+        return str(self._core.records.read_text(self._core.settings.ssh_key_file))
 
     def connect(self, host: str) -> socket.socket:
         """A new connection to the Docker engine of this host, for root on another host.
@@ -149,11 +157,7 @@ class ComposeApi:
         :raises NotPermitted: the settings exclude that host.
         """
         settings = self._core.settings
-        if not any(fnmatchcase(host, each) for each in settings.compose_from):
-            raise NotPermitted(
-                'Docker on %s is not open to %s' % (self._core.host, host),
-                'The setting compose_from names the hosts that may use it.',
-            )
+        check_open(self._core.host, settings.compose_from, host)
         if not settings.docker_url.startswith(_UNIX):
             raise NotPermitted('Docker on %s has no Unix socket' % self._core.host)
         engine = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM)

@@ -9,11 +9,18 @@ from typing import Any
 
 from .api import ComposeApi
 from .files import ProjectFiles
+from .renewed import RenewedFiles
+
+_RENEWED_S = 30.0
 
 
 def install(core: Any) -> None:
     """Adds ``compose``."""
     files = ProjectFiles(core)
-    core.compose = ComposeApi(core, files)
+    renewed = RenewedFiles(core, files)
+    core.compose = ComposeApi(core, files, renewed)
+    core.loop.every(_RENEWED_S, 'renewed files', renewed.check, core.pool('renewed files', 1))
+    core.own_problems.watch(renewed.problems)
+    core.api.register(renewed)
     core.api.register(core.compose)
     core.peer_api.register(files)

@@ -10,10 +10,11 @@ from __future__ import annotations
 import base64
 import posixpath
 from collections.abc import Iterable, Iterator
-from dataclasses import asdict
+from dataclasses import asdict, replace
+from fnmatch import fnmatchcase
 from typing import Any
 
-from ..errors import FilesError, NoSuchContainer
+from ..errors import FilesError, NoSuchContainer, NotPermitted
 from ..model import HostRow
 from ..names import application_of, check_workload_name
 from ..rpc.registry import method
@@ -68,7 +69,7 @@ class ProjectFiles:
             if self._files.digest(path) or parent != FOLDER or is_below(path, mine):
                 del common[path]
         asked = sorted({*here, *common})
-        there = self._core.transfer.call(row, 'compose.files', name=name, paths=asked)
+        there = self._ask(row, name, asked)
         data = [path for path in asked if is_below(path, there['data'])]
         changed = [path for path in data if path in here and here[path] != common.get(path)]
         found = merge(
@@ -86,6 +87,34 @@ class ProjectFiles:
             self._files.note(equal, found.remove)
         roots = [path for path in there['data'] if any(is_below(each, (path,)) for each in changed)]
         return {**asdict(found), 'large': large, 'data': roots}
+
+    def send_mounted(self, row: HostRow, name: str, changed: dict[str, str],
+                     common: dict[str, str], check: bool) -> Merged:
+        """Bring files that an application mounts from outside its project to another host.
+
+        :param changed: {path: digest}. :param common: as for merge.merge. Other arguments and
+            errors as for ``send``.
+        """
+        large = [path for path, digest in changed.items() if digest == LARGE]
+        if large:
+            raise FilesError('%s is too large to be sent' % large[0], 'Copy it with rsync.')
+        there = self._ask(row, name, sorted(changed))
+        here = {path: each for path, each in changed.items() if not is_below(path, there['data'])}
+        found = replace(merge(here, common, there['digests'], here), remove=())
+        if found.refuse:
+            raise _refusal(name, row.host, found.refuse)
+        if not check:
+            # A link may lead out of its mount, and to another file on that host.
+            self._write(row, name, '/', found, there['digests'])
+            self._files.note({path: here[path] for path in here if path not in found.keep})
+        return found
+
+    def _ask(self, row: HostRow, name: str, paths: list[str]) -> dict[str, Any]:
+        """The answer of ``compare`` on another host. :raises NotPermitted: as ``check_open``."""
+        there: dict[str, Any] = self._core.transfer.call(row, 'compose.files', name=name,
+                                                         paths=paths)
+        check_open(row.host, there.get('compose_from', ['*']), self._core.host)
+        return there
 
     def _write(
         self, row: HostRow, name: str, folder: str, found: Merged, there: dict[str, str]
@@ -134,18 +163,19 @@ class ProjectFiles:
 
     def _is_inside(self, path: str, folder: str) -> bool:
         """Whether a file is part of the folder, also after symbolic links are resolved."""
-        return is_below(self._files.real(path), (self._files.real(folder),))
+        return is_below(self._files.real(path), (self._files.real(folder).rstrip('/'),))
 
     # -- on the host where the project runs -------------------------------------------------------
 
     @method('compose.files')
     def compare(self, name: str, paths: list) -> dict[str, Any]:  # type: ignore[type-arg]
-        """The digests of these files on this host, and the paths with data of the project."""
+        """The digests of these files on this host, the paths with data, and who may send."""
         data = self._data(check_workload_name(name))
         found = {path: self._files.digest(path) for path in paths if not is_below(path, data)}
         return {
             'digests': {path: digest for path, digest in found.items() if digest},
             'data': data,
+            'compose_from': list(self._core.settings.compose_from),
         }
 
     @method('compose.write')
@@ -193,6 +223,15 @@ class ProjectFiles:
         local = [each.path for each in mounts.data if each.kind != VOLUME and not each.read_only]
         return local + [mount['Source'] for each in containers for mount in each.get('Mounts') or ()
                         if mount.get('RW') and mounts.of_the_host.get(mount.get('Source'))]
+
+
+def check_open(host: str, compose_from: Iterable[str], asking: str) -> None:
+    """:raises NotPermitted: the setting of a host excludes the one that asks."""
+    if not any(fnmatchcase(asking, each) for each in compose_from):
+        raise NotPermitted(
+            'Docker on %s is not open to %s' % (host, asking),
+            'The setting compose_from names the hosts that may use it.',
+        )
 
 
 def _refusal(name: str, host: str, paths: tuple[str, ...]) -> FilesError:

@@ -125,8 +125,8 @@ class DrainApi:
         hosts = [row.host, *(each for each in avoid if each != row.host)]
         stuck = self._plan(hosts, rows).without_room
         if stuck and not partial:
-            raise DrainRefused('The other hosts have no room for all workloads of %s: %s' % (' and '.join(hosts), '; '.join(each.reason for each in stuck)),
-                               'Add a host or stop workloads. To move only what fits, set partial.')
+            raise DrainRefused('The other hosts have no room for all applications of %s: %s' % (' and '.join(hosts), '; '.join(each.reason for each in stuck)),
+                               'Add a host or stop applications. To move only what fits, set partial.')
 
     def _start(self, before, rows, by, deadline_s, partial, avoid):
         core = self._core
@@ -247,4 +247,4 @@ def _failure(row, left, blockers):
     others = ', '.join(name for name in left if name not in known)
     if others:
         reasons.append('%s: not moved before the deadline. Run the drain again with a longer deadline.' % others)
-    return 'Host %s still has workloads at the deadline and stays leaving: %s' % (row.host, '; '.join(reasons))
+    return 'Host %s still has applications at the deadline and stays leaving: %s' % (row.host, '; '.join(reasons))

@@ -37,7 +37,7 @@ _CALM_S = 5.0
 # How long an empty host waits for Docker to list its containers.
 _LOOK_S = 30.0
 # {new state: (event, its detail)}.
-_EVENTS = {DRAINED: (DRAINED_EVENT, ''), LEAVING: (LEAVING_EVENT, 'it has workloads again')}
+_EVENTS = {DRAINED: (DRAINED_EVENT, ''), LEAVING: (LEAVING_EVENT, 'it has applications again')}
 
 
 class DrainController:
@@ -81,7 +81,7 @@ class DrainController:
             if own.state == LEAVING and self._awaits_arrivals(own):
                 return
             self._become(own, DRAINED)
-            self.message = 'drained: this host has no workloads and accepts none'
+            self.message = 'drained: this host has no applications and accepts none'
             return
         if own.state == DRAINED:
             self._become(own, LEAVING)

@@ -14,7 +14,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ..engine.image_archive import image_archive, member
-from ..names import DRILL, LABEL_MANAGED, LABEL_RESTART_UNHEALTHY, LABEL_STANDBY
+from ..names import DRILL, LABEL_IGNORE, LABEL_MANAGED, LABEL_RESTART_UNHEALTHY, LABEL_STANDBY
 
 IMAGE = 'ringfleet-drill:1'
 CLIENT = DRILL + '-client'
@@ -47,8 +47,9 @@ def server(port: int) -> dict[str, Any]:
     request['config'].update(ExposedPorts={'8080/tcp': {}}, Healthcheck={
         'Test': ['CMD', 'busybox', 'wget', '-q', '-O', '/dev/null', 'http://127.0.0.1:8080/'],
         'Interval': _SECOND_NS, 'StartPeriod': 30 * _SECOND_NS})
-    request['config']['Labels'].update(
-        {LABEL_MANAGED: 'true', LABEL_STANDBY: 'true', LABEL_RESTART_UNHEALTHY: 'false'})
+    # It serves nothing secret, and must visit hosts with different firewalls.
+    request['config']['Labels'].update({LABEL_MANAGED: 'true', LABEL_STANDBY: 'true',
+                                        LABEL_RESTART_UNHEALTHY: 'false', LABEL_IGNORE: 'firewall'})
     return request
 
 

@@ -13,7 +13,7 @@ import copy
 import posixpath
 
 from ..devices.shared import pinning
-from ..names import LABEL_IMAGE, LABEL_MOVE, LABEL_STANDBY_AFTER, LABEL_STANDBY_BEFORE
+from ..names import ALIAS, LABEL_IMAGE, LABEL_IMAGE_NAME, LABEL_MOVE, LABEL_STANDBY_AFTER, LABEL_STANDBY_BEFORE
 from .connection import numbers_of
 
 # Options that inspect returns in the form that create accepts.
@@ -66,6 +66,20 @@ def labels_of(inspected):
     return inspected['Config'].get('Labels') or {}
 
 
+def image_name(inspected):
+    """The name of the image of an inspected container as its user wrote it, also if the container was created with an alias."""
+    name = inspected['Config']['Image']
+    return labels_of(inspected).get(LABEL_IMAGE_NAME, name) if name.startswith(ALIAS + ':') else name
+
+
+def with_image(request, ref):
+    """The creation request with an alias in place of the name of its image, if ``ref`` is one."""
+    config = request['config']
+    if ref == config['Image']:
+        return request
+    return dict(request, config=dict(config, Image=ref, Labels=dict(config['Labels'], **{LABEL_IMAGE_NAME: config['Image']})))
+
+
 def request_of(inspected, image, names=None):
     """The creation request of a container: ``{name, config, networks}``, with ``config`` in the format of the Engine API's create call.
 
@@ -88,7 +102,8 @@ def request_of(inspected, image, names=None):
     if not source.get('Entrypoint') and (image.get('Config') or {}).get('Entrypoint'):
         # With null, the new container would inherit the image's entrypoint. The daemon treats [""] as no entrypoint.
         config['Entrypoint'] = ['']
-    config['Labels'] = {key: value for key, value in labels_of(inspected).items() if key != LABEL_MOVE}
+    config['Labels'] = {key: value for key, value in labels_of(inspected).items() if key not in (LABEL_MOVE, LABEL_IMAGE_NAME)}
+    config.update({'Image': image_name(inspected)} if 'Image' in config else {})
     config['HostConfig'] = {key: copy.deepcopy(host[key]) for key in _HOST if host.get(key) is not None}
     # With cgroup v2, Docker drops this default at the start. Without it, each move between v1 and v2 would store a new specification.
     config['HostConfig'].setdefault('OomKillDisable', False)

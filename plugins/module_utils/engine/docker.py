@@ -7,6 +7,7 @@ from __future__ import annotations
 import base64
 import contextlib
 import json
+import re
 import time
 from dataclasses import replace
 
@@ -280,10 +281,13 @@ class DockerEngine(Engine):
                 yield from answer.iter_content(_CHUNK)
 
     def load(self, stream):
+        found = []
         with _translated():
             for line in self._client.load_image(stream):
                 if line.get('error'):
                     raise EngineError('The image cannot be loaded: %s' % line['error'])
+                found.extend(re.findall(r'^Loaded image(?: ID)?: (\S+)', line.get('stream') or '', re.MULTILINE))
+        return found
 
     def tag(self, ref, name):
         repository, _colon, tag = name.rpartition(':') if ':' in name.rsplit('/', 1)[-1] else (name, '', 'latest')

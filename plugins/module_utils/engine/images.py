@@ -4,13 +4,19 @@
 """Recognises, pulls and loads images.
 
 Images are compared by their layers (``RootFS.Layers``), because the id of one image differs between Docker's image stores.
+A name such as ``postgres:latest`` may mean another image on each host. An image that arrives takes only a free name; ``for_creation`` decides the rest.
 """
 from __future__ import annotations
 
+import contextlib
+import hashlib
+import re
 from dataclasses import dataclass
 
-from ..errors import EngineError, NoSuchImage
+from ..errors import EngineError, NoSuchContainer, NoSuchImage
 from ..from_dict import FromDict
+from ..names import ALIAS, application_of, container_of, workload_of
+from .create_request import image_name
 
 
 @dataclass(frozen=True)
@@ -25,15 +31,20 @@ class ImageIdentity(FromDict):
 
 def identity_of(inspected):
     """ImageIdentity of an inspected image. ``digest`` is its first ``repository@sha256:...``, or ''."""
-    digests = inspected.get('RepoDigests') or []
+    digests = [each for each in inspected.get('RepoDigests') or () if not each.startswith(ALIAS + '@')]
     return ImageIdentity(inspected['Id'], digests[0] if digests else '',
                          tuple((inspected.get('RootFS') or {}).get('Layers') or ()),
                          inspected.get('Architecture', ''), int(inspected.get('Size') or 0))
 
 
+def alias_of(name, layers):
+    """The name of an image on hosts where another image has its own. The same on all hosts."""
+    return '%s:%s' % (ALIAS, hashlib.sha256(' '.join((name, *layers)).encode('utf-8')).hexdigest()[:16])
+
+
 def ref_of(engine, name, image_id, layers):
-    """``name`` or ``image_id``, whichever refers to the image with these layers in the engine; '' if neither does."""
-    for ref in (name, image_id):
+    """``name``, its alias or ``image_id``, whichever refers to the image with these layers in the engine; '' if none does."""
+    for ref in (name, alias_of(name, layers), image_id):
         try:
             found = identity_of(engine.image(ref))
         except NoSuchImage:
@@ -43,12 +54,62 @@ def ref_of(engine, name, image_id, layers):
     return ''
 
 
+def is_free(engine, name):
+    """Whether no image has this name."""
+    try:
+        engine.image(name)
+    except NoSuchImage:
+        return True
+    return False
+
+
 def is_here(engine, name, image_id, layers):
-    """Whether the engine has the image with these layers. Tags it with ``name`` if only its id refers to it."""
+    """Whether the engine has the image with these layers. Tags it with ``name`` if that is free."""
     ref = ref_of(engine, name, image_id, layers)
-    if ref not in ('', name):
-        _tag(engine, ref, name)
+    if ref not in ('', name) and _is_tag(name) and is_free(engine, name):
+        engine.tag(ref, name)
     return bool(ref)
+
+
+def for_creation(engine, name, image, application, arriving=()):
+    """The name under which to create the containers of an application: ``name``, or an alias if that must keep its meaning on this host.
+
+    :param image: ImageIdentity. :param arriving: applications whose containers are about to be created with this name.
+    :raises NoSuchImage: the engine does not have it.
+    """
+    ref = ref_of(engine, name, image.id, image.layers) if _is_tag(name) else name
+    if not ref:
+        raise NoSuchImage('No such image: %s' % name)
+    if ref == name:
+        return name
+    alias = alias_of(name, image.layers)
+    chosen = name if _may_take(engine, name, ref, application, arriving) else alias
+    if chosen != ref:
+        engine.tag(ref, chosen)
+    if ref == alias != chosen:
+        engine.remove_image(alias)
+    return chosen
+
+
+def _may_take(engine, name, ref, application, arriving):
+    """Whether an application may give a name to the image ``ref``: no other one uses the name, and an unused image is not replaced by an older one."""
+    if is_free(engine, name):
+        return True
+    users = set(arriving) - {application}
+    for each in engine.containers():
+        # Docker lists the id if the name has been given to another image since.
+        if full_name(each.image) == full_name(name) or each.image.startswith(('sha256:', ALIAS + ':')):
+            with contextlib.suppress(NoSuchContainer):
+                if full_name(image_name(engine.inspect(each.id))) == full_name(name):
+                    users.add(workload_of(container_of(each.name, each.id), each.labels))
+    if users:
+        return users == {application_of(application)}
+    return (engine.image(name).get('Created') or '') <= (engine.image(ref).get('Created') or '')
+
+
+def full_name(name):
+    """A name with its tag and without the default registry."""
+    return re.sub(r'^(docker\.io/)?(library/)?', '', savable(name, name))
 
 
 def missing(engine, wanted):
@@ -58,7 +119,7 @@ def missing(engine, wanted):
 
 
 def fetch(engine, name, digest, layers):
-    """Pull the image by its digest and tag it with ``name``, unless that is ''. Returns whether the engine has the image now.
+    """Pull the image by its digest and tag it with ``name`` or its alias, unless that is ''. Returns whether the engine has the image now.
 
     An unreachable registry is not an error: the image is then streamed from another host.
     """
@@ -71,7 +132,7 @@ def fetch(engine, name, digest, layers):
         return False
     if found.layers != tuple(layers):
         return False
-    _tag(engine, found.id, name)
+    _keep(engine, found.id, name, layers)
     return True
 
 
@@ -83,15 +144,16 @@ def savable(name, image_id):
     return name if ':' in name.rpartition('/')[2] else '%s:latest' % name
 
 
-def saved_as(engine, name, image):
-    """What to save of an engine: as ``savable``, but the id if another image has the name by now. :param image: ImageIdentity as a dictionary.
+def saved_as(engine, name, image, with_name=True):
+    """What to save of an engine: as ``savable``, but the id if another image has the name, here or on the receiving host.
 
+    :param image: ImageIdentity as a dictionary. :param with_name: False if the receiving host must keep the name.
     :raises NoSuchImage: containerd's image store has removed the image after a new build, although containers use it.
     """
     ref = ref_of(engine, name, image['id'], image['layers'])
     if not ref:
         raise NoSuchImage('The image %s was built again, and the old one cannot be sent' % name, 'Run "docker compose up -d" to use the new one.')
-    return savable(name, image['id']) if ref == name else image['id']
+    return savable(name, image['id']) if ref == name and with_name else engine.image(ref)['Id']
 
 
 def take(engine, stream, wanted):
@@ -99,16 +161,26 @@ def take(engine, stream, wanted):
 
     :raises EngineError: if the stream does not contain these images with their layers.
     """
-    engine.load(stream)
+    before = {name: identity_of(engine.image(name)) for name in wanted if _is_tag(name) and not is_free(engine, name)}
+    # The other image store gives them other ids.
+    loaded = {each.layers: each.id for each in (identity_of(engine.image(ref)) for ref in engine.load(stream))}
     for name, image in wanted.items():
+        if name in before and before[name].layers != identity_of(engine.image(name)).layers:
+            # The name was still free when the stream was requested, or an older version has sent it.
+            engine.tag(name, alias_of(name, image.layers))
+            with contextlib.suppress(NoSuchImage):
+                engine.tag(before[name].id, name)
+        if tuple(image.layers) in loaded:
+            _keep(engine, loaded[tuple(image.layers)], name, image.layers, image.id)
         if not is_here(engine, name, image.id, image.layers):
             raise EngineError('A different image arrived in place of %s: its layers differ' % name,
                               'The tag may have changed on the source during the transfer. Start the move again.')
 
 
-def _tag(engine, ref, name):
-    if _is_tag(name):
-        engine.tag(ref, name)
+def _keep(engine, ref, name, layers, image_id=''):
+    """Make sure that ``ref_of`` finds an image that has arrived."""
+    if _is_tag(name) and not ref_of(engine, name, image_id or name, layers):
+        engine.tag(ref, name if is_free(engine, name) else alias_of(name, layers))
 
 
 def _is_tag(name):

@@ -221,7 +221,7 @@ class Engine(ABC):
 
     @abstractmethod
     def load(self, stream):
-        """Load an image from a readable binary stream."""
+        """Load images from a readable binary stream. Returns their names, and the ids of those without a name."""
 
     @abstractmethod
     def tag(self, ref, name):

@@ -13,6 +13,8 @@ from ..notation import MOST_REPLICAS, duration_s, replica_count, unit_s, unquote
 from ..model import START_FIRST, STOP_FIRST
 from ..names import (
     LABEL_EXCLUSIVE,
+    LABEL_IGNORE,
+    LABEL_IMAGE_NAME,
     LABEL_LOG_ERRORS,
     LABEL_MANAGED,
     LABEL_MODE,
@@ -43,6 +45,8 @@ _LEAST_STANDBY_S, _USUAL_STANDBY_S = 60, 900
 # By default a copy of data may be this number of periods old for a failover.
 _MAX_PERIODS = 4
 _LONGEST_WINDOW_S = 3600
+# The words of the label ringfleet.ignore (surroundings/dependencies.py).
+IGNORABLE = ('address', 'files', 'firewall', 'owner', 'starter')
 _PREFIX = 'ringfleet.'
 _OURS = re.compile(r'\s*ringfleet[._-]', re.IGNORECASE)
 
@@ -181,8 +185,15 @@ def contradiction(labels):
 
 def unknown(name, labels):
     """A message for each ``ringfleet.*`` label of the container ``name`` that ringfleet does not know, as a tuple."""
-    return tuple('Container %s has the unknown label %s, which has no effect. %s' % (name, label, _advice(label))
-                 for label in sorted(labels) if _OURS.match(label) and label not in USER_LABELS and label != LABEL_MOVE)
+    found = ['Container %s has the unknown label %s, which has no effect. %s' % (name, label, _advice(label))
+             for label in sorted(labels) if _OURS.match(label) and label not in (*USER_LABELS, LABEL_MOVE, LABEL_IMAGE_NAME)]
+    return (*found, *('Container %s has %r in its label %s, which has no effect. Use %s.' % (name, each, LABEL_IGNORE, ', '.join(IGNORABLE))
+                      for each in ignored(labels) if each not in IGNORABLE))
+
+
+def ignored(labels):
+    """The words in the label ``ringfleet.ignore``."""
+    return re.findall(r'[^\s,;"\'\[\]]+', labels.get(LABEL_IGNORE, '').lower())
 
 
 def _advice(label):

@@ -69,6 +69,10 @@ class EngineReader:
         listed = [summary_of(each) for each in self._get('/containers/json?all=1')]
         return [each for each in listed if LABEL_HELPER not in each.labels]
 
+    def matching(self, key, value):
+        """Those ``containers`` whose label ``key`` has this value, or with this id if ``key`` is ''."""
+        return [each for each in self.containers() if (each.labels.get(key) if key else each.id) == value]
+
     def inspect(self, ref):
         """The engine's inspect of a container."""
         return self._containerd.with_layer(self._get('/containers/%s/json' % quote(ref)))

@@ -11,7 +11,7 @@ from __future__ import annotations
 from typing import Any, Iterator, Protocol
 
 from ..errors import EngineError, NoSuchImage
-from .create_request import name_of
+from .create_request import image_name, name_of
 from .images import ImageIdentity, identity_of
 
 _IMAGE = 'image'
@@ -51,7 +51,7 @@ class UsedImages:
 
     def forgotten(self, containers: list[dict[str, Any]]) -> str:
         """The names of the images that containers use and the engine has forgotten, or ''."""
-        names = {each['Config']['Image'] for each in containers if not self._has(each)}
+        names = {image_name(each) for each in containers if not self._has(each)}
         return ', '.join(sorted(names))
 
     def _has(self, container: dict[str, Any]) -> bool:
@@ -86,7 +86,7 @@ class UsedImages:
         return found
 
     def _used(self, container: dict[str, Any]) -> Iterator[tuple[str, dict[str, Any]]]:
-        yield container['Config']['Image'], self.known(container)
+        yield image_name(container), self.known(container)
         for mount in container['HostConfig'].get('Mounts') or ():
             if mount.get('Type') == _IMAGE:
                 yield mount['Source'], self._engine.image(mount['Source'])

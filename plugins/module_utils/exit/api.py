@@ -80,7 +80,7 @@ class ExitApi:
         if row is None or row.owner != host:
             return
         if row.move:
-            raise ExitRefused('Workload %s of %s is in move %s' % (name, host, row.move), 'Wait until the move ends; see move_info.')
+            raise ExitRefused('Application %s of %s is in move %s' % (name, host, row.move), 'Wait until the move ends; see move_info.')
         self._core.store.swap(row, released(replace(row, owner='', instance='')))
         self._core.events.send(RELEASED, name, detail='its host %s has left the fleet' % host)
 

@@ -24,6 +24,7 @@ class FailoverApi:
     def failover_plan(self, hosts: list = (), accept: list = ()):
         """What would happen now if each of these hosts alone were lost. Without hosts: each member.
 
+        ``dependencies``: {workload: [{subject, text}]} of what would not come along.
         :param accept: globs of names of workloads that may wait for their host.
         :raises UnknownHost, StateRefused: a host is unknown or no member.
         """
@@ -34,4 +35,5 @@ class FailoverApi:
                 raise StateRefused('No forecast for host %s: it is %s' % (row.host, describe(row)), remedy(row))
         forecast = Forecast(core, tuple(accept))
         return {'observer': core.settings.host, 'armed': not forecast.reason, 'reason': forecast.reason, 'copies': core.store.copies(),
-                'hosts': forecast.describe([row.host for row in rows])}
+                'hosts': forecast.describe([row.host for row in rows]),
+                'dependencies': core.surroundings.named(hosts)}

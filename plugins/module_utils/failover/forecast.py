@@ -89,7 +89,7 @@ class Forecast:
     def _of(self, host, departures):
         (share, keys, no_quorum, unknown), waits = self._quorums.without(host), self._waits(host, departures)
         reasons = list(filter(None, (self.reason, self._majority_without(host), no_quorum)))
-        reasons.extend('workload %(name)s would stay down: %(reason)s' % each for each in waits if not each['stopped'] and not each['accepted'])
+        reasons.extend('application %(name)s would stay down: %(reason)s' % each for each in waits if not each['stopped'] and not each['accepted'])
         return {'host': host, 'can_be_lost': not reasons, 'reasons': reasons, 'backups': list(self._backups.get(host, ())),
                 'takes': [{'name': each.name, 'target': each.target, 'priority': self._rows[each.name].priority, 'after': self._after(host, each.name),
                            'reason': each.reason} for each in departures if each.target],

@@ -55,7 +55,7 @@ class LostData:
             try:
                 lost = vanished(core, row)
             except RingfleetError as exc:
-                core.log.info('workload %s: its data cannot be checked: %s', row.name, exc)
+                core.log.info('application %s: its data cannot be checked: %s', row.name, exc)
                 continue
             if not lost:
                 continue

@@ -24,7 +24,7 @@ BEING_PLACED, MOVING = 'it is being placed', 'it is moving to %s'
 STOPPED_BY_USER = 'its user stopped it'
 NO_LEASE = 'it is exclusive and %s has no lease, so no other host may start it'
 NEWER_DATA = 'its host has newer data than the copies, and may return within %d s'
-ROOM_IS_SHORT, PRIORITY_FIRST = 'room is short, and %s has a higher priority', 'workloads of priority %d come first'
+ROOM_IS_SHORT, PRIORITY_FIRST = 'room is short, and %s has a higher priority', 'applications of priority %d come first'
 # Kinds of waiting, as the metrics show them. Alerts depend on them: a workload without a place needs a person, a stopped one does not.
 UNDER_WAY, NO_PLACE, ITS_HOST, STOPPED, ITS_LEASE, OTHERS, NOT_ARMED = (
     'under way', 'no place', 'its host', 'stopped', 'its lease', 'others', 'not armed')

@@ -10,6 +10,7 @@ one line of JSON (``host``, ``boot_id``, the watcher's ``notice``, and ``silent`
 so it takes no command from there. Other hosts also measure their route time to this host by this connection.
 
 It stops exclusive containers when the lease of their host was not renewed. The watcher writes the orders into a file (orders.py), and fence.py decides.
+It also thaws containers that the watcher has frozen for too long (freezer.py).
 """
 from __future__ import annotations
 
@@ -24,6 +25,7 @@ import time
 
 from .contact import Callers, ContactFence, Dialer
 from .fence import Fence
+from .freezer import Freezer
 from .orders import Post
 from .processes import Processes
 
@@ -64,10 +66,11 @@ def serve(listener, line, stop):
 class FenceTask:
     """Follows the orders in a file.
 
-    :param post: orders.Post. :param fence: fence.Fence.
+    :param post: orders.Post. :param fence: fence.Fence. :param thaw: called with the time of each step.
     """
 
-    def __init__(self, post, fence):
+    def __init__(self, post, fence, thaw=lambda now: None):
+        self._thaw = thaw
         self._post = post
         self._fence = fence
         self._orders = None
@@ -76,6 +79,7 @@ class FenceTask:
 
     def step(self, now):
         """Read the orders if the file changed, follow them, and write the receipt if it changed."""
+        self._thaw(now)
         changed = self._post.changed()
         if changed != self._read:
             try:
@@ -90,6 +94,16 @@ class FenceTask:
                     sys.stderr.write('container %s must not run here: sent it a signal to stop\n' % ident[:12])
             self._post.acknowledge(receipt)
             self._receipt = receipt
+
+
+def reporting(thaw):
+    """A function that writes the error of ``thaw`` to the log. A container that cannot be thawed must be stopped all the same."""
+    def call(argument):
+        try:
+            thaw(argument)
+        except OSError as exc:
+            sys.stderr.write('a container cannot be thawed: %s\n' % exc)
+    return call
 
 
 def run(task, stop):
@@ -130,7 +144,9 @@ def main(argv=None):
     signal.signal(signal.SIGTERM, lambda _signal, _frame: stopped.append(True))
     boot = boot_id()
     post = Post(arguments.orders, arguments.receipt)
-    task = FenceTask(post, ContactFence(boot, Fence(boot, Processes()), Dialer(arguments.address, arguments.port), post.receipt()))
+    freezer = Freezer(arguments.orders, boot)
+    fence = Fence(boot, Processes(thaw=reporting(freezer.thaw_container)))
+    task = FenceTask(post, ContactFence(boot, fence, Dialer(arguments.address, arguments.port), post.receipt()), reporting(freezer.thaw_if_late))
     callers = Callers()
 
     def line(peer):

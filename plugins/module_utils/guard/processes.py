@@ -16,11 +16,12 @@ ID_LENGTH = 64
 class Processes:
     """Finds processes and sends signals to them.
 
-    :param proc: where procfs is mounted; tests use a folder of their own.
+    :param proc: where procfs is mounted; tests use a folder of their own. :param thaw: called with the id of a container before each signal.
     """
 
-    def __init__(self, proc='/proc'):
+    def __init__(self, proc='/proc', thaw=lambda ident: None):
         self._proc = proc
+        self._thaw = thaw
 
     def of(self, idents):
         """{container id: process ids} for those of ``idents`` that have processes. Zombies do not count."""
@@ -41,6 +42,7 @@ class Processes:
         try:
             # With the descriptor open, the signal cannot reach a new process that got the same id after this check.
             if ident in self._text(str(pid), 'cgroup'):
+                self._thaw(ident)
                 signals.pidfd_send_signal(descriptor, number)
         except ProcessLookupError:
             # The process ended by itself.

@@ -6,18 +6,20 @@ from __future__ import annotations
 
 from collections import Counter
 
+from ..cluster.versions import all_have
 from ..observability.prometheus import Gauge
 from .controller import ImagePrefetcher
 from .peer_pull import PeerPull
 
 # Period of the task if copying images ahead is switched off.
 _OFF_S = 3600.0
+_WITHOUT_NAME_SINCE = '1.7.0'
 
 
 def install(core):
     """Adds ``peer_pull`` and ``images``."""
     core.peer_pull = PeerPull(core.store, core.engine, core.clock, core.transfer, core.members.hosts,
-                              lambda: core.detector.backups().get(core.host, ()), core.new_id, core.settings)
+                              lambda: core.detector.backups().get(core.host, ()), core.new_id, core.settings, lambda: all_have(core, _WITHOUT_NAME_SINCE))
     core.images = ImagePrefetcher(core, core.pool('images', 2))
 
     def run():

@@ -32,9 +32,11 @@ class PeerPull:
     """Requests images from other hosts and answers their requests.
 
     :param hosts: () to the fleet's HostRows. :param backups: () to the names of this host's backups.
+    :param keeps_names: () to whether all hosts can send an image without its name.
     """
 
-    def __init__(self, store, engine, clock, transfer, hosts, backups, new_id, settings):
+    def __init__(self, store, engine, clock, transfer, hosts, backups, new_id, settings, keeps_names=lambda: True):
+        self._keeps_names = keeps_names
         self._store = store
         self._engine = engine
         self._clock = clock
@@ -48,15 +50,14 @@ class PeerPull:
         self._tried = {}
 
     @method(METHOD)
-    def image_bring(self, host: str, turn: str, name: str, id: str, layers: list):  # pylint: disable=redefined-builtin
+    def image_bring(self, host: str, turn: str, name: str, id: str, layers: list, with_name: bool = True):  # pylint: disable=redefined-builtin
         """Stream an image of this host to ``host``. Returns the SHA-256 of the stream."""
         row = next((each for each in self._hosts() if each.host == host and each.state == NORMAL), None)
         if row is None:
             raise EngineError('Host %s is not a member in state normal' % host)
-        ref = images.ref_of(self._engine, name, id, layers)
-        if not ref:
+        if not images.ref_of(self._engine, name, id, layers):
             raise NoSuchImage('This host does not have image %s' % name)
-        return self._transfer.send(row, turn, self._engine.save(images.savable(name, id) if ref == name else id))
+        return self._transfer.send(row, turn, self._engine.save(images.saved_as(self._engine, name, {'id': id, 'layers': layers}, with_name)))
 
     def is_requested(self, name):
         """Whether this host waits for an image from another one."""
@@ -100,8 +101,9 @@ class PeerPull:
 
     def _request(self, host, name, image):
         turn, wait_s = self._new_id(), self._settings.transfer_s
+        more = {'with_name': False} if self._keeps_names() and not images.is_free(self._engine, name) else {}
         ident = peers.send(self._store, self._new_id(), host, METHOD, {
-            'host': self._settings.host, 'turn': turn, 'name': name, 'id': image.id, 'layers': list(image.layers)},
+            'host': self._settings.host, 'turn': turn, 'name': name, 'id': image.id, 'layers': list(image.layers), **more},
             self._clock.wall() + int(wait_s * 1000))
         self._requests[name] = _Request(ident, host, turn, self._clock.monotonic() + wait_s)
 

@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from ..engine import images
 from ..engine.interface import architecture_of
-from ..errors import EngineError, EngineUnavailable, NoSuchImage
+from ..errors import EngineError, EngineUnavailable
 from ..lib.backoff import Backoff
 from ..migration import state_machine
 from .prefetch_protocol import Answer, offered, replied, reply, row_of, sent
@@ -94,9 +94,7 @@ class PrefetchReceiver:
         parts, self.receiving = self._parts, True
         try:
             with parts.transfer.receive(turn, sha256) as stream:
-                parts.engine.load(stream)
-            if not self._is_here(image):
-                raise EngineError('a different image arrived')
+                images.take(parts.engine, stream, {image.name: image})
             self._failures.pop(image.key, None)
         except EngineUnavailable:
             raise
@@ -112,7 +110,7 @@ class PrefetchReceiver:
                 break
             if key in has or self._blocking_reason(image):
                 continue
-            by = 'name' if self._is_free(image.name) else 'id'
+            by = 'name' if images.is_free(self._parts.engine, image.name) else 'id'
             if self._pull(image, by):
                 has.add(key)
                 continue
@@ -125,14 +123,6 @@ class PrefetchReceiver:
             return images.fetch(self._parts.engine, image.name if by == 'name' else '', image.digest, image.layers)
         finally:
             self.receiving = False
-
-    def _is_free(self, name):
-        """Whether no image has this name here. An existing one belongs to a user or is an earlier version, and keeps its name."""
-        try:
-            self._parts.engine.image(name)
-        except NoSuchImage:
-            return True
-        return False
 
     def _blocking_reason(self, image):
         """Why this host cannot take the image now, or ''."""

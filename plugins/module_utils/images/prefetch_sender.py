@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ..engine.images import ref_of, savable
+from ..engine.images import saved_as
 from ..errors import ContainerLocked, EngineError, EngineUnavailable, NoSuchContainer, NoSuchImage
 from ..migration import state_machine
 from .prefetch_protocol import Image, offer, replied, row_of, sent
@@ -76,8 +76,7 @@ class PrefetchSender:
 
     def _ref(self, image, answer):
         """What to save. The stream contains the name only if no other image has it, here or on the backup."""
-        named = ref_of(self._parts.engine, image.name, image.id, image.layers) == image.name
-        return savable(image.name, image.id) if named and answer.by == 'name' else image.id
+        return saved_as(self._parts.engine, image.name, image.to_dict(), answer.by == 'name')
 
     def _send(self, row, move, image, answer):
         parts, self.sending = self._parts, True

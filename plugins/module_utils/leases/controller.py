@@ -87,7 +87,7 @@ class LeaseController:
     def message(self):
         """The problems as one text, and whether exclusive workloads run without a lease; '' if all is well."""
         unprotected = self._lease.needed() is False and self._exclusive()
-        return '; '.join((['exclusive workloads have no failover: the fleet has too few hosts for leases'] if unprotected else []) + self.problems())
+        return '; '.join((['exclusive applications have no failover: the fleet has too few hosts for leases'] if unprotected else []) + self.problems())
 
     def run(self):
         """Compare the exclusive workloads with what may run, and act. Raises as store and engine do; the next pass then does the rest."""

@@ -121,7 +121,7 @@ class GivingAway:
         """
         if plan.source != self._core.host:
             # A coordinator can neither block the old copy nor send its data.
-            raise MoveRefused('%s failed before it had handed the workload over' % plan.source)
+            raise MoveRefused('%s failed before it had handed the application over' % plan.source)
         if self.is_docker_dead():
             return self._without(plan)
         if not row.exclusive:
@@ -167,7 +167,7 @@ class GivingAway:
             # If a person has put other data there, they must say what is right.
             raise MoveRefused('; '.join(damaged))
         if damaged:
-            core.log.warning('workload %s: its copy starts as it is: %s', plan.name, damaged)
+            core.log.warning('application %s: its copy starts as it is: %s', plan.name, damaged)
             return {}, 0
         copies, found = copies_of(core.store, plan.name), self._paths(plan.name, request)
         copy = copies.newest if plan.lineage else copies.hosts.get(plan.target)

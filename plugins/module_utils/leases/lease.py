@@ -103,7 +103,7 @@ class Lease:
         if not needed or self.valid():
             return ''
         if self._row.lease_expired:
-            return "this host's lease ran out; it gets a new one after all its exclusive workloads have stopped"
+            return "this host's lease ran out; it gets a new one after all its exclusive applications have stopped"
         return "this host's lease was not renewed in time" if self._held else 'this host has no lease yet'
 
     def fence_in_s(self):
@@ -196,7 +196,7 @@ class Lease:
             self._fencing.resend()
             self._guard_outdated = False
         if self._owns_exclusive is False and not self._required() and not self._fencing.any_armed():
-            self._give_up(row, 'this host has no exclusive workloads')
+            self._give_up(row, 'this host has no exclusive applications')
             return
         for _try in range(_TRIES):
             start = self._clock.boottime()
@@ -258,13 +258,13 @@ class Lease:
         self._acquiring_since = None
         self._due = self._clock.monotonic() + self._settings.lease_renew_s
         self._look_again()
-        self._log.info('acquired the lease: the guard stops exclusive workloads if it is not renewed')
+        self._log.info('acquired the lease: the guard stops exclusive applications if it is not renewed')
 
     def _regain(self, row):
         """Another host marked the lease as expired. Stop all exclusive workloads, then acquire a new one."""
         if self._expired != row.renewals:
             self._held, self._acquiring_since = False, None
-            self._log.warning('the lease ran out: all exclusive workloads on this host are stopped')
+            self._log.warning('the lease ran out: all exclusive applications on this host are stopped')
             self._fencing.expire()
             self._expired = row.renewals
         self._due = self._clock.monotonic() + _SOON_S

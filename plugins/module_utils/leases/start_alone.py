@@ -51,19 +51,19 @@ class StartAlone:
         found = next((each for each in core.workloads.list() if each.name == name), None)
         if found is None:
             raise UnknownWorkload(
-                'There is no workload %s on %s' % (name, core.host),
+                'There is no application %s on %s' % (name, core.host),
                 'Deploy it here. "docker ps --all" shows what there is.',
             )
         data = core.workloads.data
         gone = data.places.damaged(name, found.id) + data.storage.unmounted(name)
         if gone:
             raise MoveRefused(
-                'Workload %s would start without its data: %s' % (name, '; '.join(gone)),
+                'Application %s would start without its data: %s' % (name, '; '.join(gone)),
                 'Bring the data back.',
             )
         released = [self._fencing.release(each.id) for each in found.containers]
         if not all(released):
             return {'name': name, 'host': core.host, 'waits': GUARD}
-        core.log.warning('workload %s: a person starts it without the ring', name)
+        core.log.warning('application %s: a person starts it without the ring', name)
         core.workloads.start(found.id)
         return {'name': name, 'host': core.host, 'waits': ''}

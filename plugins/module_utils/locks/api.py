@@ -32,7 +32,7 @@ class LockApi:
             raise LockRefused('A lock cannot last %d s' % for_s, 'Choose at least 1 s and at most %d s.' % LONGEST_S)
         for what, text in (('name of the user', by), ('reason', reason)):
             if not 0 < len(text.strip()) <= LONGEST_TEXT:
-                raise LockRefused('Workload %s cannot be locked: the %s has %d characters' % (name, what, len(text.strip())),
+                raise LockRefused('Application %s cannot be locked: the %s has %d characters' % (name, what, len(text.strip())),
                                   'Use 1 to %d characters.' % LONGEST_TEXT)
 
         def change(row):

@@ -45,11 +45,11 @@ def taken(row, lock, now):
     """
     before = lock_of(row, now)
     if before is not None and before.by != lock.by:
-        raise LockRefused('Workload %s is %s, for %d s more' % (row.name, before, before.left_s), 'Wait until the lock expires, or ask %s.' % before.by)
+        raise LockRefused('Application %s is %s, for %d s more' % (row.name, before, before.left_s), 'Wait until the lock expires, or ask %s.' % before.by)
     if before is None and row.move:
-        raise LockRefused('Workload %s is in move %s' % (row.name, row.move), 'Wait until the move has ended; see move_info.')
+        raise LockRefused('Application %s is in move %s' % (row.name, row.move), 'Wait until the move has ended; see move_info.')
     if not row.owner:
-        raise LockRefused('Workload %s is on no host' % row.name, 'Start it on a host of the fleet first.')
+        raise LockRefused('Application %s is on no host' % row.name, 'Start it on a host of the fleet first.')
     until = lock.until
     if before is not None and before.until - now >= _STILL_GOOD * lock.left_s * 1000:
         until = before.until
@@ -65,4 +65,4 @@ def check_releases(row, by, now):
     """:raises LockRefused: somebody other than ``by`` has the lock."""
     before = lock_of(row, now)
     if before is not None and before.by != by:
-        raise LockRefused('Workload %s is %s, not by %s' % (row.name, before, by), 'Ask %s, or release the lock with force.' % before.by)
+        raise LockRefused('Application %s is %s, not by %s' % (row.name, before, by), 'Ask %s, or release the lock with force.' % before.by)

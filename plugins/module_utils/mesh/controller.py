@@ -8,14 +8,19 @@ Moves report at once which host has their workload. The old host passes connecti
 from __future__ import annotations
 
 import contextlib
+import math
 import threading
 from dataclasses import dataclass, replace
 
 from ..cluster.host_states import DOWN
-from ..errors import EngineUnavailable, NetworkError, NoSuchContainer
+from ..engine.create_request import ports_of
+from ..engine.layer import NEVER, ns_of
+from ..errors import EngineUnavailable, FilesError, NetworkError, NoSuchContainer, StoreError
+from ..files.record import Record
 from ..lib.notes import Notes
 from ..model import WorkloadRow
-from ..names import LABEL_MOVE, UP, application_of, same_application, workload_of
+from ..names import LABEL_MOVE, UP, application_of, container_of, is_one_off, same_application, workload_of
+from .port_users import LOOPBACK, Use, key_of, next_uses
 from .routes import USER, claims, other_user, routes
 from .ruleset import ruleset
 
@@ -26,6 +31,8 @@ _IDLE_S, _BUSY_S = 1.0, 0.2
 _REPORT_S = 15.0
 # How long a failover takes at most.
 _FAILOVER_S = 60.0
+# A container that had ended so long before the fleet first saw it has no clients any more.
+_FORGOTTEN_MS = 7 * 86400 * 1000
 _PROGRAM = 'another program'
 
 
@@ -55,6 +62,14 @@ class Mesh:
         self._reports, self._repeated = {}, Notes()
         # {port in use on this host: its user, such as "workload shop"}
         self._taken = {}
+        # The Use of each port by containers, whose users survive the watcher. {id of a stopped container: as from _bindings_of}, and {port: users}.
+        self._last_users = Record(core.records, 'port-users')
+        self._uses = {port: Use(user) for port, user in self._last_users.entries().get('users', {}).items()}
+        self._bindings, self._stopped = {}, {}
+        # Ports that belong to containers at the loopback addresses.
+        self._kept = frozenset()
+        # {(application, port) that firewall rules keep this host from passing on: why}, and all that were published at that time.
+        self._protected, self._judged = {}, None
         self._configured = (core.me.address, *core.me.more_addresses, *([core.settings.virtual_ip] if core.settings.virtual_ip else []))
         # Addresses of this host, and ports of programs that listen only at its loopback addresses.
         self._addresses, self._own = self._configured, frozenset()
@@ -83,6 +98,7 @@ class Mesh:
         # The view is a new one whenever workloads or containers have changed.
         if due or now - self._looked >= _IDLE_S and self._core.reconciler.view is not self._view:
             view, self._looked = self._core.reconciler.view, now
+            self._find_protected(view, due)
             try:
                 self._find_taken(view, due)
             finally:
@@ -178,8 +194,22 @@ class Mesh:
             if user == _PROGRAM and row.owner == self._core.host:
                 # Docker listens before it lists a container as running. If the port really is taken, the start fails with that cause.
                 user = ''
-            found.append((port, row, '%s uses it on %s' % (user, self._core.host) if user else ''))
+            protected = self._protected.get((application_of(row.name), port), '') if row.owner != self._core.host else ''
+            found.append((port, row, '%s uses it on %s' % (user, self._core.host) if user else protected))
         return sorted(found, key=lambda each: (int(each[0].partition('/')[0]), each[0]))
+
+    def passed_on(self):
+        """The published ports that lead to their application from this host."""
+        return {port for port, _row, problem in self.ports() if not problem and self._core.settings.mesh_sources}
+
+    def not_passed_on(self):
+        """The other published ports."""
+        return {port for port, _row, _problem in self.ports()} - self.passed_on()
+
+    def kept_from(self, name):
+        """{``address:port/protocol``: its user} of the ports that belong to stopped containers of other applications than that of this workload."""
+        return {port if port.startswith(LOOPBACK) else '0.0.0.0:%s' % port: use.user for port, use in self._uses.items()
+                if use.user in self._stopped.get(port, ()) and use.user not in (USER % application_of(name), 'container %s' % name)}
 
     def conflicts(self):
         """A sentence about each port that this host does not pass on, because something else uses it here."""
@@ -208,33 +238,72 @@ class Mesh:
             with contextlib.suppress(NetworkError):
                 self._apply()
 
+    def _find_protected(self, view, due):
+        """An owner records its firewall rules before it claims a port, so this read after that of the rows cannot miss them."""
+        pairs = _pairs(view.rows.values())
+        if due or pairs != self._judged:
+            try:
+                protected = self._core.surroundings.closed_ports()
+            except StoreError:
+                if self._judged is None:
+                    raise
+                # Routes stay while the ring is out of reach. New ports wait.
+                return
+            with self._lock:
+                self._protected, self._judged = protected, pairs
+
+    def _find_users(self, view, listed, now):
+        """Update the Uses. :param listed: the Summaries of all containers."""
+        managed = {*(application_of(each.name) for each in view.managed), *self._core.workloads.replicated}
+        running, stopped, ended, bindings = {}, {}, {}, {}
+        for each in listed:
+            name = workload_of(container_of(each.name, each.id), each.labels)
+            # The new copy of a move runs before it is in the view.
+            is_copy = name in managed or LABEL_MOVE in each.labels or container_of(each.name, each.id) != each.name
+            user = USER % name if is_copy else 'container %s' % each.name
+            running.update((key_of(binding), user) for binding in each.bindings if each.state in UP)
+            # Docker answers no inspection while a move starts its container.
+            is_new = each.state == 'created' and LABEL_MOVE in each.labels
+            if each.state not in ('running', 'paused') and not is_new and not is_one_off(each.labels):
+                # Docker lists no ports for them. A container that is gone or locked is asked again at the next look.
+                with contextlib.suppress(NoSuchContainer, EngineUnavailable):
+                    bindings[each.id] = self._bindings.get(each.id) or _bindings_of(self._core.engine.inspect(each.id))
+            ports, at = bindings.get(each.id, ((), math.inf))
+            ended[user] = max(at, ended.get(user, 0))
+            for port in ports:
+                stopped.setdefault(port, set()).add(user)
+        claimed = {key: USER % application_of(row.name) for port, row in claims(view.rows.values()).items() for key in (port, LOOPBACK + port)}
+        forgotten = {user for user, at in ended.items() if self._core.clock.wall() - at > _FORGOTTEN_MS}
+        self._uses, self._bindings, self._stopped = next_uses(self._uses, running, stopped, ended, claimed, now, forgotten), bindings, stopped
+        self._kept = frozenset(port[len(LOOPBACK):] for port, use in self._uses.items() if port.startswith(LOOPBACK) and use.rival)
+        # A full disk must not stop the routes. The next look tries again.
+        with contextlib.suppress(FilesError):
+            if self._uses or self._last_users.entries():
+                self._last_users.put('users', {port: use.user for port, use in self._uses.items()})
+
     def _find_taken(self, view, due):
-        settings = self._core.settings
+        settings, now = self._core.settings, self._core.clock.monotonic()
         own = (settings.ssh_port, settings.storage_port, settings.native_port, settings.guard_port, settings.metrics_port)
-        managed, containers = {*(application_of(each.name) for each in view.managed), *self._core.workloads.replicated}, {}
         try:
             listed = self._core.engine.containers()
+            self._find_users(view, listed, now)
+            containers = {port for each in listed if each.state in UP for port in each.ports}
         except EngineUnavailable:
-            # Its containers may still use their ports. Those of workloads that have left do not count.
-            listed, containers = (), {port: user for port, user in self._taken.items() if user != _PROGRAM}
-        for each in listed:
-            name = workload_of(each.name, each.labels)
-            # The new copy of a move runs before it is in the view.
-            user = USER % name if name in managed or LABEL_MOVE in each.labels else 'container %s' % each.name
-            containers.update((port, user) for port in each.ports if each.state in UP)
-        now = self._core.clock.monotonic()
+            # Its containers may still use their ports.
+            listed, containers = (), set(self._uses)
         # This runs three programs. A move changes the view every second, but brings no new port.
         concerned = {port for row in view.rows.values() if row.owner for port in row.ports}, {name for each in listed for name in each.networks}
         if due or concerned != self._concerned or not concerned[0].isdisjoint(self._programs) or not any(row.move for row in view.rows.values()):
             listening = self._netfilter.listening()
             self._own = frozenset(port for port, only_here in listening.items() if only_here)
             self._addresses = tuple(dict.fromkeys((*self._configured, *self._netfilter.addresses())))
-            self._programs = {port: self._programs.get(port, now) for port in set(listening) - self._own - set(containers)}
+            self._programs = {port: self._programs.get(port, now) for port in set(listening) - self._own - containers}
             self._concerned = concerned
         # Docker listens on a port some seconds before it lists the container as running. That must not end a route.
         certain = [port for port, since in self._programs.items()
                    if now - since >= _AGAIN_S or not self._applied or port not in _targets(self._applied[0])]
-        self._taken = {**containers, **dict.fromkeys(certain, _PROGRAM), **{'%d/tcp' % port: _PROGRAM for port in own}}
+        self._taken = {**{port: use.user for port, use in self._uses.items()}, **dict.fromkeys(certain, _PROGRAM),
+                       **{'%d/tcp' % port: _PROGRAM for port in own}}
 
     def _closed(self, row, starts=True):
         """Ports of a workload of this host that do not accept connections. :param starts: whether running containers may not listen yet."""
@@ -263,17 +332,18 @@ class Mesh:
         core, hosts = self._core, self._core.members.hosts()
         # Of the last look at the ports in use. A newer view may have a port that a program of this host uses.
         rows = {**self._view.rows, **{name: each.row for name, each in self._reports.items()}}
-        published = [row for row in rows.values() if row.ports] if core.settings.mesh_sources else []
+        shown = [row for row in rows.values() if row.ports] if core.settings.mesh_sources else []
         others = {each.host: (each.address, *each.more_addresses) for each in hosts if each.host != core.host}
-        found = routes(published, core.host, self._taken, {port for each in self._reports.values() for port in each.held}, self._lost(hosts), self._traffic)
+        found = routes(shown, core.host, self._taken, {port for each in self._reports.values() for port in each.held}, self._lost(hosts), self._traffic,
+                       {*self._protected, *_pairs(shown) - self._judged})
         down = {address for each in hosts if each.state == DOWN for address in others.get(each.host, ())}
-        before, wanted = self._applied, (found, down, others, self._addresses, self._own)
+        before, wanted = self._applied, (found, down, others, self._addresses, self._own | self._kept)
         if wanted == before and not again:
             self._netfilter.release(found.held)
             return
         # Unknown until the commands have succeeded.
         self._applied = None
-        self._netfilter.load(ruleset(found, self._addresses, others, core.settings.mesh_sources, self._own))
+        self._netfilter.load(ruleset(found, self._addresses, others, core.settings.mesh_sources, wanted[-1]))
         self._netfilter.release(found.held)
         # Each search passes all connections of the kernel, and a failover changes the table for each of its workloads.
         ended = set() if again or before is None else before[1].difference(*(others.get(host, ()) for host in _reached(before[0])))
@@ -282,6 +352,17 @@ class Mesh:
         for port in sorted(port for port, _to in _targets(found).items() ^ _targets((before or wanted)[0]).items() if port.endswith('/udp')):
             self._netfilter.forget_datagrams(port)
         self._applied = wanted
+
+
+def _bindings_of(inspected):
+    """(the keys of the ports of a stopped container, the wall-clock millisecond at which it has ended or was created)."""
+    ended = inspected['State'].get('FinishedAt', NEVER)
+    return set(map(key_of, ports_of({'config': inspected}))), ns_of(inspected['Created'] if ended == NEVER else ended) // 10 ** 6
+
+
+def _pairs(rows):
+    """(application, port) of all ports in these rows."""
+    return {(application_of(row.name), port) for row in rows if row.owner for port in row.ports}
 
 
 def _reached(found):

@@ -4,6 +4,7 @@
 """Registers the mesh: a published port answers on every host."""
 from __future__ import annotations
 
+from ..hints.message import WORKLOADS
 from .api import PortApi
 from .claims import Claims
 from .controller import Mesh
@@ -11,9 +12,10 @@ from .controller import Mesh
 
 def install(core):
     """Adds ``mesh``."""
-    claims = Claims(core.store, core.reconciler, core.workloads, core.clock)
+    claims = Claims(core.store, core.reconciler, core.workloads, core.clock, core.surroundings.is_recorded, lambda: core.hints.broadcast(WORKLOADS))
     core.mesh = Mesh(core, core.netfilter)
     core.loop.after('workloads', 'published ports', claims.run)
     core.loop.apart('mesh', core.mesh.run)
+    core.own_problems.watch(claims.problems)
     core.loop.status(core.mesh.conflicts)
     core.api.register(PortApi(core.mesh, core.netfilter, core.host))

@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from ..names import application_of
 
 # The user of a port that a copy of this workload publishes.
-USER = 'workload %s'
+USER = 'application %s'
 
 
 @dataclass(frozen=True)
@@ -51,16 +51,16 @@ def other_user(port, row, taken):
     return '' if user == USER % application_of(row.name) else user
 
 
-def routes(rows, host, taken, held=(), lost=(), traffic=None):
+def routes(rows, host, taken, held=(), lost=(), traffic=None, closed=()):
     """The Routes of a host.
 
     :param rows: WorkloadRows of the fleet. :param taken: {port that is in use on this host: its user, such as ``workload shop``}.
     :param held: ports of this host's workloads that do not accept connections during a move. :param lost: hosts whose workloads start elsewhere now.
-    :param traffic: {application with replicas: its networking.traffic.Traffic}.
+    :param traffic: {application with replicas: its networking.traffic.Traffic}. :param closed: (application, port) that must not be passed on.
     """
     found, spread = {}, {}
     for port, row in claims(rows).items():
-        if other_user(port, row, taken):
+        if other_user(port, row, taken) or (application_of(row.name), port) in closed:
             continue
         replicas = (traffic or {}).get(application_of(row.name))
         serving = [each for each, ports in replicas.serving.items() if port in ports] if replicas else []

@@ -64,19 +64,19 @@ class MigrationApi:
         if target and any(WITNESS in each.facts for each in hosts_of(self._core, target)):
             raise MoveRefused('Host %s is a witness, which runs no applications' % target, 'Choose another host.')
         if not row.owner:
-            raise MoveRefused('Workload %s has no owner' % name, 'Start it on a host of the fleet, or adopt it with the module workload.')
+            raise MoveRefused('Application %s has no owner' % name, 'Start it on a host of the fleet, or adopt it with the module workload.')
         if row.move:
-            raise MoveRefused('Workload %s is in move %s' % (name, row.move), 'Wait for the move to end; move_info shows its progress.')
+            raise MoveRefused('Application %s is in move %s' % (name, row.move), 'Wait for the move to end; move_info shows its progress.')
         if row.owner != target and is_docker_silent(self._core, row.owner):
-            raise MoveRefused('Workload %s cannot be moved by hand: Docker on %s does not answer' % (name, row.owner),
+            raise MoveRefused('Application %s cannot be moved by hand: Docker on %s does not answer' % (name, row.owner),
                               _WITHOUT_DOCKER % round(self._core.settings.docker_wait_s / 60))
         files = changed_files(self._core, row) if row.owner != target else []
         reasons = reasons_of(self._core, row)
         if row.owner != target and reasons:
-            raise MoveRefused('Workload %s cannot move: %s' % (name, '; '.join(reasons)), 'It stays on %s.' % row.owner)
+            raise MoveRefused('Application %s cannot move: %s' % (name, '; '.join(reasons)), 'It stays on %s.' % row.owner)
         lock = lock_of(row, self._core.clock.wall())
         if row.owner != target and lock is not None:
-            raise MoveRefused('Workload %s is %s' % (name, lock), 'Wait until the lock ends, or release it with workload_lock.')
+            raise MoveRefused('Application %s is %s' % (name, lock), 'Wait until the lock ends, or release it with workload_lock.')
         snapshot = self._core.scheduler
         need, views, weights = snapshot.need(name, row.owner), snapshot.views(row.owner), snapshot.weights()
         choice = select_host.plan(need, views, weights)

@@ -13,6 +13,7 @@ from ..engine.create_request import name_of
 from ..engine.health import failed_start, has_check, health_of
 from ..errors import EngineError, NoSuchContainer
 from ..names import UP, is_replica
+from ..workloads.mounts import writes_only_to_empty
 from .request import coordinator_of, readable_plan
 from .state_machine import MINOR, SOURCE_ENDS, TARGET_ENDS, Copy
 
@@ -30,6 +31,7 @@ class Context:
     ``decisions``: scheduler.decision_log.DecisionLog. ``mesh``: mesh.controller.Mesh. ``shared_networks``: shared_networks.controller.SharedNetworks.
     ``giving_away``: leases.giving_away.GivingAway. ``store``: store.recent_rows.RecentRows. ``last_run``: engine.last_run.LastRun.
     ``prepared``: failover.prepared_containers.PreparedContainers. ``is_stopping(container)``: reconcile.controller.Reconciler.stopping.
+    ``surroundings``: surroundings.controller.Surroundings.
     Locks: ``choosing`` is held while a target is chosen, ``pausing`` while a workload is paused for a standby copy.
     """
     host: str
@@ -59,6 +61,7 @@ class Context:
     is_stopping: object
     choosing: object
     pausing: AbstractContextManager
+    surroundings: object
 
     def wait_for_unpause(self):
         """Wait until no workload is paused. One that is moving is not paused again."""
@@ -91,6 +94,13 @@ def idle_of(parts, row, containers):
         # They are down only because they wait for the lease of their host, unless their user stopped them.
         return row.stopped
     return tuple(name_of(each) for each in containers if each['State']['Status'] not in UP and not awaits_start(parts, row, each))
+
+
+def to_run_again(parts, row, containers):
+    """Names of the containers that have done their work, such as building static files, in volumes that start empty on another host."""
+    ended = [each for each in containers if name_of(each) not in row.stopped and (each['State']['Status'], each['State'].get('ExitCode')) == ('exited', 0)]
+    mounts = parts.workloads.mounts(containers) if ended else None
+    return tuple(name_of(each) for each in ended if writes_only_to_empty(each, mounts))
 
 
 class Recorder:

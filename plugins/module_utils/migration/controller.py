@@ -179,9 +179,9 @@ class MigrationController:
         """The ring is out of reach. Start the workload of a move that has stopped it and cannot go on."""
         try:
             self._source.stops.start_again(ident)
-            self._log.warning('move %s: its workload was started again, because the ring is out of reach', ident)
+            self._log.warning('move %s: its application was started again, because the ring is out of reach', ident)
         except RingfleetError as exc:
-            self._log.warning('move %s: its workload was not started again: %s', ident, exc)
+            self._log.warning('move %s: its application was not started again: %s', ident, exc)
 
     def advance(self, ident, has_changed=True):
         """Take the steps of a move that are possible now. Can be repeated after a crash at any point. :param has_changed: by the other host."""

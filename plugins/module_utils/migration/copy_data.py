@@ -31,8 +31,12 @@ def progress_text(done, total, seconds):
     :param done, total: bytes. :param seconds: since the begin.
     """
     rate = done / seconds if seconds > 0 else 0.0
-    left_s = max(0, total - done) / rate if rate else 0.0
-    return PROGRESS + '%s of %s, %s/s%s' % (size_text(done), size_text(max(done, total)), size_text(rate), ', %d s left' % left_s if left_s >= 1 else '')
+    text = PROGRESS + '%s of %s' % (size_text(done), size_text(max(done, total)))
+    if done < min(state_machine.SMALL, total / 100):
+        # So far, the time has gone into comparing files.
+        return text
+    left_s = (total - done) / rate if rate else 0.0
+    return text + ', %s/s%s' % (size_text(rate), ', %d s left' % left_s if left_s >= 1 else '')
 
 
 def path_of_data(parts, source, ident, number):

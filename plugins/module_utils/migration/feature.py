@@ -44,7 +44,7 @@ def install(core):
     core.move_context = Context(
         core.host, settings, RecentRows(core.store, core.clock), core.engine, core.workloads, core.records, core.clock, core.key, core.transfer, core.events,
         core.new_id, core.load.host, core.free_disk, core.load.report, core.members.hosts, core.scheduler, ended, core.start_gate, core.decisions, core.mesh,
-        core.shared_networks, core.giving_away, core.last_run, core.prepared, core.reconciler.stopping, core.lock(), core.lock())
+        core.shared_networks, core.giving_away, core.last_run, core.prepared, core.reconciler.stopping, core.lock(), core.lock(), core.surroundings)
     core.migrations = MigrationController(core.move_context, core.pool('moves', 32), core.log, lambda: core.hurry('moves'), lambda: core.detector.alerted)
     requests = PeerRequests(core.store, core.clock, core.peer_api, core.host, core.pool('requests', 4), core.log)
 

@@ -31,7 +31,7 @@ from ..scheduler.select_host import plan as choose_target
 from ..workloads.data import bound_to_host, data_in, moved_with
 from . import state_machine
 from .aborts.late_changes import has_just_ended
-from .context import Recorder, awaits_start, idle_of
+from .context import Recorder, awaits_start, idle_of, to_run_again
 from .data.project_folder import check_project
 from .request import failover_plan, open_move_of, plan_from, replacement_of
 from .standby_data import refusal
@@ -71,10 +71,10 @@ class Planner:
         self._check_row(row, name)
         self._check_others(move, name)
         if request.trigger == DRAIN and not any(each.host == parts.host and each.state == LEAVING for each in parts.hosts()):
-            raise MoveRefused('Host %s is no longer being drained' % parts.host, 'Workload %s stays there.' % name)
+            raise MoveRefused('Host %s is no longer being drained' % parts.host, 'Application %s stays there.' % name)
         cooldown_s = cools_s(row, parts.clock.wall()) if request.trigger == REBALANCE else 0.0
         if cooldown_s > 0:
-            raise MoveRefused('Workload %s moved recently and stays for another %d s' % (name, round(cooldown_s)))
+            raise MoveRefused('Application %s moved recently and stays for another %d s' % (name, round(cooldown_s)))
         may_wait = parts.clock.wall() - made_at(move.id) < _ADOPTION_MS
         try:
             with parts.pausing:
@@ -82,10 +82,10 @@ class Planner:
         except NoSuchContainer as exc:
             # After "docker compose up", it takes seconds until the row names the new containers.
             is_new = may_wait and any(each.name == name for each in parts.workloads.list())
-            raise (NotAdopted if is_new else MoveRefused)('Workload %s is missing on its owner %s' % (name, parts.host),
+            raise (NotAdopted if is_new else MoveRefused)('Application %s is missing on its owner %s' % (name, parts.host),
                                                           'Recreate it there under the same name.') from exc
         if workload.name != name:
-            raise MoveRefused('Workload %s is called %s now' % (name, workload.name), 'Request the move again.')
+            raise MoveRefused('Application %s is called %s now' % (name, workload.name), 'Request the move again.')
         if may_wait and any(has_just_ended(parts, each) or parts.is_stopping(name_of(each)) for each in containers):
             # Only the owner can record a stop, and not during a move.
             raise NotAdopted('A container of %s has just been stopped' % name)
@@ -93,15 +93,16 @@ class Planner:
             raise MoveRefused('Compose is replacing containers of %s' % name, 'Request the move again when "docker compose up" has ended.')
         if workload.state == 'paused':
             # A move would start the workload, although its user paused it for a reason, such as a snapshot.
-            raise MoveRefused('Workload %s is paused' % name, 'Unpause its containers on %s first.' % parts.host)
-        reasons = pinned(parts.workloads, workload, containers) or list(filter(None, [refusal(parts, name, workload.id, containers)]))
+            raise MoveRefused('Application %s is paused' % name, 'Unpause its containers on %s first.' % parts.host)
+        reasons = pinned(parts.workloads, workload, containers) + parts.surroundings.blocking_reasons(workload, containers)
+        reasons = reasons or list(filter(None, [refusal(parts, name, workload.id, containers)]))
         if reasons:
-            raise NotMovable('Workload %s cannot move: %s' % (name, '; '.join(reasons)), 'It stays on %s.' % parts.host)
+            raise NotMovable('Application %s cannot move: %s' % (name, '; '.join(reasons)), 'It stays on %s.' % parts.host)
         spec = spec_of(parts.workloads, parts.key, workload, containers)
         version = kept(parts.store, parts.key, name, request.version) if request.version else None
         reason = misfit(spec.request, version.request) if version is not None else ''
         if reason:
-            raise MoveRefused('The new version of workload %s would not find its data: %s' % (name, reason), 'It stays on %s.' % parts.host)
+            raise MoveRefused('The new version of application %s would not find its data: %s' % (name, reason), 'It stays on %s.' % parts.host)
         # A running workload must run on the target too, whatever its row says: its user may have started it just now. One that is down must also
         # run there if its row says so and it is down only because it waits for its host's lease or for its start after a boot.
         running = workload.state in UP or (
@@ -110,7 +111,7 @@ class Planner:
         plan = plan_from(spec, row, parts.report(name), id=move.id, source=parts.host, target='', trigger=request.trigger, running=running,
                          idle=idle_of(parts, row, containers) if running else (), changed_files=tuple(parts.workloads.uncopied_files(workload, containers)),
                          planned_at=parts.clock.wall(), containers={name_of(each): each['Id'] for each in containers},
-                         data=tuple(map(str, data_in(spec.request))), lineage=lineage,
+                         data=tuple(map(str, data_in(spec.request))), lineage=lineage, again=to_run_again(parts, row, containers) if running else (),
                          seals=parts.workloads.data.seals(name, lineage), source_digest=check_project(parts, spec.request, containers))
         if is_replica(name):
             plan = replace(plan, mode=START_FIRST)
@@ -126,16 +127,16 @@ class Planner:
         parts, name = self._parts, request.name
         row = parts.store.read(WorkloadRow, name)
         if row is None or row.owner != request.source:
-            raise MoveRefused('Workload %s is no longer owned by %s' % (name, request.source))
+            raise MoveRefused('Application %s is no longer owned by %s' % (name, request.source))
         lives = row.owner == parts.host
         if lives and not parts.giving_away.reason(row):
-            raise MoveRefused('Workload %s stays on %s' % (name, parts.host))
+            raise MoveRefused('Application %s stays on %s' % (name, parts.host))
         if not lives:
             self._check_owner_is_down(row)
         used = parts.snapshot.report(name, request.source)
         # What is wrong with a folder that is gone does not concern its copies.
         if used is not None and used.pinned and not (request.target and (lives or copies_of(parts.store, name).overrides(used))):
-            raise NotMovable('Workload %s cannot run elsewhere: %s' % (name, '; '.join(used.pinned)), 'It waits for %s.' % request.source)
+            raise NotMovable('Application %s cannot run elsewhere: %s' % (name, '; '.join(used.pinned)), 'It waits for %s.' % request.source)
         lock = lock_of(row, parts.clock.wall())
         if lock is not None:
             # A lock keeps a workload on its host, but this host is down. The lock stays and applies to the new host.
@@ -148,7 +149,7 @@ class Planner:
         sent = parts.giving_away.own_data(row) if lives and copy is None and data_in(spec.request) else {}
         reasons = bound_to_host(spec.request, row.exclusive)
         if reasons and copy is None and not sent:
-            raise NotMovable('Workload %s cannot start elsewhere: %s' % (name, '; '.join(reasons)), 'It waits for %s.' % request.source)
+            raise NotMovable('Application %s cannot start elsewhere: %s' % (name, '; '.join(reasons)), 'It waits for %s.' % request.source)
         if copy is not None:
             request = replace(request, reasons=request.reasons + ('its data is that of %s' % time_of(copy.taken_at),))
         plan = replace(failover_plan(spec, row, used, copy, id=move.id, planned_at=parts.clock.wall(), source_lives=lives), **sent)
@@ -168,7 +169,7 @@ class Planner:
             # The target was chosen a while ago. Check the limits on automatic moves again with the present load.
             reasons = next((each.excluded for each in choice.scores if each.host == target), ('nothing is known about it',))
             if reasons:
-                raise MoveRefused('Workload %s stays: %s is no longer suitable (%s)' % (request.name, target, '; '.join(reasons)), considered=considered)
+                raise MoveRefused('Application %s stays: %s is no longer suitable (%s)' % (request.name, target, '; '.join(reasons)), considered=considered)
         return target, Decision(
             parts.new_id(), parts.host, request.trigger, request.name, move.id, target, self._reason(request, choice), limits=request.limits,
             decided_at=parts.clock.wall(), **considered.columns())
@@ -214,40 +215,40 @@ class Planner:
                 if row.owner != self._parts.host:
                     self._check_lease(now)
                 row = now
-        raise MoveRefused('Workload %s changed while its move was planned' % row.name, 'Request the move again.')
+        raise MoveRefused('Application %s changed while its move was planned' % row.name, 'Request the move again.')
 
     @staticmethod
     def _reason(request, choice):
         if request.target:
-            return request.reason('workload %s goes from %s to %s' % (request.name, request.source, request.target))
+            return request.reason('application %s goes from %s to %s' % (request.name, request.source, request.target))
         return request.reason(choice.reason)
 
     def _check_row(self, row, name):
         parts = self._parts
         if row is None or row.owner != parts.host:
-            raise MoveRefused('Workload %s is not owned by %s' % (name, parts.host),
+            raise MoveRefused('Application %s is not owned by %s' % (name, parts.host),
                               'Its owner is %s.' % row.owner if row and row.owner else 'It has no owner.')
         if row.move:
-            raise MoveRefused('Workload %s is in move %s' % (name, row.move), 'Wait for the move to end; move_info shows its progress.')
+            raise MoveRefused('Application %s is in move %s' % (name, row.move), 'Wait for the move to end; move_info shows its progress.')
         self._check_unlocked(row)
 
     def _check_unlocked(self, row):
         lock = lock_of(row, self._parts.clock.wall())
         if lock is not None:
-            raise MoveRefused('Workload %s is %s' % (row.name, lock), 'Wait until the lock ends, or release it with workload_lock.')
+            raise MoveRefused('Application %s is %s' % (row.name, lock), 'Wait until the lock ends, or release it with workload_lock.')
 
     def _check_owner_is_down(self, row):
         """:raises MoveRefused: the workload must not be taken from its owner."""
         if is_replacing(row) and not is_down(self._parts.store.read(HostRow, row.previous)):
             # Otherwise the workload would run beside the older copy that it was about to replace.
-            raise MoveRefused('Workload %s is not started elsewhere: %s' % (row.name, in_words(row)), 'It waits for %s.' % row.previous)
+            raise MoveRefused('Application %s is not started elsewhere: %s' % (row.name, in_words(row)), 'It waits for %s.' % row.previous)
         if row.exclusive:
             self._check_lease(row)
             return
         host = self._parts.store.read(HostRow, row.owner)
         if host is None or host.state != DOWN_HOST:
             # The owner may have returned since the request, for example while this host slept.
-            raise MoveRefused('Host %s is back' % row.owner, 'Workload %s stays there.' % row.name)
+            raise MoveRefused('Host %s is back' % row.owner, 'Application %s stays there.' % row.name)
 
     def _check_lease(self, row):
         """:raises MoveRefused: the workload is exclusive and its owner's lease has not expired.
@@ -259,18 +260,18 @@ class Planner:
             return
         host = self._parts.store.read(HostRow, row.owner)
         if host is None or not host.lease_expired:
-            raise MoveRefused('Workload %s is exclusive and the lease of %s has not expired' % (row.name, row.owner), 'It can move after that.')
+            raise MoveRefused('Application %s is exclusive and the lease of %s has not expired' % (row.name, row.owner), 'It can move after that.')
 
     def _check_others(self, move, name):
         """:raises MoveRefused: an earlier move may still have to start this host's copy, which this one would take for a stopped workload."""
         ident = open_move_of(self._parts.store, self._parts.host, name, but=move.id)
         if ident:
-            raise MoveRefused('Workload %s is still in move %s' % (name, ident), 'Request the move again after that one has ended.')
+            raise MoveRefused('Application %s is still in move %s' % (name, ident), 'Request the move again after that one has ended.')
 
     def _check_target(self, name, source, target):
         parts = self._parts
         if target == source:
-            raise MoveRefused('Workload %s is already on %s' % (name, target))
+            raise MoveRefused('Application %s is already on %s' % (name, target))
         if not any(each.host == target and each.state == 'normal' for each in parts.hosts()):
             raise UnknownHost('No host %s in state normal' % target,
                               'Hosts: %s.' % ', '.join(sorted(each.host for each in parts.hosts())))
@@ -289,7 +290,7 @@ def choice_for(request, need, views, weights):
     choice = choose_target(need, views, weights, request.cause)
     if any(each.host == request.prepared_on != choice.host and not each.excluded for each in choice.scores):
         return replace(choice, host=request.prepared_on,
-                       reason='workload %s: %s was the best host when the failover was prepared' % (need.name, request.prepared_on))
+                       reason='application %s: %s was the best host when the failover was prepared' % (need.name, request.prepared_on))
     return choice
 
 

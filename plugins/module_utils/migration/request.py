@@ -121,6 +121,8 @@ def as_target(plan):
     If the target creates another version of the workload, ``replacement`` has the fields of the plan that differ. It also has ``deployed``, the id of the
     containers on the target with which a user has deployed that version: they give way to those of the move.
     """
+    if plan.again:
+        plan = replace(plan, idle=tuple(each for each in plan.idle if each not in plan.again))
     return MovePlan.from_dict({**plan.to_dict(), **plan.replacement}) if plan.replacement else plan
 
 
@@ -152,7 +154,7 @@ def replaced_by(store, row):
         if plan is not None and plan.replacement:
             return plan
         instance = plan.instance if plan is not None else ''
-    raise MoveRefused('The present version of workload %s has not replaced one on another host' % row.name, 'Deploy the version that you want.')
+    raise MoveRefused('The present version of application %s has not replaced one on another host' % row.name, 'Deploy the version that you want.')
 
 
 class MoveReader:

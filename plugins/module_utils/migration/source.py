@@ -33,7 +33,7 @@ _LITTLE, _ROUNDS = 32 << 20, 5
 # How long clients may finish: before the workload stops, and after a new copy runs elsewhere.
 _FINISH_S, _SUPERSEDED_S = 0.5, 10.0
 # What the other moves wait for meanwhile.
-ITS_TURN = 'other workloads to start on their new hosts'
+ITS_TURN = 'other applications to start on their new hosts'
 # Outcome of a request that did not become a plan.
 REFUSED = 'refused'
 
@@ -71,7 +71,7 @@ class Source:
         except StoreError:
             raise
         except NotAdopted:
-            return 'this host to record the last change of the workload'
+            return 'this host to record the last change of the application'
         except RingfleetError as exc:
             if plan_of(self._parts.store.move(move.id)) is None:
                 if request is not None:
@@ -119,7 +119,9 @@ class Source:
 
     def _send_image(self, plan, row, move, copy, why):
         try:
-            wanted = [saved_as(self._parts.engine, name, as_target(plan).images[name]) for name in json.loads(move.target_note)]
+            # {image: whether its name is free on the target}. Older versions send a list.
+            free = json.loads(move.target_note)
+            wanted = [saved_as(self._parts.engine, name, as_target(plan).images[name], isinstance(free, list) or free[name]) for name in free]
             digest = self._parts.transfer.send(self._parts.host_row(plan.target), plan.id, self._parts.engine.save(*wanted))
         except EngineError as exc:
             self._abort(plan, row, move, copy, str(exc))

@@ -74,11 +74,11 @@ def arriving_path(parts, source, instance, number):
     rows = [row for row in parts.store.scan(WorkloadRow) if row.instance == instance]
     row = parts.store.read(WorkloadRow, rows[0].name) if rows else None
     if row is None or (row.owner, row.instance, row.move) != (source, instance, ''):
-        raise MoveRefused('%s does not own the workload %s, or it is moving' % (source, instance[:12]))
+        raise MoveRefused('%s does not own the application %s, or it is moving' % (source, instance[:12]))
     request = kept(parts.store, parts.key, row.name, row.spec_hash).request
     wanted = dict(copied_data(request) + project_data(request)).get(number)
     if wanted is None:
-        raise MoveRefused('Workload %s has no data with the number %d' % (row.name, number))
+        raise MoveRefused('Application %s has no data with the number %d' % (row.name, number))
     copies = copies_of(parts.store, row.name)
     folder = folder_of(parts.engine, row.name, next_slot(copies.hosts.get(parts.host)))
     _check_disk(parts, folder, copies.size)

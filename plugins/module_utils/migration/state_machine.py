@@ -103,7 +103,7 @@ WAITS = WAIT, WAIT_FOR_OTHER = 'wait', 'wait for the other host'
 
 # What the source waits for the target to do. Each has a deadline.
 TO_ADMIT, TO_GET_IMAGE, TO_CREATE, TO_START, TO_COMMIT = (
-    'admit the workload', 'get the image', 'create the copy', 'start a healthy copy', 'take the workload over')
+    'admit the application', 'get the image', 'create the copy', 'start a healthy copy', 'take the application over')
 
 
 def committed(plan, row):
@@ -145,9 +145,9 @@ def source_action(plan, row, move, copy, overdue):
         if move.target_step in (HEALTHY, UNHEALTHY, DONE) or is_removed:
             return Action(CLEAN)
         if claimed(plan, row):
-            return Action(WAIT_FOR_OTHER, '%s to report the health of the workload' % plan.target)
+            return Action(WAIT_FOR_OTHER, '%s to report the health of the application' % plan.target)
         # The new copy was never reported healthy, so do not remove this one. The garbage collector removes it later, like any leftover copy.
-        return Action(WITHDRAW, 'another move took the workload over')
+        return Action(WITHDRAW, 'another move took the application over')
     if not claimed(plan, row):
         return Action(WITHDRAW, 'the move was never claimed' if move.source_step == PLANNED else 'aborted')
     if move.target_step in (DECLINED, FAILED):
@@ -157,7 +157,7 @@ def source_action(plan, row, move, copy, overdue):
     if plan.mode == FAILOVER:
         return _failover_action(plan, move, copy)
     if copy.state == 'absent':
-        return Action(ABORT, 'the workload vanished from its host')
+        return Action(ABORT, 'the application vanished from its host')
     if move.target_step == IMAGE_WANTED and move.source_step != IMAGE_SENT:
         return Action(SEND_IMAGE)
     if plan.mode != START_FIRST and move.target_step == CREATED:
@@ -175,7 +175,7 @@ def source_action(plan, row, move, copy, overdue):
 def _failover_action(plan, move, copy):
     """The action before the commit of a failover. If the source is down, the coordinator has no copy to stop and cannot send the image."""
     if plan.source_lives and copy.state == 'running':
-        return Action(ABORT, 'the workload was started again')
+        return Action(ABORT, 'the application was started again')
     if move.target_step == IMAGE_WANTED and not plan.source_lives:
         return Action(ABORT, NO_IMAGE % plan.target)
     if move.target_step == IMAGE_WANTED and move.source_step != IMAGE_SENT:
@@ -204,7 +204,7 @@ def target_action(plan, row, move, copy, image_there, image_arrived, again=False
         if move.target_step or move.source_step == ABORTED:
             return Action(REMOVE_COPY)
         # A move is claimed right after it was planned. A coordinator that could not claim it, because the lost host returned, may never end it.
-        return Action(LEAVE_UNCLAIMED, 'the move was never claimed') if overdue else Action(WAIT_FOR_OTHER, 'the source to claim the workload')
+        return Action(LEAVE_UNCLAIMED, 'the move was never claimed') if overdue else Action(WAIT_FOR_OTHER, 'the source to claim the application')
     if move.target_step in (DECLINED, FAILED):
         return Action(WAIT_FOR_OTHER, 'the source to abort the move')
     if not move.target_step:
@@ -286,7 +286,7 @@ def _start_and_report(plan, copy):
         return Action(RECORD_HEALTHY)
     if copy.healthy is False:
         return Action(RECORD_UNHEALTHY, '%s, health check: %s' % (copy.state, copy.health))
-    return Action(WAIT, 'the workload to become healthy')
+    return Action(WAIT, 'the application to become healthy')
 
 
 def waiting_for(plan, move):

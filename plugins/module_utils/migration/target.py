@@ -62,7 +62,7 @@ class Target:
         parts, plan = self._parts, as_target(plan)
         if move.source_step == state_machine.PLANNED and not move.target_step and waited_s < _CLAIMING_S:
             # A serial read would compete with the claim, and make it start again.
-            return state_machine.Action(state_machine.WAIT_FOR_OTHER, 'the source to claim the workload')
+            return state_machine.Action(state_machine.WAIT_FOR_OTHER, 'the source to claim the application')
         row = parts.store.recent_workload(plan)
         parts.mesh.update(row)
         copy = self.arriving.checked(plan, row, move, self._watch.copy_of_move(plan))
@@ -127,7 +127,7 @@ class Target:
         try:
             now = self._parts.store.fence(WorkloadRow, plan.name)
         except Conflict:
-            return "the next pass, because the workload's row has just changed"
+            return "the next pass, because the application's row has just changed"
         if state_machine.claimed(plan, now):
             return 'the next pass, because the move has just been claimed'
         self._record.step(move, state_machine.WITHDRAWN, why)
@@ -192,7 +192,7 @@ class Target:
             parts.transfer.discard(plan.id)
             self._record.step(move, state_machine.IMAGE_READY, 'sent by the source')
         else:
-            self._record.step(move, state_machine.IMAGE_WANTED, json.dumps(sorted(missing)))
+            self._record.step(move, state_machine.IMAGE_WANTED, json.dumps({name: images.is_free(parts.engine, name) for name in sorted(missing)}))
 
     def _create(self, plan, row, move, copy, why):
         instance = create_copy(self._parts, self.arriving, plan, row, move)

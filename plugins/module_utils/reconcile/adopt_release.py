@@ -136,7 +136,7 @@ class AdoptRelease:
         if summary is not None and has_leftover_name(name, summary.id):
             return 'it is a leftover copy'
         if summary is None:
-            return 'there is no workload of that name on %s' % self._host
+            return 'there is no application of that name on %s' % self._host
         try:
             self._reconciler.local(summary)
             if LABEL_MANAGED in summary.labels and not is_managed(summary.labels):

@@ -19,7 +19,7 @@ from ..model import RUNNING, STOPPED, WorkloadRow
 from ..names import LABEL_MOVE, UP, is_replica
 
 # Arguments: the workload, and twice this host.
-REFUSAL = ('Workload %s is not adopted: host %s is being drained or has left the fleet. Start the workload on another host, or '
+REFUSAL = ('Application %s is not adopted: host %s is being drained or has left the fleet. Start the application on another host, or '
            'use this one again: ringfleet resume %s')
 
 
@@ -162,6 +162,10 @@ class Adoption:
         if made is not None:
             self._events.send(RELEASED, row.name, detail='it keeps running on %s, unmanaged' % row.owner)
         return made
+
+    def forget_instance(self, row):
+        """The containers of a released workload were removed."""
+        return self._swap(row, replace(row, instance=''))
 
     def offer(self, row):
         """The user hands a released workload over again. Its host will adopt it like a new one."""

@@ -72,8 +72,8 @@ class WorkloadApi:
 
     def _check_known(self, name):
         if self._core.store.read(WorkloadRow, name) is None:
-            raise UnknownWorkload('Workload %s is neither on %s nor known to the fleet' % (name, self._core.settings.host),
-                                  'Run this on the host that has the workload.')
+            raise UnknownWorkload('Application %s is neither on %s nor known to the fleet' % (name, self._core.settings.host),
+                                  'Run this on the host that has the application.')
 
     def _on_behalf_of(self, host, host_state, names, state, check):
         """Release workloads of a host that is down or has left."""

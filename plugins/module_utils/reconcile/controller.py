@@ -18,7 +18,7 @@ from ..engine.labels import is_exclusive
 from ..errors import ContainerLocked, EngineError, EngineUnavailable, LabelError
 from ..lib.time_slice import TimeSlice
 from ..migration.state_machine import took_effect
-from ..model import RUNNING, STOPPED, WorkloadRow, HostRow, Placement
+from ..model import RELEASED, RUNNING, STOPPED, WorkloadRow, HostRow, Placement
 from ..names import LABEL_MANAGED, LABEL_MOVE, LABEL_PROJECT, UP, has_leftover_name, selects, workload_of
 from ..scheduler.placement_labels import priority, replaces
 from ..cluster.workload_status import ADOPT, COPY, DUPLICATE, OURS, REFUSED, REPLACES, LEFTOVER, STRAY, VERSION
@@ -134,6 +134,7 @@ class Reconciler:
         self._created = {ident: due for ident, due in self._created.items() if ident in {each.id for each in managed}}
         self._confirm_stops(rows, managed)
         self._confirm_removals(rows, {each.name for each in managed} | set(problems))
+        self._confirm_released(rows, summaries)
         missing = missing_in(rows, summaries, self._host)
         self._inspector.retain(managed)
         inspected = inspected_in(self.view, self._inspector, managed, statuses, rows)
@@ -220,7 +221,7 @@ class Reconciler:
         """Whether an exclusive workload waits for lease or guard. It is adopted after them: without an owner no host takes it over."""
         reason = self._gate.admit(local.name, local.instance) if local.exclusive else ''
         if reason:
-            problems[local.name] = 'Workload %s is exclusive and not adopted yet: %s' % (local.name, reason)
+            problems[local.name] = 'Application %s is exclusive and not adopted yet: %s' % (local.name, reason)
             self.dirty = True
         return bool(reason)
 
@@ -311,6 +312,14 @@ class Reconciler:
                 rows[name] = released
                 self._store.drop_placement(self._host, name)
             self._pending_removals.drop(name)
+
+    def _confirm_released(self, rows, summaries):
+        """A released workload is shown as long as its containers are here."""
+        present = {each.id for workload in summaries for each in workload.containers}
+        for row in list(rows.values()):
+            is_here = (row.owner, row.previous, row.desired_state) == ('', self._host, RELEASED)
+            if is_here and row.instance and row.instance not in present and self.time.take():
+                rows[row.name] = self._adoption.forget_instance(row) or row
 
     def missing(self):
         """Names of the missing workloads, without those whose removal was just seen: that may become a release."""

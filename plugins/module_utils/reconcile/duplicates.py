@@ -88,7 +88,7 @@ class Duplicates:
             # Its user removed it meanwhile.
             return
         self._stopped[workload.name] = problem or (
-            'Workload %s was stopped here, because %s owns it and has its data. Deploy on %s, and remove this copy' % (workload.name, owner, owner))
+            'Application %s was stopped here, because %s owns it and has its data. Deploy on %s, and remove this copy' % (workload.name, owner, owner))
         core.log.warning('%s', self._stopped[workload.name])
         core.reconciler.dirty = True
 

@@ -44,7 +44,8 @@ def install(core):
     """Adds ``reconciler``, ``passes``, ``inspector``, ``last_run``, ``replica_check``, ``garbage`` and ``duplicates``."""
     settings, jobs = core.settings, core.pool('starts', 4)
     adoption = Adoption(core.store, core.events, core.host)
-    core.inspector = inspector = Inspector(core.store, core.workloads, core.clock, core.key, core.pool('inspections', 2), core.look_again)
+    core.inspector = inspector = Inspector(core.store, core.workloads, core.clock, core.key, core.pool('inspections', 2), core.look_again,
+                                           core.surroundings)
     takeovers = Takeovers(core.store, core.workloads, core.clock, adoption, inspector, core.start_gate, core.pool('takeovers', 4), core.host,
                           core.look_again, core.log)
     core.reconciler = Reconciler(core.store, core.workloads, core.clock, adoption, inspector, core.start_gate, takeovers, core.host, settings.recreate_s)
@@ -159,7 +160,8 @@ class _Passes:
         if can_wait:
             self._postpone()
         core.reconciler.event(event, can_wait)
-        for each in (core.leases, core.unhealthy, self._last_run, core.load, core.workloads.data, core.replicas, core.migrations, self._duplicates):
+        for each in (core.leases, core.unhealthy, self._last_run, core.load, core.workloads.data, core.replicas, core.migrations, core.standby,
+                     self._duplicates):
             each.event(event)
 
     def _stream_broke(self, shutdown_s):
@@ -208,10 +210,11 @@ class _Passes:
 def _status(containers, reasons):
     view = containers.view
     ours = sum(1 for status in view.statuses.values() if status == OURS)
-    yield '%d workload%s here' % (ours, '' if ours == 1 else 's')
-    if view.missing:
+    yield '%d application%s here' % (ours, '' if ours == 1 else 's')
+    missing = containers.missing()
+    if missing:
         why = reasons()
-        yield 'missing: %s' % ', '.join('%s (%s)' % (name, why[name]) if name in why else name for name in view.missing)
+        yield 'missing: %s' % ', '.join('%s (%s)' % (name, why[name]) if name in why else name for name in missing)
     others = sorted('%s (%s)' % (name, status) for name, status in view.statuses.items() if status != OURS)
     if others:
         yield 'not ours: %s' % ', '.join(others)

@@ -66,7 +66,7 @@ class GarbageCollector:
             if known['pending'] and ident not in here:
                 self._workloads.data.put_aside(ident)
             elif known.get('unused') and has_original(self._core.move_context, known['unused']):
-                self._core.log.info('workload %s: delete what a failed move copied here', known['name'])
+                self._core.log.info('application %s: delete what a failed move copied here', known['name'])
                 self._workloads.data.aside.delete(ident)
 
     def _current_row(self, summary):
@@ -79,7 +79,7 @@ class GarbageCollector:
     def _stop(self, summary):
         # Stop the copy even if the workload is locked: the lock protects the current copy, not this one.
         if self._current_row(summary) is not None:
-            self._core.log.warning('workload %s: stop the leftover copy %s, remove it in %d s', summary.name, summary.id[:12],
+            self._core.log.warning('application %s: stop the leftover copy %s, remove it in %d s', summary.name, summary.id[:12],
                                    self._core.settings.leftover_grace_s)
             self._stop_for_good(summary.id)
             self._core.reconciler.dirty = True
@@ -94,11 +94,11 @@ class GarbageCollector:
             reason = self._keep_layers(summary.id)
             if reason:
                 self._not_before[summary.id] = now + _HOUR_S
-                self._core.log.warning('workload %s: the leftover copy %s stays, because %s. To remove it, use the module ringfleet.core.cleanup',
+                self._core.log.warning('application %s: the leftover copy %s stays, because %s. To remove it, use the module ringfleet.core.cleanup',
                                        summary.name, summary.id[:12], reason)
                 return
             self._removed.append(now)
-            self._core.log.warning('workload %s: remove the leftover copy %s', summary.name, summary.id[:12])
+            self._core.log.warning('application %s: remove the leftover copy %s', summary.name, summary.id[:12])
             self._discard(summary.id, summary.name, not has_leftover_name(summary.name, summary.id))
 
     def _keep_layers(self, ident):
@@ -139,7 +139,7 @@ class GarbageCollector:
             if name not in ('', summary.name):
                 continue
             copy, lock = {'name': summary.name, 'instance': summary.id, 'state': summary.state, 'owner': row.owner}, lock_of(row, self._core.clock.wall())
-            reason = self._core.replica_check.unverified_reason(row) or ('the workload is %s' % lock if lock is not None else '')
+            reason = self._core.replica_check.unverified_reason(row) or ('the application is %s' % lock if lock is not None else '')
             if reason:
                 kept.append(dict(copy, reason=reason))
             else:

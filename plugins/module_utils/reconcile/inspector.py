@@ -9,13 +9,13 @@ other host can create. Measuring a large writable layer takes minutes, so inspec
 from __future__ import annotations
 
 import threading
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from fnmatch import fnmatchcase
 
 from ..cluster.name_conflict import is_same_project, rival_of
 from ..cluster.spec_store import keep, spec_of
 from ..engine.labels import is_exclusive
-from ..errors import EngineError, EngineUnavailable, FilesError, NoSuchContainer, NoSuchImage, SpecTooLarge, StoreError
+from ..errors import EngineError, EngineUnavailable, FilesError, NetworkError, NoSuchContainer, NoSuchImage, SpecTooLarge, StoreError
 from ..lib.notes import Notes
 from ..migration.planner import pinned
 from ..migration.standby_data import replaced
@@ -38,6 +38,7 @@ class Inspection:
     ``devices``: those that another host must have. ``has_data``: whether it has data that a move copies. ``at``: when the inspection began, in
     wall-clock milliseconds. ``replaced``: what is wrong if other data is in the place of its data, or ''.
     ``rebuilt``: what is wrong if an image was built again and the engine has removed the one that it uses, or ''. ``names``: as in its creation request.
+    ``profile``: its surroundings.survey.Profile.
     """
     pinned: tuple = ()
     spec_hash: str = ''
@@ -49,15 +50,18 @@ class Inspection:
     has_data: bool = False
     rebuilt: str = ''
     names: dict = field(default_factory=dict)
+    profile: object = None
 
 
 class Inspector:
     """Inspects each workload after every start of this watcher, and again after every change of its containers or configuration files.
 
     :param clock: ``monotonic()`` seconds and ``wall()`` milliseconds. :param jobs: as lib.workers.Workers. :param done: called after each inspection.
+    :param surroundings: surroundings.controller.Surroundings.
     """
 
-    def __init__(self, store, workloads, clock, key, jobs, done):
+    def __init__(self, store, workloads, clock, key, jobs, done, surroundings):
+        self.surroundings = surroundings
         self._store = store
         self._workloads = workloads
         self._clock = clock
@@ -78,7 +82,7 @@ class Inspector:
 
     def problems(self):
         """A sentence about each workload that Docker keeps from being inspected. A new one is not adopted meanwhile."""
-        return ['workload %s cannot be inspected, so other hosts cannot start its present version: %s' % (name, error)
+        return ['application %s cannot be inspected, so other hosts cannot start its present version: %s' % (name, error)
                 for name, (first, last, error) in self._failures.all().items() if last - first >= _FAILING_S]
 
     def rival(self, row):
@@ -149,28 +153,32 @@ class Inspector:
 
     def inspect(self, workload, stored=''):
         """Inspect a Workload now. Raises as store and engine do, unless the error concerns this workload alone."""
-        began = self._clock.wall()
+        began, profile = self._clock.wall(), None
         try:
             containers = self._workloads.inspect(workload.id)
-            other = replaced(self._store, self._workloads, workload.name, workload.id, containers)
-            # A one-off container dies with its host. The planner of a move looks for it.
-            reasons = tuple(each for each in pinned(self._workloads, workload, containers) if not fnmatchcase(each, ONE_OFF % '*'))
-            if reasons:
-                return Inspection(reasons, replaced=other, has_data=bool(self._workloads.mounts(containers).data))
-            spec = spec_of(self._workloads, self._key, workload, containers)
-            if spec.digest != stored:
-                keep(self._store, self._key, workload.name, spec)
-            return Inspection((), spec.digest, tuple(spec.request['paths']), bound_to_host(spec.request, is_exclusive(workload.labels)), began,
-                              self._workloads.devices(containers), other, bool(data_in(spec.request)), self._rebuilt(workload.name, containers),
-                              spec.request.get('names', {}))
+            profile = self.surroundings.profile(workload, containers)
+            return replace(self._inspection(workload, containers, stored, began), profile=profile)
         except (EngineUnavailable, NoSuchContainer):
             raise
         except SpecTooLarge as exc:
-            return Inspection((exc.message,))
+            return Inspection((exc.message,), profile=profile)
         except NoSuchImage as exc:
-            return Inspection((str(exc).rstrip('.'),))
-        except (EngineError, FilesError) as exc:
-            return Inspection(('it cannot be inspected: %s' % exc.message,))
+            return Inspection((str(exc).rstrip('.'),), profile=profile)
+        except (EngineError, FilesError, NetworkError) as exc:
+            return Inspection(('it cannot be inspected: %s' % exc.message,), profile=profile)
+
+    def _inspection(self, workload, containers, stored, began):
+        other = replaced(self._store, self._workloads, workload.name, workload.id, containers)
+        # A one-off container dies with its host. The planner of a move looks for it.
+        reasons = tuple(each for each in pinned(self._workloads, workload, containers) if not fnmatchcase(each, ONE_OFF % '*'))
+        if reasons:
+            return Inspection(reasons, replaced=other, has_data=bool(self._workloads.mounts(containers).data))
+        spec = spec_of(self._workloads, self._key, workload, containers)
+        if spec.digest != stored:
+            keep(self._store, self._key, workload.name, spec)
+        return Inspection((), spec.digest, tuple(spec.request['paths']), bound_to_host(spec.request, is_exclusive(workload.labels)), began,
+                          self._workloads.devices(containers), other, bool(data_in(spec.request)), self._rebuilt(workload.name, containers),
+                          spec.request.get('names', {}))
 
     def _is_rebuilt(self, workload, found):
         # Docker lists the name of an image only while it has that image. With containerd, an inspection of an image takes up to 0.1 s.
@@ -185,7 +193,7 @@ class Inspector:
     def _rebuilt(self, name, containers):
         """What is wrong if the engine has removed an image that containers still use, or ''."""
         images = self._workloads.used_images.forgotten(containers)
-        return images and ('Workload %s cannot move to hosts without its image: %s was built again, and Docker has removed the old one. '
+        return images and ('Application %s cannot move to hosts without its image: %s was built again, and Docker has removed the old one. '
                            'Run "docker compose up -d" to use the new one' % (name, images))
 
     def _inspect(self, workload, stored):

@@ -100,7 +100,7 @@ class MissingWorkloads:
             waits = self._bring(wanted, image)
             if waits:
                 return 'its image %s is not here, and no registry has it: %s' % (wanted, waits)
-        made = self._workloads.create(spec.request, ident)
+        made = self._workloads.create(spec.request, ident, spec.images)
         # Write the index first. If a failover was faster, this copy is then known as a leftover copy.
         self._store.put_placement(Placement(self._host, name, made, row.epoch))
         if not row.exclusive:
@@ -111,5 +111,5 @@ class MissingWorkloads:
             self._store.swap(row, replace(row, instance=made))
         except Conflict:
             return ''
-        self._core.log.warning('workload %s was missing here and has been recreated as %s', name, made[:12])
+        self._core.log.warning('application %s was missing here and has been recreated as %s', name, made[:12])
         return ''

@@ -33,12 +33,12 @@ class ReplicaCheck:
     def unverified_reason(self, row):
         """Why the copy that a WorkloadRow names may not exist, or ''. Raises as store and engine do."""
         if not row.owner or not row.instance:
-            return 'no host owns the workload, so this may be its only copy'
+            return 'no host owns the application, so this may be its only copy'
         if row.owner == self._host:
             try:
                 self._workloads.find(row.instance)
             except NoSuchContainer:
-                return 'the workload is missing here, so this may be its only copy'
+                return 'the application is missing here, so this may be its only copy'
             return ''
         owner, heartbeat = self._store.read(HostRow, row.owner), self._heartbeats.heartbeat_of(row.owner)
         advanced = self._heartbeats.signals_of(row.owner).heartbeat.advanced

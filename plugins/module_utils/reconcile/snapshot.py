@@ -62,7 +62,7 @@ class Snapshot:
     """``rows`` has all containers of the fleet by name. The other fields are about the containers of this host: ``managed`` has Workloads, ``missing``
     names, and ``arriving`` names of those that it is about to adopt. ``statuses``, ``problems``, ``pinned`` (why they cannot move) and ``data`` (why a
     failover has to wait for this host) have texts by name, and ``devices`` has those that another host must have for them. The workloads named in
-    ``uninspected`` are missing in these three until their inspection has ended.
+    ``uninspected`` are missing in these three until their inspection has ended. ``profiles``: surroundings.survey.Profile by name.
     """
     rows: dict = field(default_factory=dict)
     statuses: dict = field(default_factory=dict)
@@ -74,10 +74,11 @@ class Snapshot:
     arriving: tuple = ()
     devices: dict = field(default_factory=dict)
     uninspected: frozenset = frozenset()
+    profiles: dict = field(default_factory=dict)
 
 
 def inspected_in(before, inspector, managed, statuses, rows):
-    """The fields ``pinned``, ``data``, ``devices`` and ``uninspected`` of a Snapshot, by name.
+    """The fields ``pinned``, ``data``, ``devices``, ``uninspected`` and ``profiles`` of a Snapshot, by name.
 
     :param before: the last Snapshot. :param inspector: reconcile.inspector.Inspector.
     """
@@ -87,7 +88,9 @@ def inspected_in(before, inspector, managed, statuses, rows):
     data.update({name: each.data for name, each in found.items() if each is not None and each.data})
     devices = {name: each for name, each in before.devices.items() if statuses.get(name) == OURS and rows[name].move}
     devices.update({name: each.devices for name, each in found.items() if each is not None and each.devices})
-    return {'pinned': {name: each.pinned for name, each in found.items() if each is not None and each.pinned}, 'data': data, 'devices': devices,
+    profiles = {name: each.profile for name, each in found.items() if each is not None and each.profile}
+    pinned = {name: each.pinned + inspector.surroundings.pinned.get(name, ()) for name, each in found.items() if each is not None}
+    return {'pinned': {name: each for name, each in pinned.items() if each}, 'data': data, 'devices': devices, 'profiles': profiles,
             'uninspected': frozenset(name for name, each in found.items() if each is None)}
 
 

@@ -75,7 +75,7 @@ class Takeovers:
             return REPLACES
         waits = waits or self._waits_for(local, row)
         if waits:
-            problems[local.name] = 'Workload %s here waits to replace the one on %s: %s' % (local.name, row.owner, waits)
+            problems[local.name] = 'Application %s here waits to replace the one on %s: %s' % (local.name, row.owner, waits)
             return REPLACES
         # Write the index before the owner, but without the instance: with it, a crash in between would leave this workload as a leftover copy.
         self._store.put_placement(Placement(self._host, local.name, '', row.epoch + 1))
@@ -84,7 +84,7 @@ class Takeovers:
             self._look_again()
             return REPLACES
         self._store.put_placement(Placement(self._host, local.name, local.instance, made.epoch))
-        self._log.warning('workload %s here (%s) replaces the one on %s', local.name, local.instance[:12], made.previous)
+        self._log.warning('application %s here (%s) replaces the one on %s', local.name, local.instance[:12], made.previous)
         rows[local.name] = made
         return OURS
 
@@ -141,7 +141,7 @@ class Takeovers:
     def _stop(self, old, row):
         """Stop a copy and block it. Returns what to wait for until it has certainly stopped, or ''."""
         if old.state in UP:
-            self._log.warning('workload %s here (%s) is stopped: the one on %s replaces it', old.name, old.id[:12], row.owner)
+            self._log.warning('application %s here (%s) is stopped: the one on %s replaces it', old.name, old.id[:12], row.owner)
             self._workloads.disable_restart(old.id)
             self._gate.stop(old.id)
         return self._gate.ensure_stopped(old.id)

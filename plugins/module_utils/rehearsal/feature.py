@@ -29,11 +29,11 @@ def install(core: Any) -> None:
     core.loop.every(_PERIOD_S, 'rehearsal', core.members.only(core.rehearsal.run),
                     core.pool('rehearsal', 1))
     core.metrics.watch(lambda: [Gauge(
-        'ringfleet_failover_impossible', 'Workloads of this host that no other host could start '
+        'ringfleet_failover_impossible', 'Applications of this host that no other host could start '
         'now, 1 for each.', ('workload',), tuple(
             ((name,), 1) for name in core.rehearsal.without_backup()))])
     core.metrics.watch(lambda: [Gauge(
-        'ringfleet_failover_refused', 'Why this host could not start a workload of another host '
-        'now, 1 for each.', ('workload', 'target', 'reason'), tuple(
+        'ringfleet_failover_refused', 'Why this host could not start an application of another '
+        'host now, 1 for each.', ('workload', 'target', 'reason'), tuple(
             ((name, core.host, '; '.join(reasons)), 1)
             for name, reasons in sorted(core.rehearsal.reasons().items())))])

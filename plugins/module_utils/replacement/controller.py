@@ -45,15 +45,15 @@ _NEW_S = 120
 _SHOWN_MS = 86400000
 # How long after a replacement "status" says how to undo it.
 _UNDONE_MS = 7 * 86400000
-_WAITS = 'Workload %s here waits to replace the one on %s: %s'
+_WAITS = 'Application %s here waits to replace the one on %s: %s'
 _SOON = 'it gets the data soon'
 _ON_THE_WAY = 'its data is on the way. "ringfleet moves" shows the progress'
 _OLD = (
-    'Workload %s was stopped here, because %s owns it and has other data. What this one has '
+    'Application %s was stopped here, because %s owns it and has other data. What this one has '
     'written is kept. To replace the one on %s, remove this one and deploy again'
 )
 _FAILED = (
-    'The new version of workload %s did not replace the one on %s, which goes on with its data: '
+    'The new version of application %s did not replace the one on %s, which goes on with its data: '
     '%s. Deploy it here again'
 )
 _BY_HAND = 'Remove this one, run "ringfleet move %s %s", and deploy again'
@@ -240,7 +240,7 @@ class Replacements:
         )
         send(core.store, ident, request)
         self._listed.add(ident)
-        core.log.info('workload %s: ask %s for its data (move %s)', name, row.owner, ident)
+        core.log.info('application %s: ask %s for its data (move %s)', name, row.owner, ident)
 
     def _reason_to_wait(self, here: Workload, entry: dict[str, Any], row: Any) -> str:
         """What has to end before this host can ask for the data, or ''."""

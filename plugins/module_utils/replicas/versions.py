@@ -63,7 +63,8 @@ def _spec_of(core: Any, workload: Any, containers: list[dict[str, Any]]) -> Spec
     spec = Spec({}, '', {})
 
     def describe() -> None:
-        reasons = pinned(core.workloads, workload, containers)
+        reasons = (*pinned(core.workloads, workload, containers),
+                   *core.surroundings.blocking_reasons(workload, containers))
         if reasons:
             raise ScaleRefused('cannot run on other hosts: %s' % '; '.join(reasons))
         spec.request.update(core.workloads.request(workload, containers))

@@ -85,6 +85,17 @@ class Client:
             time.sleep(every_s)
 
 
+def deploy_socket(path):
+    """The socket for the setting ``deploy_group``, beside the watcher's socket."""
+    return path + '.deploy'
+
+
+def deploying(client, timeout_s=None):
+    """A Client for the methods that deploy. Root uses the watcher's socket; others that of ``deploy_group``, if they are members."""
+    path = deploy_socket(client.path)
+    return Client(path if os.geteuid() and os.access(path, os.W_OK, effective_ids=True) else client.path, timeout_s or client.timeout_s)
+
+
 def argument_spec(**options):
     """The argument spec of a module: its own options and the socket."""
     return dict(options, socket={'type': 'path', 'default': SOCKET})

@@ -16,31 +16,25 @@ _ADOPTION_S = 5
 _DRILL_STEP_S = 600
 
 
-def move(client, name, host, by, timeout_s, changed=lambda text: None, **more):
+def move(client, name, host, by, timeout_s, seen=lambda move: None, **more):
     """Move a workload and return the move as in move.info, when it has ended.
 
-    :param host: the target, '' for the best one. :param changed: called with a text whenever the move has made progress.
+    :param host: the target, '' for the best one. :param seen: called with the move each time it was read.
     :param more: further parameters of move.ask.
     :raises MoveRefused: the move is refused, or has not ended in time.
     """
     ident, deadline = client.call('move.ask', name=name, target=host, by=by, **more)['id'], time.monotonic() + timeout_s
-    seen = None
 
     def has_ended(answer):
-        nonlocal seen
-        found = answer['moves'][0]
-        now = found['source_note'] or found['target_step'] or found['source_step']
-        if now != seen:
-            seen = now
-            changed(now)
-        return found['outcome'] in _ENDED
+        seen(answer['moves'][0])
+        return answer['moves'][0]['outcome'] in _ENDED
 
     while ident:
         # If the target declines, the owner starts a new move to the next best host.
         result = client.poll(has_ended, 'move.info', timeout_s=max(0.0, deadline - time.monotonic()), id=ident)['moves'][0]
         ident = result['next']
     if result['outcome'] not in _ENDED:
-        raise MoveRefused('Move %s of workload %s is still %s after %d s: source at step %s, target at step %s (%s)' % (
+        raise MoveRefused('Move %s of application %s is still %s after %d s: source at step %s, target at step %s (%s)' % (
             result['id'], result['name'], result['outcome'], timeout_s, result['source_step'] or 'none', result['target_step'] or 'none',
             result['target_note'] or 'no note'), 'The move continues. Follow it with "ringfleet moves", and check the watchers of both hosts.')
     return result
@@ -70,7 +64,7 @@ def drill(client, hosts, by, port=0, ended=lambda line: None):
 def replicas(client, name, timeout_s, changed=lambda text: None):
     """Wait until the replicas of an application have followed its last change, or cannot. Returns the answer of replicas.info.
 
-    :param changed: as for ``move``. :raises ScaleRefused: that has not happened in time.
+    :param changed: called with a text whenever there is progress. :raises ScaleRefused: that has not happened in time.
     """
     seen = None
 
@@ -92,11 +86,11 @@ def replicas(client, name, timeout_s, changed=lambda text: None):
 def outcome_of(result):
     """What a person needs to know about a move that has ended, as a sentence."""
     if result['outcome'] == 'aborted':
-        return 'Workload %s stays on %s: %s' % (result['name'], result['source'], result['source_note'])
+        return 'Application %s stays on %s: %s' % (result['name'], result['source'], result['source_note'])
     if result['outcome'] == 'unhealthy':
-        return 'Workload %s runs on %s now but is not healthy: %s. Check its log, or move it again.' % (
+        return 'Application %s runs on %s now but is not healthy: %s. Check its log, or move it again.' % (
             result['name'], result['target'], result['target_note'])
-    return 'Workload %s runs on %s.' % (result['name'], result['target'])
+    return 'Application %s runs on %s.' % (result['name'], result['target'])
 
 
 def drain(client, host, timeout_s, ended=lambda status: status['ended']):

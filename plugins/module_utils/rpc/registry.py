@@ -34,7 +34,7 @@ def query(name):
 
 
 def _refuse(**_params):
-    raise NotPermitted('Only root may do this', 'Run it as root, for example with sudo.')
+    raise NotPermitted('Only root may do this', 'Run it as root, for example with sudo. For "ringfleet compose", the setting deploy_group is enough.')
 
 
 @dataclass(frozen=True)
@@ -56,10 +56,10 @@ class Registry:
         """Register ``call`` as ``name``. ``params`` maps the name of each parameter to its type."""
         self._methods[name] = Method(call, dict(params or {}), frozenset(optional), getattr(call, 'is_query', False))
 
-    def queries(self):
-        """A Registry that refuses all methods but those that only read."""
+    def queries(self, and_also=()):
+        """A Registry that refuses all methods but those that only read, and those whose names begin with one of ``and_also``."""
         found = Registry()
-        found._methods = {name: each if each.is_query else replace(each, call=_refuse) for name, each in self._methods.items()}
+        found._methods = {name: each if each.is_query or name.startswith(tuple(and_also)) else replace(each, call=_refuse) for name, each in self._methods.items()}
         return found
 
     def register(self, api):

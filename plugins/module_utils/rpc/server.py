@@ -17,6 +17,8 @@ from ..lib.unix_server import UnixServer
 from . import envelope
 
 _IDLE_S = 30.0
+# What "ringfleet compose" calls.
+DEPLOYING = ('compose.', 'lock.', 'replicas.hold', 'replicas.unhold', 'replicas.info', 'replicas.adopted')
 # Members of the reader group must not be able to use up the memory or the threads of the watcher.
 _READERS, _READER_BYTES = 8, 1 << 16
 
@@ -30,7 +32,7 @@ class _Handler(socketserver.StreamRequestHandler):
             self._serve(self.server.registry, envelope.MAX_BYTES)
         elif self.server.readers.acquire(blocking=False):
             try:
-                self._serve(self.server.registry.queries(), _READER_BYTES)
+                self._serve(self.server.registry.queries(self.server.allowed), _READER_BYTES)
             finally:
                 self.server.readers.release()
 
@@ -55,9 +57,13 @@ class _Handler(socketserver.StreamRequestHandler):
 
 
 class Server(UnixServer):
-    """Serves a Registry on a Unix socket. ``reader_group``: id of the group whose members may read, None for none."""
+    """Serves a Registry on a Unix socket. ``reader_group``: id of the group whose members may read, None for none.
 
-    def __init__(self, path, registry, on_bug, reader_group=None):
+    ``allowed``: how the names of further methods begin that they may call.
+    """
+
+    def __init__(self, path, registry, on_bug, reader_group=None, allowed=()):
+        self.allowed = allowed
         self.registry = registry
         self.readers = threading.BoundedSemaphore(_READERS)
         self.on_bug = on_bug

@@ -120,7 +120,7 @@ def unmet_requirements(rules, facts, workloads):
 def _actual(term, facts, workloads):
     """What the host has instead of what the term requires."""
     if term.is_about_workloads(facts):
-        return 'workload %s is there' % term.matching(facts, workloads)[0] if term.negated else 'no such workload is there'
+        return 'application %s is there' % term.matching(facts, workloads)[0] if term.negated else 'no such application is there'
     if term.key not in facts:
         return 'it has no %s' % term.key
     return 'it is %s' % facts[HOST] if term.key == HOST else 'its %s is %s' % (term.key, facts[term.key])

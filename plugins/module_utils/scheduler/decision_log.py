@@ -16,7 +16,7 @@ from ..model import Decision
 
 def limits_of(name, limits):
     """Those of a Decision's ``limits`` that say why this workload stays."""
-    return tuple(each for each in limits if each.startswith(('%s: ' % name, 'workload %s: ' % name))) if name else ()
+    return tuple(each for each in limits if each.startswith(('%s: ' % name, 'application %s: ' % name, 'workload %s: ' % name))) if name else ()
 
 
 @dataclass(frozen=True)

@@ -72,10 +72,10 @@ def plan(need, views, weights, cause=_ASKED, others=0):
     if host:
         best, fit = next(each for each in scores if each.host == host), [each for each in scores if not each.excluded]
         place = 'the greatest' if best.a == max(each.a for each in fit) else 'nearly the greatest' if best is fit[0] else 'the second greatest'
-        reason = 'workload %s: %s has %s A (%.3f, from C %.2f, M %.2f, T %.1f ms) of %d candidates' % (
+        reason = 'application %s: %s has %s A (%.3f, from C %.2f, M %.2f, T %.1f ms) of %d candidates' % (
             need.name, host, place, best.a, best.c, best.m, best.t, len(fit) + others)
         if place == 'nearly the greatest':
-            reason += ', and fewer workloads'
+            reason += ', and fewer applications'
         if best.leaning:
             reason += '; placement labels rate it %+d' % best.leaning
     elif cause.trigger == DOWN and need.cpu:
@@ -87,7 +87,7 @@ def plan(need, views, weights, cause=_ASKED, others=0):
         why = ['%s: %s' % (each, ', '.join(reasons[each])) for each in named]
         more = others + len(reasons.keys() - {need.source}) - len(named)
         why.extend(['and %d more hosts' % more] * bool(more))
-        reason = 'workload %s: no host can take it; %s' % (need.name, '; '.join(why) or 'there is no other host')
+        reason = 'application %s: no host can take it; %s' % (need.name, '; '.join(why) or 'there is no other host')
     return Choice(host, scores, reason)
 
 

@@ -49,13 +49,13 @@ class StandbyApi:
         row = row_of(self._core, name)
         host = next((each for each in self._core.members.hosts() if each.host == row.owner), None)
         if host is not None and host.state != DOWN and not host.lease_expired:
-            raise MoveRefused('Host %s, which runs workload %s, is not down' % (row.owner, name),
-                              remedy_if_away(self._core, host) or 'To open a copy beside the workload, see docs/standby.md.')
+            raise MoveRefused('Host %s, which runs application %s, is not down' % (row.owner, name),
+                              remedy_if_away(self._core, host) or 'To open a copy beside the application, see docs/standby.md.')
         copies = copies_of(self._core.store, name)
         if not copies.hosts:
-            raise MoveRefused('There is no copy of the data of workload %s' % name, 'It continues when %s returns.' % row.owner)
+            raise MoveRefused('There is no copy of the data of application %s' % name, 'It continues when %s returns.' % row.owner)
         if self._witnesses().issuperset(copies.hosts):
-            raise MoveRefused('Only a witness has a copy of the data of workload %s' % name,
+            raise MoveRefused('Only a witness has a copy of the data of application %s' % name,
                               'Remove ringfleet_witness for %s, and run the playbook join.' % min(copies.hosts))
         last = next((each.sampled_at for each in self._core.store.loads(row.owner) if each.name == name), 0)
         change_copies(self._core.store, name, lambda found: replace(found, max_age_s=ANY_AGE_S, forced_at=last))

@@ -7,7 +7,7 @@ Most of the data is copied while a workload runs. For the rest its containers ar
 """
 from __future__ import annotations
 
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from ..cluster.host_states import NORMAL
 from ..cluster.spec_store import kept
@@ -35,8 +35,39 @@ _LITTLE, _ROUNDS = 8 << 20, 4
 _PROJECTS_SINCE = '1.3.0'
 
 
+@dataclass
+class _Shipment:
+    """The next copy for one backup (a HostRow). ``last``: its last StandbyCopy, or None. ``is_open``: the copy is needed and has not failed.
+
+    ``wait_s``: seconds until the one after it.
+    """
+
+    backup: object
+    wait_s: float
+    last: object = None
+    is_open: bool = True
+    error: str = ''
+
+    @property
+    def slot(self):
+        """Names the folder that receives the copy."""
+        return '%s/%d' % (self.backup.host, next_slot(self.last))
+
+    def attempt(self, step):
+        """Call ``step`` with this shipment, and note its error."""
+        try:
+            step(self)
+        except (RingfleetError, OSError) as exc:
+            self.fail(exc)
+
+    def fail(self, exc):
+        """Give it up, unless it is closed already."""
+        if self.is_open:
+            self.is_open, self.error = False, str(exc) or type(exc).__name__
+
+
 class StandbyCopier:
-    """Copies the data of some workloads at the same time, each to one host after the other.
+    """Copies the data of some workloads at the same time, each to all backups in one pause.
 
     :param core: watcher.core.Core. :param jobs: lib.workers.Workers.
     """
@@ -56,7 +87,7 @@ class StandbyCopier:
         # {workload: {"backup/slot": nanosecond since the epoch at which that folder was last made equal to the data}}
         self._filled = Record(self._parts.records, 'filled-slots')
         self.changed = ChangedCopies(self._parts)
-        self._quiescer = Quiescer(self._parts)
+        self._quiescer = Quiescer(self._parts, core.freezer, core.cgroups)
         self._ending = False
 
     def problems(self):
@@ -98,18 +129,40 @@ class StandbyCopier:
         for workload, row in wanted:
             due = [backup for backup in backups if now >= self._due.get(_key(row, backup), now)]
             if due:
-                self._jobs.start('copy ' + row.name, lambda workload=workload, row=row, due=due: self._copy_to(due, workload, row))
+                self._jobs.start('copy ' + row.name, lambda workload=workload, row=row, due=due: self._copy_to(due, backups, workload, row))
 
-    def _copy_to(self, backups, workload, row):
-        for backup in backups:
-            wait_s = _AGAIN_S
-            try:
-                wait_s = self._copy_if_due(backup, workload, row)
-                self._problems.drop((row.name, backup.host))
-            except (RingfleetError, OSError) as exc:
-                if not self._is_moving(row):
-                    self._problems.put((row.name, backup.host), 'the data of %s could not be copied to %s: %s' % (row.name, backup.host, exc))
-            self._due.put(_key(row, backup), self._core.clock.monotonic() + wait_s)
+    def event(self, event):
+        """Take note of an engine's event."""
+        self._quiescer.event(event)
+
+    def _copy_to(self, due, backups, workload, row):
+        """Copy the data of a workload to the backups that are due, unless their last copies are new enough."""
+        period_s, problems = standby_s(workload.labels), self._problems.all()
+        shipments = [_Shipment(backup, wait_s=period_s) for backup in due]
+        try:
+            request = self._request(workload, row)
+            for each in shipments:
+                each.attempt(lambda each: self._plan(each, workload, row, request, period_s))
+            # The others come along, so that one pause serves all. A backup that keeps failing must not cause more copies.
+            if any(each.is_open and (row.name, each.backup.host) not in problems for each in shipments):
+                more = [_Shipment(backup, wait_s=period_s) for backup in backups if backup not in due and (row.name, backup.host) not in problems]
+                for each in more:
+                    each.attempt(lambda each: self._plan(each, workload, row, request, period_s / 2))
+                shipments.extend(each for each in more if each.is_open)
+            if any(each.is_open for each in shipments):
+                self.copying.put(row.name, True)
+                self._copy([each for each in shipments if each.is_open], workload, row, request)
+        except (RingfleetError, OSError) as exc:
+            for each in shipments:
+                each.fail(exc)
+        finally:
+            self.copying.drop(row.name)
+        for each in shipments:
+            if not each.error:
+                self._problems.drop((row.name, each.backup.host))
+            elif not self._is_moving(row):
+                self._problems.put((row.name, each.backup.host), 'the data of %s could not be copied to %s: %s' % (row.name, each.backup.host, each.error))
+            self._due.put(_key(row, each.backup), self._core.clock.monotonic() + (_AGAIN_S if each.error else each.wait_s))
 
     def _is_moving(self, row):
         """Whether a move has claimed or taken a workload since its row was read. That ends a copy, and is no problem."""
@@ -119,44 +172,45 @@ class StandbyCopier:
             return False
         return bool(now.move) or now.owner != row.owner
 
-    def _copy_if_due(self, backup, workload, row):
-        """Copy the data of a workload to one backup, unless the last copy is new enough. Returns the seconds until the next one is due."""
-        parts, period_s = self._parts, standby_s(workload.labels)
-        request, last = kept(parts.store, parts.key, row.name, row.spec_hash).request, copies_of(parts.store, row.name).hosts.get(backup.host)
+    def _request(self, workload, row):
+        """The creation request of a workload. :raises MoveRefused: other data is in the place of its data."""
+        parts = self._parts
+        spec = kept(parts.store, parts.key, row.name, row.spec_hash)
+        if data_in(spec.request):
+            other = replaced(parts.store, parts.workloads, row.name, row.instance, parts.workloads.inspect(workload.id))
+            if other:
+                raise MoveRefused(other)
+        elif spec.request['shared'] and copies_of(parts.store, row.name).hosts:
+            # Its data is on network storage now. A failover must not return to the copies.
+            change_copies(parts.store, row.name, lambda copies: replace(copies, deployment=_deployment(parts.key, spec)))
+        return spec.request
+
+    def _plan(self, shipment, workload, row, request, old_s):
+        """Close a _Shipment that is not needed. :param old_s: the age in seconds from which a copy is replaced."""
+        parts, key = self._parts, (row.name, shipment.backup.host)
         if not data_in(request):
-            if request['shared'] and copies_of(parts.store, row.name).hosts:
-                # Its data is on network storage now. A failover must not return to the copies.
-                deployment = _deployment(parts.key, kept(parts.store, parts.key, row.name, row.spec_hash))
-                change_copies(parts.store, row.name, lambda copies: replace(copies, deployment=deployment))
-            return period_s
-        other = replaced(parts.store, parts.workloads, row.name, row.instance, parts.workloads.inspect(workload.id))
-        if other:
-            raise MoveRefused(other)
-        began = parts.clock.wall()
-        offset, before = offset_ms(parts.clock), self._offsets.get((row.name, backup.host))
+            shipment.is_open = False
+            return
+        last = shipment.last = copies_of(parts.store, row.name).hosts.get(shipment.backup.host)
+        began, offset, before = parts.clock.wall(), offset_ms(parts.clock), self._offsets.get(key)
         # After somebody has set the clock, the times of files do not tell what has changed.
         same_clock = before is not None and abs(offset - before) < STEP_MS
         is_good = last is not None and not last.is_superseded and not last.is_changed
         if is_good and (last.instance, last.spec_hash) == (row.instance, row.spec_hash) and last.taken_at <= began:
             age_s = (began - last.taken_at) / 1000.0
-            if age_s < period_s:
+            if age_s < old_s:
                 # Made before this watcher started.
-                return period_s - age_s
+                shipment.is_open, shipment.wait_s = False, shipment.wait_s - age_s
+                return
             parts.workloads.data.flush()
             if same_clock and not self._changed(request, parts.workloads.inspect(workload.id), last.taken_at * 10 ** 6):
-                self._record(workload, row, backup.host, last, replace(last, taken_at=began, pause_ms=0))
-                self._offsets.put((row.name, backup.host), offset)
-                return period_s
-        self.copying.put(row.name, True)
-        try:
-            self._copy(backup, workload, row, request, last, offset)
-            self._offsets.put((row.name, backup.host), offset)
-        finally:
-            self.copying.drop(row.name)
-        return period_s
+                self._record(workload, row, shipment.backup.host, last, replace(last, taken_at=began, pause_ms=0))
+                self._offsets.put(key, offset)
+                shipment.is_open = False
 
-    def _copy(self, backup, workload, row, request, last, offset):
-        parts, containers = self._parts, self._parts.workloads.inspect(workload.id)
+    def _copy(self, shipments, workload, row, request):
+        """Make the copies. An error of one backup closes only its _Shipment."""
+        parts, containers, offset = self._parts, self._parts.workloads.inspect(workload.id), offset_ms(self._parts.clock)
         data = [each for _number, each in copied_data(request)]
         expected, folders = parts.workloads.data.size(data, containers), [each.on_host(containers) for each in data_in(request)]
         newest = copies_of(parts.store, row.name).newest
@@ -166,10 +220,11 @@ class StandbyCopier:
         project = self._project(request)
         deployment = _deployment(parts.key, kept(parts.store, parts.key, row.name, row.spec_hash))
         change_copies(parts.store, row.name, lambda copies: replace(copies, size=expected + self._size(project), deployment=deployment))
-        self._copy_project(backup, row, project)
-        slot, filled = '%s/%d' % (backup.host, next_slot(last)), self._filled.entries().get(row.name, {})
+        self._to_all(shipments, lambda each: self._copy_project(each.backup, row, project))
         with self._quiescer.commands(containers), self._quiescer.snapshots(row.name) as take_snapshots:
-            since_ns = self._copy_while_running(backup, row.instance, request, containers, filled.get(slot, 0))
+            since_ns = self._copy_while_running(shipments, row, request, containers)
+            if not any(each.is_open for each in shipments):
+                return
             with parts.pausing:
                 now = parts.store.read(WorkloadRow, row.name)
                 if self._ending or (now.owner, now.instance, now.spec_hash, now.move) != (row.owner, row.instance, row.spec_hash, ''):
@@ -177,24 +232,43 @@ class StandbyCopier:
                 paused_at = parts.clock.monotonic()
                 if abs(offset_ms(parts.clock) - offset) >= STEP_MS:
                     since_ns = 0
-                with self._quiescer.paused(workload.id):
+                with self._quiescer.paused(workload.id) as check:
                     taken_at = parts.clock.wall()
                     parts.workloads.data.flush()
                     changed = self._changed(request, containers, since_ns)
                     snapshots = take_snapshots(changed)
-                    self._send(backup, row.instance, {number: path for number, path in changed.items() if number not in snapshots}, since_ns,
-                               parts.settings.standby_pause_s)
+
+                    def send(each):
+                        self._send(each.backup, row.instance, {number: path for number, path in changed.items() if number not in snapshots}, since_ns,
+                                   parts.settings.standby_pause_s)
+                        # For each one, so that a slow backup does not cost the other its copy.
+                        check()
+
+                    self._to_all(shipments, send)
                 pause_ms = round((parts.clock.monotonic() - paused_at) * 1000)
             for number, snapshot in snapshots.items():
-                parts.transfer.copy(backup, row.instance, number, snapshot, since_ns, original=changed[number])
-        self._filled.put(row.name, {**filled, slot: taken_at * 10 ** 6})
+                self._to_all(shipments, lambda each, number=number, snapshot=snapshot: parts.transfer.copy(
+                    each.backup, row.instance, number, snapshot, since_ns, original=changed[number]))
+        done = [each for each in shipments if each.is_open]
+        if not done:
+            return
+        self._filled.put(row.name, {**self._filled.entries().get(row.name, {}), **{each.slot: taken_at * 10 ** 6 for each in done}})
         # The data may have grown during the copy.
         size, lineage = parts.workloads.data.size(data, containers), parts.workloads.data.lineage(row.name, data_in(request), containers)
         # It may also have been emptied. Until it is recorded, the new copy does not replace the last one.
         self._check_content(row.name, folders, size, newest)
-        self._record(workload, row, backup.host, last, StandbyCopy(0, next_slot(last), row.instance, row.spec_hash, taken_at, size, pause_ms, lineage,
-                                                                   parts.workloads.data.ancestry.of(row.name, lineage), deployment=deployment))
-        parts.workloads.data.contents.record(row.name, folders)
+        copy = StandbyCopy(0, 0, row.instance, row.spec_hash, taken_at, size, pause_ms, lineage, parts.workloads.data.ancestry.of(row.name, lineage),
+                           deployment=deployment)
+        for each in done:
+            each.attempt(lambda each: self._record(workload, row, each.backup.host, each.last, replace(copy, slot=next_slot(each.last))))
+            if each.is_open:
+                self._offsets.put((row.name, each.backup.host), offset)
+        if any(each.is_open for each in done):
+            parts.workloads.data.contents.record(row.name, folders)
+
+    def _to_all(self, shipments, step):
+        """Call ``step`` for all open _Shipments at the same time."""
+        self._core.for_each(lambda each: each.attempt(step), [each for each in shipments if each.is_open])
 
     def _check_content(self, name, folders, size, newest):
         """:param newest: the last StandbyCopy, or None. :raises MoveRefused: the data has lost its content since."""
@@ -218,19 +292,20 @@ class StandbyCopier:
                     if each.kind == FOLDER or not without:
                         self._parts.transfer.copy(backup, row.instance, number, each.path, without=without)
         except EngineError as exc:
-            self._core.log.info('workload %s: its project folder was not copied to %s: %s', row.name, backup.host, exc)
+            self._core.log.info('application %s: its project folder was not copied to %s: %s', row.name, backup.host, exc)
 
-    def _copy_while_running(self, backup, instance, request, containers, filled_ns):
-        """Copy the data until little is left for the pause. Returns when the last copy began, in nanoseconds since the epoch.
-
-        :param filled_ns: when the folder received its last copy; 0 if that is not known.
-        """
-        since_ns = 0
+    def _copy_while_running(self, shipments, row, request, containers):
+        """Copy the data until little is left for the pause. Returns when the last round began, in nanoseconds since the epoch."""
+        # When each folder received its last copy, if that is known.
+        since_ns, filled = 0, self._filled.entries().get(row.name, {})
         for _round in range(_ROUNDS):
-            began_ns = self._parts.clock.wall() * 10 ** 6
+            began_ns, sent = self._parts.clock.wall() * 10 ** 6, [0]
             self._parts.workloads.data.flush()
-            sent, since_ns = self._send(backup, instance, self._changed(request, containers, since_ns), since_ns or filled_ns), began_ns
-            if sent < _LITTLE:
+            changed = self._changed(request, containers, since_ns)
+            self._to_all(shipments, lambda each, changed=changed, since_ns=since_ns, sent=sent: sent.append(
+                self._send(each.backup, row.instance, changed, since_ns or filled.get(each.slot, 0))))
+            since_ns = began_ns
+            if max(sent) < _LITTLE:
                 break
         return since_ns
 
@@ -282,7 +357,7 @@ class StandbyCopier:
         view, known, me = self._core.reconciler.view, all_copies(self._core.store), self._core.host
         for name, copies in known.items():
             if me in copies.hosts and self._parts.records.kind(folder_of(self._parts.engine, name, copies.hosts[me].slot)) == MISSING:
-                self._core.log.warning('workload %s: the copy of its data on this host is gone', name)
+                self._core.log.warning('application %s: the copy of its data on this host is gone', name)
                 change_copies(self._core.store, name, lambda found, gone=copies.hosts[me]: found.without(me) if found.hosts.get(me) == gone else found)
         for workload in view.managed:
             if workload.name in known and view.statuses.get(workload.name) == OURS and not standby_s(workload.labels):

@@ -96,7 +96,7 @@ class DataApi:
         core, row = self._core, row_of(self._core, name)
         if row.owner != core.host:
             raise MoveRefused(
-                'Workload %s belongs to %s' % (name, row.owner or 'no host'), 'Run this there.'
+                'Application %s belongs to %s' % (name, row.owner or 'no host'), 'Run this there.'
             )
         here = [each.id for each in core.workloads.list() if each.id == row.instance]
         core.workloads.data.accept(
@@ -108,7 +108,7 @@ class DataApi:
         core.standby.outdate(name)
         core.inspector.forget(row.instance)
         core.look_again()
-        core.log.warning('workload %s: a person has accepted its present data', name)
+        core.log.warning('application %s: a person has accepted its present data', name)
         return {'host': core.host, 'name': name}
 
     def _entries(self) -> list[dict[str, Any]]:
@@ -166,7 +166,7 @@ class DataApi:
     def _delete(self, entry: dict[str, Any]) -> None:
         core, copy, name = self._core, entry['copy'], entry['name']
         core.log.warning(
-            'workload %s: a person deletes %s', name, ', '.join(entry['paths'].values())
+            'application %s: a person deletes %s', name, ', '.join(entry['paths'].values())
         )
         try:
             if entry['kind'] == LEFT:

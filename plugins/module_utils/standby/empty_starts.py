@@ -42,13 +42,13 @@ class EmptyStarts:
             try:
                 paths = self._wrong_folders(workload) if up & self._unchecked else []
                 if paths:
-                    core.log.warning('workload %s: stop it, because it has started without its '
+                    core.log.warning('application %s: stop it, because it has started without its '
                                      'data in %s', workload.name, ', '.join(paths))
                     core.last_run.interrupt(up)
                     core.workloads.stop(workload.id)
                     core.inspector.forget(workload.id)
             except NoSuchContainer:
-                core.log.info('workload %s was removed during its check', workload.name)
+                core.log.info('application %s was removed during its check', workload.name)
             self._unchecked -= up
         self._unchecked.clear()
 

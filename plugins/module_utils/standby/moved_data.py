@@ -61,7 +61,7 @@ class MovedData:
         for name in placeholders.known():
             owner = self._owner(name)
             if owner in ('', core.host):
-                core.log.info('workload %s: remove its placeholders', name)
+                core.log.info('application %s: remove its placeholders', name)
                 placeholders.forget(name)
             elif name not in moving:
                 placeholders.restore(name, owner, core.host)

@@ -73,7 +73,7 @@ class ProvenDeletion:
             except StoreError:
                 raise
             except RingfleetError as exc:
-                core.log.info('workload %s: its old data stays here: %s', known['name'], exc)
+                core.log.info('application %s: its old data stays here: %s', known['name'], exc)
             self._asked.drop(ident)
             self._due.put(ident, core.clock.monotonic() + _AGAIN_S)
 
@@ -107,14 +107,14 @@ class ProvenDeletion:
         core, data = self._core, self._core.workloads.data
         paths = sorted(known['paths'].values())
         if any(core.records.was_changed(path, known['sealed']['at_ns']) for path in paths):
-            raise MoveRefused('it has changed since its workload left')
+            raise MoveRefused('it has changed since its application left')
         if any(data.is_used(path) for path in paths):
             raise MoveRefused('a container uses it')
         if 2 * size < sum(core.records.disk_usage(path) for path in paths):
             # Somebody may have emptied the present data by mistake.
             raise MoveRefused('the present data has less than half of its size')
         core.log.warning(
-            'workload %s: delete the data that it left here: %s', known['name'], ', '.join(paths)
+            'application %s: delete the data that it left here: %s', known['name'], ', '.join(paths)
         )
         data.aside.delete(ident)
 
@@ -128,20 +128,20 @@ class ProvenDeletion:
         core, workloads = self._core, self._core.workloads
         row = core.store.read(WorkloadRow, name)
         if row is None or row.owner != core.host or row.move or not row.spec_hash:
-            raise MoveRefused('Workload %s is not on %s, or it is moving' % (name, core.host))
+            raise MoveRefused('Application %s is not on %s, or it is moving' % (name, core.host))
         try:
             containers = workloads.inspect(row.instance)
         except NoSuchContainer as exc:
-            raise MoveRefused('Workload %s is missing on %s' % (name, core.host)) from exc
+            raise MoveRefused('Application %s is missing on %s' % (name, core.host)) from exc
         found = [health_of(each) for each in containers]
         if not any(each.status == 'running' for each in found) or any(
             each.status == 'restarting' or each.check in ('starting', 'unhealthy') for each in found
         ):
-            raise MoveRefused('Workload %s does not run well on %s' % (name, core.host))
+            raise MoveRefused('Application %s does not run well on %s' % (name, core.host))
         data = data_in(kept(core.store, core.key, name, row.spec_hash).request)
         lineage = workloads.data.lineage(name, data, containers)
         if move not in workloads.data.seals(name, lineage):
-            raise MoveRefused('Workload %s has other data on %s' % (name, core.host))
+            raise MoveRefused('Application %s has other data on %s' % (name, core.host))
         return int(workloads.data.size(data, containers))
 
 

@@ -12,25 +12,32 @@ from ..errors import EngineError, NoSuchContainer
 from ..notation import unquoted
 from ..names import LABEL_STANDBY_AFTER, LABEL_STANDBY_BEFORE
 
-# Name of the record with the ids of the containers that are paused.
+# Name of the record with the ids of the containers that Docker has paused.
 _RECORD = 'paused'
 _PAUSED = 'paused'
 # A dump of a large database may take long.
 _COMMAND_S = 3600
+# The guard thaws this much later than the watcher would, which knows the reason.
+_GUARD_S = 6.0
+_RUNTIMES = ('runc', 'io.containerd.runc.v2', 'crun', 'nvidia')
 
 
 class Quiescer:
     """Quiesces the workloads of one host. Only one at a time is paused: its caller holds the lock ``pausing``.
 
-    :param parts: migration.context.Context.
+    :param parts: migration.context.Context. :param freezer: guard.freezer.Freezer. :param cgroups: monitoring.cgroup.Cgroups.
     """
 
-    def __init__(self, parts):
+    def __init__(self, parts, freezer, cgroups):
         self._parts = parts
+        self._freezer = freezer
+        self._cgroups = cgroups
         # A crash of the watcher may have left paused containers and snapshots. Later: whether Docker refused to unpause a container.
-        self.must_tidy = True
-        # (monotonic second at which the present pause must end, ids of its containers), or None
+        self.must_tidy, self._has_tidied = True, False
+        # (monotonic second at which the present pause must end, ids of its containers, those that Docker has paused), or None
         self._pause = None
+        # Why the last pause has ended early.
+        self._ended = ''
 
     @contextlib.contextmanager
     def commands(self, containers):
@@ -56,37 +63,72 @@ class Quiescer:
 
     @contextlib.contextmanager
     def paused(self, ident):
-        """Pause the running containers of a workload while the context is open. :raises EngineError: one of them ran meanwhile, or it took too long."""
+        """Pause the running containers of a workload while the context is open.
+
+        Yields a function that raises EngineError unless nothing of the workload has run since. :raises EngineError: it cannot be paused.
+        """
         self._unpause()
-        idents = [each['Id'] for each in self._parts.workloads.inspect(ident) if each['State']['Status'] in ('running', 'restarting')]
-        self._parts.records.write_record(_RECORD, {'containers': idents})
-        limit_s = self._parts.settings.standby_pause_s
-        try:
-            for each in idents:
-                self._parts.engine.pause(each)
-            self._pause = (self._parts.clock.monotonic() + limit_s, idents)
-            yield
+        containers, limit_s = self._parts.workloads.inspect(ident), self._parts.settings.standby_pause_s
+        running = [each for each in containers if each['State']['Status'] in ('running', 'restarting')]
+        controls = {each['Id']: control for each in running if (control := self._control_of(each))}
+        by_docker = [each['Id'] for each in running if each['Id'] not in controls]
+        states = {**{each['Id']: each['State']['Status'] for each in containers}, **dict.fromkeys(by_docker, _PAUSED)}
+
+        def check():
             if self._pause is None:
-                raise EngineError('it would have to be paused for more than %d s (standby_pause_s)' % limit_s)
-            if any(self._states().get(each) != _PAUSED for each in idents):
+                raise EngineError(self._ended)
+            now = self._states()
+            if any(now.get(each) != state for each, state in states.items()) or controls and not self._freezer.has_held():
                 raise EngineError('a container was started while its data was copied')
+
+        self._parts.records.write_record(_RECORD, {'containers': by_docker})
+        try:
+            for each in by_docker:
+                self._parts.engine.pause(each)
+            self._pause = (self._parts.clock.monotonic() + limit_s, list(states), by_docker)
+            if controls:
+                self._freezer.freeze(controls, limit_s + _GUARD_S)
+            if self._pause is None:
+                raise EngineError(self._ended)
+            yield check
         finally:
             self._pause = None
             self._unpause()
 
+    def _control_of(self, container):
+        """The file that freezes an inspected container, or '' if Docker has to pause it. Other runtimes keep unwritten data in their own memory."""
+        pid, is_plain = container['State'].get('Pid'), container['HostConfig'].get('Runtime', 'runc') in _RUNTIMES
+        return self._freezer.control_of(container['Id'], self._cgroups.of_process(pid) or {}) if pid and is_plain else ''
+
     def end_long_pause(self):
-        """Unpause the containers when their time is over. The thread that paused them may be waiting for a slow disk, and gives its copy up later."""
+        """End the pause when its time is over. The thread that began it may be waiting for a slow disk, and gives its copy up later."""
         pause = self._pause
         if pause is not None and self._parts.clock.monotonic() > pause[0]:
-            self._pause = None
-            for each in pause[1]:
-                # The other thread may have unpaused it. Otherwise that thread tries again and reports the error.
-                with contextlib.suppress(EngineError, NoSuchContainer):
-                    self._parts.engine.unpause(each)
+            self._end(pause, 'it would have to be paused for more than %d s (standby_pause_s)' % self._parts.settings.standby_pause_s)
+
+    def event(self, event):
+        """End the pause if somebody stops one of its containers: Docker would kill a frozen one that cannot handle its stop signal."""
+        pause = self._pause
+        if pause is not None and event.action == 'kill' and event.id in pause[1]:
+            self._end(pause, 'a container got a signal while its data was copied')
+
+    def _end(self, pause, why):
+        self._ended, self._pause = why, None
+        # The other thread may have done that. Otherwise that thread tries again and reports the error.
+        with contextlib.suppress(OSError):
+            self._freezer.thaw()
+        for each in pause[2]:
+            with contextlib.suppress(EngineError, NoSuchContainer):
+                self._parts.engine.unpause(each)
 
     def _unpause(self):
         """Unpause all containers that this watcher, or the one before it, has paused. Raises as the engine does, after it has tried all of them."""
         left, failed = [], None
+        try:
+            self._freezer.end()
+        except OSError:
+            self.must_tidy = True
+            raise
         idents = self._parts.records.read_record(_RECORD).get('containers', ())
         states = self._states() if idents else {}
         for each in idents:
@@ -134,5 +176,8 @@ class Quiescer:
 
     def tidy(self):
         """Unpause the containers and delete the snapshots that a crash has left behind."""
-        self._parts.records.delete(self._folder())
+        if not self._has_tidied:
+            # Only once: later, other threads are sending snapshots.
+            self._parts.records.delete(self._folder())
+            self._has_tidied = True
         self._unpause()

@@ -9,7 +9,7 @@ from ..cluster.host_states import LEFT
 from ..cluster.lookups import all_reasons, changed_files, hosts_of, rows_of
 from ..detector.clock_skew import is_off
 from ..engine.create_request import masked
-from ..errors import EngineUnavailable, NoSuchContainer
+from ..errors import EngineError, EngineUnavailable, NoSuchContainer, ProtocolError
 from ..images import prefetch_protocol
 from ..leases import lease_rules
 from ..lib.bulk import at_once
@@ -20,6 +20,9 @@ from ..store import last_repair
 from .devices import hosts_with_devices
 from .problems import examine, host_problems
 from .workload_states import state_of, states_by_host
+
+# The method of the owner behind workload.uncopied.
+UNCOPIED = 'workload.changed_files'
 
 
 def _rounded(seconds):
@@ -132,6 +135,7 @@ class StatusApi:
         at_once(self._core.for_each, read, owners if prefetched else [])
         not_reporting = {host.host: self._core.detector.judgement(host).not_reporting for host in self._core.members.hosts()}
         found, states, refusals = [], states_by_host(self._core), self._core.refusals.all()
+        missing = self._core.reconciler.missing()
         for row in rows:
             lock = lock_of(row, self._core.clock.wall())
             data = {key: value for key, value in (row if lock else released(row)).to_dict().items() if key != 'nonce'}
@@ -143,6 +147,7 @@ class StatusApi:
             data.update(lock_s=lock.left_s if lock else 0, local_status=status, missing=row.name in view.missing,
                         not_reporting=not_reporting.get(row.owner, ''), pinned=list(reasons[row.owner].get(row.name, ())),
                         prefetched_on=list(has_image.get(row.owner, {}).get(row.name, ())), changed_files=files, requests=None)
+            data['removed'] = data['missing'] and row.name not in missing
             data['state'] = state_of(data, states.get(row.owner, {}))
             refused = refusals.against(row.name, backups.get(row.owner, ()))
             data['refused'] = {host: reasons for host, reasons in refused.items() if host != row.owner}
@@ -152,6 +157,19 @@ class StatusApi:
             found.append(data)
         return {'observer': self._core.settings.host, 'workloads': found, 'problems': self._core.reconciler.problems(),
                 **({'replicas': replicas} if replicas else {})}
+
+    @query('workload.uncopied')
+    def workload_uncopied(self, name: str):
+        """The files that a move of a workload would lose, as its owner sees them. None if that cannot be asked."""
+        core, row = self._core, rows_of(self._core, name)[0]
+        owner = core.members.of(row.owner)
+        if row.owner == core.host or owner is None or not core.detector.judgement(owner).alive:
+            return changed_files(core, row)
+        try:
+            return core.transfer.call(owner, UNCOPIED, name=row.name)
+        except (EngineError, ProtocolError):
+            # SSH fails, or that host has an older version.
+            return None
 
     def _masked(self, view, name):
         workload = next(each for each in view.managed if each.name == name)
@@ -179,5 +197,6 @@ class StatusApi:
     def watcher_status(self):
         """This watcher: version, status message and problems. Works even when the ring is out of reach."""
         return {'host': self._core.settings.host, 'version': self._core.version, 'message': self._core.loop.message,
+                'notes': list(self._core.loop.notes),
                 'exclusive': self._core.leases.problems(), 'failures': self._core.loop.failures(), 'registered': self._core.members.registered,
                 'own_problems': list(self._core.own_problems.texts()), 'docker_silent_s': int(self._core.engine_watch.silent_s())}

@@ -4,8 +4,9 @@
 """Registers the API methods for status and fleet-wide settings, the page, and the metrics of the watcher itself."""
 from __future__ import annotations
 
+from ..cluster.lookups import changed_files, row_of
 from ..observability.prometheus import Gauge
-from .api import StatusApi
+from .api import UNCOPIED, StatusApi
 from .fleet_api import FleetApi
 from .logs import Logs
 from .page import Page
@@ -22,6 +23,7 @@ def install(core):
     core.own_problems.watch(lambda: _unchecked(core))
     core.own_problems.watch(TaskFailures(core.loop.failures, core.engine_watch.silent_s, core.clock).problems)
     core.api.register(StatusApi(core))
+    core.peer_api.add(UNCOPIED, lambda name: changed_files(core, row_of(core, name)), {'name': str})
     core.api.register(FleetApi(core))
     core.api.register(core.page)
     core.api.register(core.logs)

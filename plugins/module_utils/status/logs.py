@@ -52,7 +52,7 @@ class Logs:
         here = self._core.workloads.list() if application_of(name) in self._core.workloads.replicated else self._core.reconciler.view.managed
         workload = next((each for each in here if each.name in (name, application_of(name))), None)
         if workload is None:
-            raise NoSuchContainer('Workload %s is not on %s' % (name, self._core.host))
+            raise NoSuchContainer('Application %s is not on %s' % (name, self._core.host))
         found = []
         for each in workload.containers:
             prefix = '%s | ' % each.name if len(workload.containers) > 1 else ''

@@ -32,10 +32,10 @@ def problems(tolerance, plan):
         found.append('if %s is lost, no failover is possible: %s' % (which, '; '.join(tolerance['reasons'])))
     for each in plan['hosts']:
         waits = _left_down(each)
-        found.extend('if host %s is lost, workload %s stays down: %s' % (each['host'], wait['name'], wait['reason']) for wait in waits[:_SHOWN])
+        found.extend('if host %s is lost, application %s stays down: %s' % (each['host'], wait['name'], wait['reason']) for wait in waits[:_SHOWN])
         names = [wait['name'] for wait in waits[_SHOWN:]]
         if names:
-            found.append('if host %s is lost, %d more workload%s down: %s' % (
+            found.append('if host %s is lost, %d more application%s down: %s' % (
                 each['host'], len(names), ' stays' if len(names) == 1 else 's stay', ', '.join(names)))
     return found
 
@@ -45,7 +45,7 @@ def remedy(plan):
     names = sorted(wait['name'] for each in plan['hosts'] for wait in _left_down(each)) if plan['armed'] else []
     if not names:
         return ''
-    return ('Make these workloads movable, or free resources on the other hosts. To accept that they stay down until their host returns, run: '
+    return ('Remove the reasons above. To accept that these applications stay down until their host returns, run: '
             "ringfleet status --accept '%s'" % (names[0] if len(names) == 1 else 'GLOB'))
 
 

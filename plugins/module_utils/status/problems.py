@@ -16,25 +16,25 @@ from .workload_states import TROUBLED
 def examine(api, accept=()):
     """The answer of watcher.status with more keys: ``headline``, what is down and what is done about it; ``problems``, a list of texts; ``risks``, those
     of them that only the loss of another host would cause; ``summary`` and ``remedy`` about that loss; ``tolerance`` as in fleet.info; ``drill``, the
-    ``outcome`` and the ``summary`` of the last one.
+    ``outcome`` and the ``summary`` of the last one; ``dependencies`` as in failover.plan.
 
     :param api: rpc.registry.Registry, or an object with the same ``call``. :param accept: as in failover.plan.
     """
     watcher = api.call('watcher.status')
     problems = ['%s: %s' % item for item in sorted(watcher['failures'].items())]
     found = dict(watcher, headline='', problems=problems + _own(watcher, problems), risks=[], summary='', remedy='', tolerance=None,
-                 drill={'outcome': '', 'summary': ''})
+                 drill={'outcome': '', 'summary': ''}, dependencies={})
     if watcher['failures']:
         return dict(found, headline=_unknown(watcher))
     hosts, workloads, fleet = api.call('host.info'), api.call('workload.info', prefetched=False), api.call('fleet.info')
     plan, tolerance = api.call('failover.plan', accept=list(accept)), fleet['failover']['tolerance']
     problems = hosts['problems'] + reported(hosts)
-    problems.extend('workload %s is missing here' % each['name'] for each in workloads['workloads']
-                    if each['missing'] and not any('application %s is missing' % each['name'] in text for text in watcher['own_problems']))
-    problems.extend('workload %s: %s' % item for item in sorted(workloads['problems'].items()))
-    problems.extend('move %s of workload %s has been %s' % (each['id'], each['name'], texts.stuck(each))
+    problems.extend('application %s is missing here' % each['name'] for each in workloads['workloads']
+                    if each['missing'] and not each['removed'] and not any('application %s is missing' % each['name'] in text for text in watcher['own_problems']))
+    problems.extend('application %s: %s' % item for item in sorted(workloads['problems'].items()))
+    problems.extend('move %s of application %s has been %s' % (each['id'], each['name'], texts.stuck(each))
                     for each in api.call('move.info', open=True)['moves'] if each['stuck_s'])
-    problems.extend('the lease of host %s has expired: other hosts take over its exclusive workloads' % each['host']
+    problems.extend('the lease of host %s has expired: other hosts take over its exclusive applications' % each['host']
                     for each in hosts['hosts'] if each['lease']['expired'])
     problems.extend('exclusive: %s' % each for each in watcher['exclusive'])
     problems.extend(_own(watcher, problems))
@@ -43,7 +43,7 @@ def examine(api, accept=()):
     problems.extend(api.call('standby.info')['problems'])
     drill = {key: value for key, value in api.call('drill.info').items() if key in found['drill']}
     return dict(found, headline=_headline(hosts, workloads, fleet, problems, drill), problems=problems, risks=risks, drill=drill,
-                summary=losses.summary(tolerance, plan), remedy=losses.remedy(plan), tolerance=tolerance)
+                summary=losses.summary(tolerance, plan), remedy=losses.remedy(plan), tolerance=tolerance, dependencies=plan['dependencies'])
 
 
 def host_problems(answer):

@@ -51,12 +51,12 @@ def unseal(key, name, digest, sealed):
     """
     sealed = bytes(sealed)
     if sealed[:1] != _FORMAT:
-        raise SealError('The encrypted spec of workload %s has an unknown format' % name, 'Upgrade ringfleet on this host.')
+        raise SealError('The encrypted spec of application %s has an unknown format' % name, 'Upgrade ringfleet on this host.')
     nonce, body = sealed[1:1 + _NONCE], sealed[1 + _NONCE:]
     try:
         text = zlib.decompress(AESGCM(key).decrypt(nonce, body, _associated_data(name, digest)))
     except InvalidTag as exc:
-        raise SealError("The encrypted spec of workload %s cannot be decrypted with this host's key" % name,
+        raise SealError("The encrypted spec of application %s cannot be decrypted with this host's key" % name,
                         'Run the playbook ringfleet.core.join for this host, with the same ringfleet_secret as for the others.') from exc
     return json.loads(text)
 

@@ -65,7 +65,7 @@ def new_nonce():
 def check_spec_size(name, sealed):
     """:raises SpecTooLarge: when a sealed spec is over 1 MiB."""
     if len(sealed) > SPEC_LIMIT:
-        raise SpecTooLarge('The creation request of workload %s is too large: %d bytes when encrypted, at most %d are allowed'
+        raise SpecTooLarge('The creation request of application %s is too large: %d bytes when encrypted, at most %d are allowed'
                            % (name, len(sealed), SPEC_LIMIT),
                            'Keep large files out of its project folder, and large values out of its environment and labels.')
 

@@ -39,6 +39,7 @@ class Outside:
     ``run_command``: observability.hooks.run_command. ``processes``: guard.processes.Processes. ``new_id(clock)``: lib.ids.new_id.
     ``lock()``: a new lock for jobs of ``pool``. ``tunnel_device``: tunnel.device.Device. ``datagrams``: hints.udp.Datagrams.
     ``execute``: lib.commands.execute. ``fence``: the variable ringfleet_fence of this host, or None. ``ring_node``: ring.node.Node.
+    ``local_host``: surroundings.host.Host. ``freezer``: guard.freezer.Freezer.
     ``busybox``: drill.busybox.files. ``http_get``: drill.http_client.get.
     """
     settings: object
@@ -65,6 +66,8 @@ class Outside:
     execute: object
     fence: object
     ring_node: object
+    local_host: object
+    freezer: object
     new_id: object = new_id
     for_each: object = for_each
     lock: object = threading.Lock
@@ -82,6 +85,7 @@ class Core:
     | ring | ring/ | ring nodes that take each other for dead |
     | load | monitoring/ | load of this host and its workloads |
     | lease, lease_watch, start_gate, leases | leases/ | leases of exclusive workloads |
+    | surroundings | surroundings/ | what applications take from their host besides Docker |
     | reconciler | reconcile/ | desired and actual state of this host's workloads |
     | unhealthy | restarts/ | restarts of containers whose health check fails |
     | mesh | mesh/ | published ports, which answer on every host |
@@ -107,6 +111,7 @@ class Core:
         self.workloads = Workloads(self.engine, outside.host_files, outside.for_each, self.clock, self.host, self.lock)
         self.netfilter, self.tunnel_device = outside.netfilter, outside.tunnel_device
         self.execute, self.fence, self.ring_node = outside.execute, outside.fence, outside.ring_node
+        self.local_host, self.freezer = outside.local_host, outside.freezer
         self.busybox, self.http_get = outside.busybox, outside.http_get
         # Notes that survive a crash of this host.
         self.records = outside.host_files

@@ -31,12 +31,13 @@ from ..ring import feature as ring
 from ..shared_networks import feature as shared_networks
 from ..standby import feature as standby
 from ..status import feature as status
+from ..surroundings import feature as surroundings
 from ..tunnel import feature as tunnel
 from .core import Core
 
 FEATURES = (
-    cluster, locks, detector, ring, monitoring, leases, reconcile, restarts, mesh, tunnel, shared_networks, migration, replacement, images, standby,
-    rehearsal, replicas, failover, power, drain, exit_, balance, compose, drill, status)
+    cluster, locks, detector, ring, monitoring, leases, surroundings, reconcile, restarts, mesh, tunnel, shared_networks, migration, replacement, images,
+    standby, rehearsal, replicas, failover, power, drain, exit_, balance, compose, drill, status)
 
 
 def build(outside, wake):

@@ -63,6 +63,8 @@ class Loop:
         self._message_due = self._alive_due = 0.0
         self.threads = {}
         self.message = ''
+        # The parts of the message, without the errors of tasks.
+        self.notes = ()
 
     # -- for features -----------------------------------------------------------------------------------------------
 
@@ -166,7 +168,7 @@ class Loop:
     def _update_message(self):
         """Rebuild the status message, and log it if it changed."""
         texts = [(text, bare) for part, bare in self._parts for text in part() if text]
-        by_error = {}
+        self.notes, by_error = tuple(text for text, _bare in texts), {}
         for name, error in sorted(self.failures().items()):
             by_error.setdefault(error, []).append(name)
         texts.extend(('%s: %s' % (', '.join(names), error), str) for error, names in by_error.items())

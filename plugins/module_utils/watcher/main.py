@@ -24,11 +24,13 @@ from ..engine.docker import DockerEngine
 from ..engine.events import Events
 from ..errors import ConfigError, EngineError, RingfleetError
 from ..files.write_watch import WriteWatch
+from ..guard.freezer import Freezer
 from ..guard.orders import Post
 from ..guard.processes import Processes
 from ..hints.udp import Datagrams
 from ..lib.clock import SystemClock
 from ..lib.commands import execute
+from ..lib.ssh import USER
 from ..lib.workers import Workers, Repeater, report_bug
 from ..mesh.netfilter import Netfilter
 from ..model import HostRow
@@ -37,11 +39,13 @@ from ..networking.filter_cache import FilterCache
 from ..observability.hooks import run_command
 from ..power.agent import options_of
 from ..ring.node import SystemdNode
-from ..rpc.server import Server
+from ..rpc.client import deploy_socket
+from ..rpc.server import DEPLOYING, Server
 from ..shared_networks.namespaces import Namespaces
 from ..status.server import serve as serve_page
 from ..store.cassandra import CassandraStore
 from ..store.connection import cluster_of
+from ..surroundings.host import Host
 from ..transfer.data_server import DataServer
 from ..transfer.ssh import SshTransfer
 from ..tunnel.device import Device
@@ -110,7 +114,7 @@ def _build_core(settings, secrets, log, wake, make_store):
     core = build(Outside(settings, secrets.seal_key, clock, store, engine, Cgroups(), transfer, lambda name, size: Workers(name, size, on_bug, wake),
                          events, me, free_disk, probe, post, HostFiles(settings.state_dir, WriteWatch()), Netfilter(cache), log, run_command,
                          Processes(), Namespaces(), Device(cache=cache), Datagrams(settings.address, settings.guard_port), execute, secrets.fence,
-                         SystemdNode(settings.repaired_file)), wake)
+                         SystemdNode(settings.repaired_file), Host(cache), Freezer(settings.guard_orders_file, me.boot_id, USER)), wake)
     return core, on_bug
 
 
@@ -118,13 +122,24 @@ def _ring_store(settings, secrets):
     return CassandraStore(lambda: cluster_of(settings, secrets), settings.address)
 
 
-def reader_group(settings, log):
-    """The id of the group whose members may read, or None."""
+def reader_group(settings, log, setting='reader_group'):
+    """The id of the group whose members may read, or of that in another setting; or None."""
+    name = getattr(settings, setting)
     try:
-        return grp.getgrnam(settings.reader_group).gr_gid if settings.reader_group else None
+        return grp.getgrnam(name).gr_gid if name else None
     except KeyError:
-        log.warning('only root can run the command ringfleet: this host has no group %s (setting reader_group)', settings.reader_group)
+        log.warning('only root can run the command ringfleet: this host has no group %s (setting %s)', name, setting)
         return None
+
+
+def _servers(core, settings, log, on_bug):
+    """The watcher's socket, and that of the group that may deploy."""
+    yield Server(settings.socket, core.api, on_bug, reader_group(settings, log))
+    deployers = reader_group(settings, log, 'deploy_group')
+    if deployers is not None:
+        yield Server(deploy_socket(settings.socket), core.api, on_bug, deployers, DEPLOYING)
+    elif settings.deploy_group:
+        core.own_problems.watch(lambda: ['it has no group %s (setting deploy_group): create it, and restart ringfleet-watcher' % settings.deploy_group])
 
 
 def serve_http(core, settings, log):
@@ -154,8 +169,9 @@ def serve(settings, secrets, make_store=_ring_store):
 
     signal.signal(signal.SIGTERM, end)
     signal.signal(signal.SIGINT, end)
-    server = Server(settings.socket, core.api, on_bug, reader_group(settings, log))
-    server.start()
+    servers = list(_servers(core, settings, log, on_bug))
+    for each in servers:
+        each.start()
     data_server = DataServer(os.path.join(settings.state_dir, 'transfer'), core.migrations.path_of_data, core.logs.read,
                              lambda text: core.peer_api.answer(text, on_bug), core.compose.connect, core.migrations.note_arrival)
     data_server.start()
@@ -178,9 +194,8 @@ def serve(settings, secrets, make_store=_ring_store):
         wake.wait(min(pause, 1.0))
         wake.clear()
     notify('STOPPING=1')
-    for each in repeaters:
+    for each in (*repeaters, *servers):
         each.stop()
-    server.stop()
     data_server.stop()
     core.standby.end()
     core.engine_events.stop()

@@ -123,7 +123,7 @@ class Aside:
             left = [path for path, new in sorted(known['paths'].items()) if self._files.kind(new) != MISSING]
             taken = [path for path in left if self._is_taken(path, known['paths'][path]) and not placeholders.is_at(path, _volume_name(known, path))]
             if taken:
-                raise FilesError('%s exists already' % ', '.join(taken), 'Rename or remove it, and try again.')
+                raise FilesError('%s exists already' % ', '.join(taken), 'If no application uses it, rename it, and try again.')
             for volume in known['volumes'].values():
                 placeholders.create_volume(volume)
             for path in left:

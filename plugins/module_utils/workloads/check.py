@@ -14,26 +14,28 @@ from .workloads import Workloads
 MOVES, WITH_DATA, STAYS = 'moves', 'moves with its data', 'stays'
 
 
-def workloads_of(engine):
+def workloads_of(engine, files=None):
     """The Workloads of a host that is not a member of a fleet. They may only be read.
 
-    :param engine: as engine.interface.Engine, or engine.reader.EngineReader.
+    :param engine: as engine.interface.Engine, or engine.reader.EngineReader. :param files: HostFiles.
     """
-    return Workloads(engine, HostFiles('/nonexistent'), None, SystemClock(), 'this host')
+    return Workloads(engine, files or HostFiles('/nonexistent'), None, SystemClock(), 'this host')
 
 
-def examine(workloads):
+def examine(workloads, surroundings=lambda name: ((), ())):
     """What a fleet could do for each workload: [{name, containers, result, reasons, text}], sorted by name.
 
     ``result``: MOVES, WITH_DATA or STAYS. ``reasons``: why it stays. ``text``: everything in a line for people.
+
+    :param surroundings: (name) to (why it stays, other texts) about what it takes from its host.
     """
-    return [_examine(workloads, each) for each in sorted(workloads.list(), key=lambda each: each.name)
+    return [_examine(workloads, each, *surroundings(each.name)) for each in sorted(workloads.list(), key=lambda each: each.name)
             if not any(is_one_off(container.labels) for container in each.containers)]
 
 
-def _examine(workloads, workload):
+def _examine(workloads, workload, pins, notes):
     containers = workloads.inspect(workload.id)
-    mounts, reasons = workloads.mounts(containers), list(workloads.blocking_reasons(workload, containers))
+    mounts, reasons = workloads.mounts(containers), [*workloads.blocking_reasons(workload, containers), *pins]
     try:
         failover = _failover(mounts, standby_s(workload.labels), is_exclusive(workload.labels))
     except LabelError as exc:
@@ -42,7 +44,7 @@ def _examine(workloads, workload):
     result = STAYS if reasons else WITH_DATA if mounts.data else MOVES
     text = 'stays on its host: %s' % '; '.join(reasons) if reasons else '%s. If its host fails, %s' % (result, failover)
     return {'name': workload.name, 'containers': [each.name for each in workload.containers], 'result': result, 'reasons': reasons,
-            'text': '%s: %s' % (workload.name, text)}
+            'text': '. Note: '.join(['%s: %s' % (workload.name, text), *notes])}
 
 
 def _failover(mounts, standby, exclusive):

@@ -20,12 +20,12 @@ import re
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from ..engine.create_request import labels_of
+from ..engine.create_request import labels_of, name_of
 from ..engine.layer import ns_of
 from ..errors import FilesError, NoSuchContainer
 from ..files.folders import parents
 from ..files.record import Record
-from ..names import LABEL_PROJECT
+from ..names import LABEL_PROJECT, workload_of
 from .data import VOLUME, data_in
 from .file_versions import PERSONAL, hidden, is_below, is_settings
 from .host_files import FILE, MISSING
@@ -35,6 +35,7 @@ from .mounts import (
     inside,
     is_wide,
     local_project_files,
+    mounted_outside,
     mounted_paths,
     needed_files,
     working_dir,
@@ -60,6 +61,9 @@ class Configuration:
         self._written = written
         # {project: its folder and files}. They remain after "docker compose down".
         self._projects = Record(host_files, 'project-paths')
+        # {workload: {path that it mounts from outside its project: {file: the digest that other
+        # hosts have}}}. It remains when the workload leaves (compose/renewed.py).
+        self.outside = Record(host_files, 'outside-files')
 
     def _spared(self, request: dict[str, Any]) -> list[str]:
         """Data of other applications in a project's folder. The request may have an old version.
@@ -150,6 +154,13 @@ class Configuration:
         paths = mounts.files
         above = parents([*paths, *(each.path for each in mounts.data if each.kind != VOLUME)])
         above = {each for each in above - WIDE if not is_below(each, paths)}
+        # Before they are packed, so that a change in between is reported.
+        outside = {path: self._files.digests([path, self._files.real(path)])
+                   for path in (mounted_outside(containers, paths) if follows else ())}
+        if outside:
+            with contextlib.suppress(FilesError):  # As below.
+                self.outside.put(workload_of(name_of(containers[0]), labels_of(containers[0])),
+                                 outside)
         archive = self._files.pack(paths) if paths else b''
         if archive and follows:
             self._files.remember(archive)

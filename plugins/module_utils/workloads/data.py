@@ -13,6 +13,7 @@ from ..engine.labels import wanted_mode
 from ..errors import EngineError
 from ..from_dict import FromDict
 from ..model import START_FIRST, STOP_FIRST
+from ..names import LABEL_STANDBY
 
 VOLUME = 'volume'
 # Docker keeps these two with the container.
@@ -74,7 +75,8 @@ def moved_with(request):
 def bound_to_host(request, exclusive):
     """Why a workload cannot start elsewhere while its host is down; () if it can. :param request: its stored creation request."""
     data = ', '.join(str(each) for each in data_in(request))
-    found = ['only its host has %s' % data] if data else []
+    has_copies = data and any(LABEL_STANDBY in (each['config'].get('Labels') or {}) for each in request['containers'])
+    found = ['only its host has %s%s' % (data, '' if has_copies else ': the label ringfleet.standby=15m keeps copies on other hosts')] if data else []
     if request['shared'] and not exclusive:
         found.append('its host may still write to %s: the label ringfleet.exclusive=true allows a failover' % ', '.join(request['shared']))
     return tuple(found)

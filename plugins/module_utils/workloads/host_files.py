@@ -25,6 +25,7 @@ from ..files.data_files import DataFiles
 from ..files.disk import room, sync
 from ..files.folders import create_folders, make_parents, permissions
 from ..files.identity import identity
+from ..files.text import text_of
 from .file_versions import PERSONAL, after_unpacking, counted, hidden, is_below, is_settings, repository_of
 from .snapshot import snapshot
 
@@ -190,6 +191,17 @@ class HostFiles(DataFiles):
         except OSError as exc:
             raise FilesError('The files of the project cannot be read: %s' % exc) from exc
         return {path: digest for path, digest in found.items() if digest}
+
+    @staticmethod
+    def texts(paths):
+        """{path: content} of the small text files in these paths, without Git repositories."""
+        return {each: text for path in paths for each in _walk(os.path.realpath(path) if os.path.isdir(path) else path)
+                if not repository_of(each) and (each == path or not os.path.islink(each)) and (text := text_of(each))}
+
+    @staticmethod
+    def private_owners(paths):
+        """Ids of the users who own files or folders in these paths that others cannot read."""
+        return {each.st_uid for path in paths for each in _stats(path) if not each.st_mode & stat.S_IROTH}
 
     def is_remembered(self, path):
         """Whether there are only such files in a folder, or whether a file is one of them."""

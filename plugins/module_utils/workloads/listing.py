@@ -39,7 +39,7 @@ class Listing:
         for each in self.all() if project is None else self._around(ref, project):
             if each.id == ref:
                 return each
-        raise NoSuchContainer('There is no workload with the id %s' % ref[:12])
+        raise NoSuchContainer('There is no application with the id %s' % ref[:12])
 
     def inspect(self, ref: str) -> list[dict[str, Any]]:
         """The engine's inspects of the containers of a workload. Raises as ``find`` does."""

@@ -103,12 +103,17 @@ class LocalData:
                 continue
             is_there = each.kind != VOLUME and (self._files.children(each.path) or self._files.kind(each.path) == FILE)
             if is_there and not self.placeholders.is_file(each.path) and not self._may_be_replaced(each):
-                yield '%s exists on %s already: rename or remove it there' % (each, self._host)
+                yield '%s exists on %s already: %s' % (each, self._host, self._remedy(each.path, 'rename it there'))
             elif each.volume and self._exists(each) and not self._is_empty(each.volume):
-                yield '%s exists on %s already: remove it there' % (each, self._host)
+                yield '%s exists on %s already: %s' % (each, self._host, self._remedy(self.folder_of(each.volume), 'remove it there'))
             elif each.volume and not all(map(self.placeholders.is_file, self._files.children(self.folder_of(each.volume)))):
                 # Their disk was mounted after Docker had started. Docker would give them to a new volume of that name.
-                yield '%s has files on %s that Docker does not know: rename or remove %s there' % (each, self._host, self.folder_of(each.volume))
+                yield '%s has files on %s that Docker does not know: rename %s there' % (each, self._host, self.folder_of(each.volume))
+
+    def _remedy(self, path, action):
+        """What to do about data that is in the way. Never advises touching that of a container."""
+        user = next((each.name for each in self._engine.containers() if self._mounts(each, self._real(path))), '')
+        return 'container %s uses it, so choose another host or another name' % user if user else 'if nothing needs it, %s' % action
 
     def folder_of(self, volume):
         """Where Docker keeps the files of a named volume."""

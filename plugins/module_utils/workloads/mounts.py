@@ -164,12 +164,27 @@ def other_volumes(requests, engine, host):
         except NoSuchVolume:
             continue
         if there and not is_placeholder(there) and there['DriverOpts'].get('device') != device:
-            yield 'volume %s on %s is not a mount of %s: remove it there' % (each['Name'], host, device)
+            yield 'volume %s on %s is not a mount of %s: give the volume of this application another name' % (each['Name'], host, device)
 
 
 def is_wide(path):
     """Whether a folder holds more than a single project: a folder of the system, or the home of a user."""
     return path in WIDE or posixpath.dirname(path) == '/home'
+
+
+def writes_only_to_empty(container, mounts):
+    """Whether an inspected container has writable volumes, and nothing that it may write to is on another host as it was. :param mounts: its Mounts."""
+    writable = [each for each in container.get('Mounts') or () if each.get('RW') and each.get('Type') != 'tmpfs']
+    # Not sockets, but network storage.
+    writable = [each for each in writable if mounts.of_the_host.get(each.get('Source')) != '']
+    kept = {each.volume or (each.container, each.path) for each in mounts.data if each.kind == VOLUME}
+
+    def starts_empty(mount):
+        is_shared = any(text.startswith('volume %s (' % mount.get('Name')) for text in mounts.shared)
+        is_empty = word(labels_of(container).get(LABEL_VOLUMES, '')) == EMPTY and mount['Type'] == 'volume' and not is_shared
+        return is_empty and kept.isdisjoint((mount['Name'], (name_of(container), mount['Destination'])))
+
+    return bool(writable) and all(map(starts_empty, writable))
 
 
 def _volume(container, mount):
@@ -205,6 +220,17 @@ def working_dir(containers):
 def mounted_paths(container):
     """The sources of the bind mounts of an inspected container."""
     return [mount['Source'] for mount in container.get('Mounts') or () if mount.get('Type') == 'bind' and mount.get('Source')]
+
+
+def mounted_outside(containers, paths):
+    """Those of these paths that inspected containers mount from outside the folder of their project. Other programs, such as certbot, may renew them."""
+    folder = working_dir(containers)
+    return sorted({path for each in containers for path in mounted_paths(each) if path in paths and not (folder and is_below(path, (folder,)))})
+
+
+def compose_files(containers, key='config_files'):
+    """The paths of the Compose files of inspected containers, or those in another label of their project. Without the standard input."""
+    return [posixpath.normpath(each) for each in _named_files(containers, key) if posixpath.basename(each) != '-']
 
 
 def needed_files(containers):

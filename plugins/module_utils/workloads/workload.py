@@ -10,8 +10,10 @@ from dataclasses import dataclass, field
 from ..engine.labels import is_true
 from ..notation import unquoted
 from ..names import (
+    ALIAS,
     LABEL_DOCKER,
     LABEL_EXCLUSIVE,
+    LABEL_IMAGE_NAME,
     LABEL_LOG_ERRORS,
     LABEL_MANAGED,
     LABEL_MOVE,
@@ -85,7 +87,11 @@ def _workload(name, containers):
     leftover = _LEFTOVER.search(name)
     first = next((each for each in containers if leftover and each.id.startswith(leftover.group(1))), containers[0])
     labels, conflicts = merged_labels({each.name: each.labels for each in containers})
-    return Workload(first.id, name, _state(containers), ', '.join(sorted({each.image for each in containers})), labels, tuple(containers), conflicts)
+    return Workload(first.id, name, _state(containers), ', '.join(sorted(set(map(_image, containers)))), labels, tuple(containers), conflicts)
+
+
+def _image(summary):
+    return summary.labels.get(LABEL_IMAGE_NAME, summary.image) if summary.image.startswith(ALIAS + ':') else summary.image
 
 
 def _state(containers):

@@ -14,13 +14,15 @@ import threading
 from ..devices.names import in_words
 from ..devices.shared import missing, needed
 from ..engine.compose_label import manifest_digest, uses_manifest
-from ..engine.create_request import differences, labels_of, name_of, request_of, shared_with, unsupported_options, with_ids
+from ..engine.create_request import differences, labels_of, name_of, request_of, shared_with, unsupported_options, with_ids, with_image
+from ..engine.images import for_creation, full_name, identity_of
 from ..engine.interface import architecture_of
 from ..engine.layer import copied_in, paths_of
 from ..engine.used_images import UsedImages
 from ..errors import EngineError
 from ..files.record import NameRecord
-from ..names import LABEL_IMAGE, LABEL_MOVE, LABEL_PROJECT, UP, is_one_off, is_replica, leftover_name
+from ..lib.notes import Notes
+from ..names import ALIAS, LABEL_IMAGE, LABEL_MOVE, LABEL_PROJECT, UP, is_one_off, is_replica, leftover_name
 from . import networks, start_order
 from .configuration import Configuration
 from .data import data_in, loses_layer, mode_of
@@ -71,6 +73,8 @@ class Workloads:
         self.listing = Listing(engine, self.replicated, host)
         # The second is held while a helper may have the fixed address of another container (shared_networks/arrangement.py).
         self._network_lock, self.address_lock = lock(), lock()
+        # {(move, workload): the names of its images} of those that are being created. The lock is held while the names are decided.
+        self._arriving, self._image_lock = Notes(), lock()
         self.data = LocalData(engine, host_files, clock, host, lock)
         self.files = Configuration(host_files, engine, self.data.written)
 
@@ -194,17 +198,36 @@ class Workloads:
         found.extend(self.data.conflicts(data_in(request)))
         found.extend(other_volumes(request['volumes'], self._engine, self._host))
         differ = self.files.conflicts(request)
-        return found + ['%s on %s has other content: %d file%s' % (path, self._host, count, ' differs' if count == 1 else 's differ')
+        renewed = dict.fromkeys(self.files.outside.entries().get(request['name'], ()) if differ else (),
+                                '. To keep them, run there: ringfleet send-files %s' % request.get('name'))
+        return found + ['%s on %s has other content: %d file%s%s' % (path, self._host, count, ' differs' if count == 1 else 's differ', renewed.get(path, ''))
                         for path, count in sorted(differ.items())]
 
     # -- changes ----------------------------------------------------------------------------------------------------
 
-    def create(self, request, move):
+    def create(self, request, move, images=None):
         """Create the containers of a workload, which do not start yet, with all that they need. Returns the id of the workload.
 
         :param request: as returned by ``request``. :param move: id of the move, stored as a label of the containers.
+        :param images: {name: ImageIdentity}, or None if the names are known to mean these images.
         :raises EngineError: also if a new container would differ from the original.
         """
+        key, images = (move, request.get('name')), images or {}
+        try:
+            with self._image_lock if images else contextlib.nullcontext():
+                others = self._arriving.all()
+                refs = {name: for_creation(self._engine, name, image, request['name'], [each[1] for each, names in others.items() if full_name(name) in names])
+                        for name, image in images.items()}
+                self._arriving.put(key, set(map(full_name, images)))
+            return self._create(request, move, images, refs)
+        finally:
+            self._arriving.drop(key)
+
+    def _create(self, request, move, images, refs):
+        """:param refs: {name of an image: that name, or its alias}."""
+        for mount in (mount for each in request['containers'] for mount in each['config']['HostConfig'].get('Mounts') or ()):
+            if mount.get('Type') == 'image' and refs.get(mount['Source'], mount['Source']) != mount['Source']:
+                raise EngineError('It mounts the image %s, and another image has that name on %s' % (mount['Source'], self._host), 'Use a tag with a version.')
         # Docker creates an empty folder for each bind mount without a source.
         self.files.unpack(request, '%012x' % self._clock.wall())
         self.data.prepare(data_in(request))
@@ -216,28 +239,33 @@ class Workloads:
         idents = {each.name: each.id for each in self._engine.matching(LABEL_MOVE, move)}
         for each in request['containers']:
             ident = idents.get(each['name'])
-            if ident and self._differences(each, ident, idents) and self._engine.inspect(ident)['State']['Status'] == 'created':
+            image = images.get(each['config']['Image'])
+            if ident and self._differences(each, ident, idents, image) and self._engine.inspect(ident)['State']['Status'] == 'created':
                 # A crash interrupted its creation before it was attached to all of its networks.
                 self._engine.remove(ident)
                 ident = None
-            ident = self.create_container(each, move, idents, ident)
+            ident = self.create_container(each, move, idents, ident, refs.get(each['config']['Image'], ''), image)
             if each['copied']:
                 self._engine.write_files(ident, base64.b64decode(each['copied']))
         return idents[min(each['name'] for each in request['containers'])]
 
-    def create_container(self, request, move, idents, ident=None):
+    def create_container(self, request, move, idents, ident=None, alias='', image=None):
         """Create one container, unless its ``ident`` is given, and compare it with its request. Returns its id.
 
-        :param idents: {name: id} of the containers of its workload, to which it is added. :raises EngineError: as ``create``.
+        :param idents: {name: id} of the containers of its workload, to which it is added. :param alias: that of its image, or ''.
+        :param image: the ImageIdentity that it must get, or None. :raises EngineError: as ``create``.
         """
-        ident = idents[request['name']] = ident or self._engine.create(with_ids(self._with_image_id(request), idents), move, NO_RESTART)
-        differ = self._differences(request, ident, idents)
+        if not ident:
+            wanted = with_image(self._with_image_id(request), alias or request['config']['Image'])
+            ident = self._engine.create(with_ids(wanted, idents), move, NO_RESTART)
+        idents[request['name']] = ident
+        differ = self._differences(request, ident, idents, image)
         if differ:
             raise EngineError('The new copy of container %s differs from the original in %s' % (request['name'], ', '.join(differ)))
         return ident
 
     def _with_image_id(self, request):
-        """The request with this host's id of the image, so that "docker compose up" does not recreate the container."""
+        """The request with the id that the name of its image has on this host, so that "docker compose up" does not recreate the container."""
         config = request['config']
         if LABEL_IMAGE not in config['Labels']:
             return request
@@ -246,11 +274,14 @@ class Workloads:
             ident = manifest_digest(self._engine.image_with_manifests(config['Image']), architecture_of(self._engine))
         return dict(request, config=dict(config, Labels=dict(config['Labels'], **{LABEL_IMAGE: ident})))
 
-    def _differences(self, request, ident, idents):
+    def _differences(self, request, ident, idents, image=None):
         """Names of the options in which a new container differs from its request."""
         made = self._engine.inspect(ident)
         names = {ident: name for name, ident in idents.items()}
-        return differences(request, request_of(made, self.used_images.remembered(made), names), _MAY_DIFFER)
+        used = self.used_images.remembered(made)
+        # Somebody may have pulled another image of its name just now.
+        is_other = image is not None and used and identity_of(used).layers != tuple(image.layers)
+        return differences(request, request_of(made, used, names), _MAY_DIFFER) + ('Image',) * bool(is_other)
 
     def start(self, ref, idle=()):
         """Start all containers that do not run, in order, except those named in ``idle``."""
@@ -297,6 +328,9 @@ class Workloads:
         for each in sorted(workload.containers, key=lambda each: each.id == ref):
             self._engine.remove(each.id)
         self.data.put_aside(ref)
+        for alias in sorted({each.image for each in workload.containers if each.image.startswith(ALIAS + ':')}):
+            if not any(each.image == alias for each in self._engine.containers()):
+                self._engine.remove_image(alias)
 
     def rename_leftover(self, ref):
         """Give the containers of a leftover copy other names, so that a new copy can be created."""

@@ -10,7 +10,7 @@
     reason: "{{ maintenance_pause }}"
   when: maintenance_fleet.pause.reason == ''
 
-- name: Wait until no workload is moving
+- name: Wait until no application is moving
   ringfleet.core.move_info:
     open: true
   register: maintenance_moves

@@ -44,7 +44,7 @@ member_ring_config:
   ring: "{{ member_ring }}"
   timeout: "{{ member_start_timeout }}"
 
-member_guard_modules: [main, contact, fence, orders, processes]
+member_guard_modules: [main, contact, fence, freezer, orders, processes]
 member_guard_files: "{{ member_guard_modules | map('regex_replace', '^(.*)$', role_path ~ '/../../plugins/module_utils/guard/\\1.py') }}"
 member_guard_code: "{{ query('ansible.builtin.file', *member_guard_files) | join }}"
 # The own ring node comes first, because it is the nearest. Three others are enough to find the ring, so that a larger fleet restarts no watcher.

@@ -62,7 +62,7 @@ def test_redeploying_a_moved_container_on_its_old_host_makes_a_reported_duplicat
     new = compose(1, '2')
     fleet.until(lambda: local_status(fleet, 1, name)[0] == 'duplicate', 'the new container to be a duplicate')
     problem = local_status(fleet, 1, name)[1]
-    assert '%s owns the workload of this name' % fleet[2].name in problem
+    assert '%s owns the one of this name' % fleet[2].name in problem
     assert 'ringfleet.on_conflict=replace' in problem
     assert problem in fleet[1].sh('ringfleet', 'ps', check=False)
     assert fleet.row(name)['owner'] == fleet[2].name

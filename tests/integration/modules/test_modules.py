@@ -195,8 +195,8 @@ def test_status_warns_of_a_pinned_container_that_would_stay_down(fleet, name):
         return [each for each in plan['waits'] if each['name'] == name and 'bind mount /tmp' in each['reason']]
 
     fleet.until(in_plan, 'the failover plan to include %s' % name)
-    assert 'workload %s stays down: ' % name in fleet[1].sh('ringfleet', 'status', check=False)
-    assert 'workload %s stays down: ' % name not in fleet[1].sh('ringfleet', 'status', '--accept', name, check=False)
+    assert 'application %s stays down: ' % name in fleet[1].sh('ringfleet', 'status', check=False)
+    assert 'application %s stays down: ' % name not in fleet[1].sh('ringfleet', 'status', '--accept', name, check=False)
 
 
 def test_cleanup_is_idempotent_and_has_a_check_mode(fleet, web):
@@ -263,7 +263,7 @@ def test_a_move_copies_an_image_that_only_the_source_has(fleet, name):
 
 
 @pytest.mark.parametrize('arguments, message', [
-    ({'name': 'nobody-at-all', 'host': hosts.name(2)}, 'No workload nobody-at-all is managed'),
+    ({'name': 'nobody-at-all', 'host': hosts.name(2)}, 'No application nobody-at-all is managed'),
     ({'name': 'not a name', 'host': hosts.name(2)}, 'is not a container name'),
     ({'name': 'WEB', 'host': hosts.name(77)}, 'No host %s in the fleet. Hosts: %s' % (hosts.name(77), hosts.name(1))),
     ({'name': 'WEB', 'host': '-'}, 'is not a host name')])

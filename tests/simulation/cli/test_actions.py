@@ -42,15 +42,15 @@ def do(fleet, tmp_path):
 
 def test_an_application_moves_to_a_host(fleet, do):
     code, text = do('move', 'web', 'h3')
-    assert (code, text.splitlines()[0], text.splitlines()[-1]) == (0, 'Moving web from h2 to h3.', 'Workload web runs on h3.')
+    assert (code, text.splitlines()[0], text.splitlines()[-1]) == (0, 'Moving web from h2 to h3.', 'Application web runs on h3.')
     assert fleet.row('web').owner == 'h3'
-    assert do('move', 'web', 'h3') == (0, 'Workload web is on h3 already.\n')
+    assert do('move', 'web', 'h3') == (0, 'Application web is on h3 already.\n')
 
 
 def test_a_move_that_fails_says_why(fleet, do):
     fleet['h3'].engine.refuses_start.add('web')
     code, text = do('move', 'web', 'h3')
-    assert (code, 'Workload web stays on h2' in text) == (1, True)
+    assert (code, 'Application web stays on h2' in text) == (1, True)
     assert do('move', 'nobody')[0] == 2
 
 
@@ -101,10 +101,10 @@ def test_the_fleet_is_paused_and_resumed(fleet, do):
 
 def test_an_application_is_locked_and_unlocked(fleet, do):
     code, text = do('lock', 'web', 'nightly backup', '--for', '10m')
-    assert (code, text.startswith('Workload web is locked until 2025-')) == (0, True)
+    assert (code, text.startswith('Application web is locked until 2025-')) == (0, True)
     assert do('move', 'web')[0] == 2
-    assert do('unlock', 'web') == (0, 'Workload web is no longer locked.\n')
-    assert do('unlock', 'web') == (0, 'Workload web was not locked.\n')
+    assert do('unlock', 'web') == (0, 'Application web is no longer locked.\n')
+    assert do('unlock', 'web') == (0, 'Application web was not locked.\n')
 
 
 def test_logs_are_shown_from_any_host(fleet, do):

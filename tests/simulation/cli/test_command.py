@@ -44,13 +44,13 @@ def ask(fleet, tmp_path):
 
 
 @pytest.mark.parametrize('question, words', [
-    (['status'], 'Seen by h1, version %s: 1 workload here' % VERSION), (['hosts'], 'HOST  STATE   LIVENESS'),
+    (['status'], 'Seen by h1, version %s: 1 application here' % VERSION), (['hosts'], 'HOST  STATE   LIVENESS'),
     (['hosts', '-o', 'wide'], 'UTC)          BY  LIVENESS'),
-    (['ps'], 'web       h1    running'), (['ps', '-o', 'wide'], 'web       h1    running  1'), (['moves', '--all'], 'WAITS FOR'), (['events'], 'adopted'),
-    (['top'], 'web       h1    0.10'), (['plan', 'h1'], 'h1    yes          web on h2'), (['move', 'web', '--dry-run'], 'would move from h1 to h2'),
-    (['drain', 'h1', '--dry-run'], 'web       h1    h2'),
-    (['containers', '--all'], 'web       h1    running'), (['log'], 'adopted'),
-    (['why', 'web'], 'Workload web: owner h1, epoch 1, desired state running.')])
+    (['ps'], 'web          h1    running'), (['ps', '-o', 'wide'], 'web          h1    running  1'), (['moves', '--all'], 'WAITS FOR'), (['events'], 'adopted'),
+    (['top'], 'web          h1    0.10'), (['plan', 'h1'], 'h1    yes          web on h2'), (['move', 'web', '--dry-run'], 'would move from h1 to h2'),
+    (['drain', 'h1', '--dry-run'], 'web          h1    h2'),
+    (['containers', '--all'], 'web          h1    running'), (['log'], 'adopted'),
+    (['why', 'web'], 'Application web: owner h1, epoch 1, desired state running.')])
 def test_each_command_shows_a_healthy_fleet(ask, question, words):
     code, text = ask(*question)
     assert code == 0
@@ -78,7 +78,7 @@ def test_why_shows_the_decision_and_its_candidates(fleet, ask):
 
 def test_the_status_shows_how_many_hosts_can_be_lost(fleet, ask):
     assert ask('status') == (
-        0, 'All is well: 1 application on 3 hosts.\nCan tolerate the loss of 1 more host.\nSeen by h1, version %s: 1 workload here\n' % VERSION)
+        0, 'All is well: 1 application on 3 hosts.\nCan tolerate the loss of 1 more host.\nSeen by h1, version %s: 1 application here\n' % VERSION)
     assert json.loads(ask('--json', 'status')[1])['tolerance']['hosts'] == 1
     fleet['h3'].alive = False
     fleet.run(60)
@@ -93,7 +93,7 @@ def test_the_status_names_a_container_that_would_stay_down_after_a_loss(fleet, a
     code, text = ask('status')
     assert code == 1
     assert 'Can tolerate the loss of 1 more host, but not of h2.' in text
-    assert 'PROBLEM: if host h2 is lost, workload pinned stays down: it cannot run elsewhere (' in text
+    assert 'PROBLEM: if host h2 is lost, application pinned stays down: it cannot run elsewhere (' in text
     assert "ringfleet status --accept 'pinned'\n" in text
     plan = {each['host']: each['can_be_lost'] for each in fleet['h1'].call('failover.plan')['hosts']}
     assert plan == {'h1': True, 'h2': False, 'h3': True}
@@ -114,7 +114,7 @@ def test_many_containers_that_would_stay_down_are_summarised(fleet, ask):
     fleet.run(20)
     text = ask('status')[1]
     assert text.count('PROBLEM: ') == 4
-    assert 'PROBLEM: if host h2 is lost, 3 more workloads stay down: pinned-3, pinned-4, pinned-5' in text
+    assert 'PROBLEM: if host h2 is lost, 3 more applications stay down: pinned-3, pinned-4, pinned-5' in text
 
 
 def test_if_no_failover_is_possible_the_status_shows_only_that(fleet, ask):
@@ -180,7 +180,7 @@ def test_removed_containers_are_shown_only_with_all(fleet, ask):
     fleet['h1'].engine.remove_running('old')
     fleet.run_until(lambda: not fleet.row('old').owner)
     short, whole = ask('ps')[1], ask('ps', '--all')[1]
-    assert ('\nold ' in short, '1 removed workload not shown, see --all' in short) == (False, True)
+    assert ('\nold ' in short, '1 removed application not shown, see --all' in short) == (False, True)
     assert ('\nold  ' in whole, '--all' in whole) == (True, False)
 
 
@@ -202,13 +202,14 @@ def test_a_lock_is_shown_with_its_owner_reason_and_remaining_time(fleet, ask):
 
 def test_a_silent_host_and_a_missing_container_are_problems(fleet, ask):
     fleet['h3'].up = False
-    fleet['h1'].engine.stop('web', 1)
-    fleet['h1'].engine.remove('web')
+    # Without an event: a removal by a person is no problem.
+    fleet['h1'].engine.boxes.clear()
+    fleet['h1'].watcher.look_again()
     fleet.run(10)
     code, text = ask('status')
     assert code == 1
     assert 'PROBLEM: host h3: watcher down' in text
-    assert 'PROBLEM: workload web is missing here' in text
+    assert 'PROBLEM: application web is missing here' in text
     assert ask('hosts')[0] == ask('ps')[0] == 1
 
 
@@ -250,7 +251,7 @@ def test_an_open_move_without_progress_is_stuck_and_a_problem(fleet, ask):
     fleet.run(240)
     code, text = ask('moves')
     assert (code, 'stuck for 4 min, waits for: the source to clean up' in text) == (1, True)
-    assert 'PROBLEM: move %s of workload api has been stuck for 4 min, waits for: the source to clean up' % ident in ask('status')[1]
+    assert 'PROBLEM: move %s of application api has been stuck for 4 min, waits for: the source to clean up' % ident in ask('status')[1]
     # Hosts without a part in the move show the same.
     assert fleet['h3'].call('move.info', id=ident)['moves'][0]['stuck_s'] > 240
     assert [each['stuck_s'] > 240 for each in json.loads(ask('--json', 'moves')[1])['moves']] == [True]
@@ -298,7 +299,7 @@ def test_invalid_durations_are_refused(text):
 
 def test_an_unknown_container_and_a_missing_watcher_have_their_own_exit_codes(ask, tmp_path):
     code, text = ask('why', 'nobody')
-    assert (code, 'No workload nobody is managed' in text) == (2, True)
+    assert (code, 'No application nobody is managed' in text) == (2, True)
     err = io.StringIO()
     assert main(['--socket', str(tmp_path / 'none'), 'status'], io.StringIO(), err) == 3
     assert 'journalctl -u ringfleet-watcher' in err.getvalue()

@@ -58,7 +58,7 @@ def rows(fleet):
 def test_old_data_is_shown_with_its_size_and_use(fleet, do):
     code, text = do('data')
     assert code == 0
-    assert 'db        left behind   5 bytes' in text
+    assert 'db           left behind   5 bytes' in text
     assert 'standby/db' in text
     assert 'a failover of db, which runs on h2' in text
     # What tools read in released versions.
@@ -93,4 +93,4 @@ def test_a_standby_copy_is_made_again_and_kept_while_its_host_is_down(fleet, do)
 def test_present_data_is_accepted_only_after_a_yes(do):
     assert do('accept-data', 'db')[0] == 2
     code, text = do('accept-data', 'db', '--yes')
-    assert (code, 'Workload db belongs to h2' in text) == (2, True)
+    assert (code, 'Application db belongs to h2' in text) == (2, True)

@@ -69,6 +69,6 @@ def test_the_command_that_undoes_a_replacement_works(tmp_path):
     try:
         out, err = io.StringIO(), io.StringIO()
         assert main(['--socket', str(live.folder / 'h3.sock'), *UNDO.split()], out, err) == HEALTHY, err.getvalue()
-        assert out.getvalue() == 'Workload shop runs on h1.\n'
+        assert out.getvalue() == 'Application shop runs on h1.\n'
     finally:
         live.close()

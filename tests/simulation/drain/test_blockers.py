@@ -69,7 +69,7 @@ def test_a_container_without_room_elsewhere_moves_when_there_is_room(fleet):
     for name in ('h2', 'h3'):
         fleet[name].cgroups.cores = 0.4
     fleet.run(15)
-    with pytest.raises(DrainRefused, match=r'no room for all workloads of h1: workload .* would rise to .*, the limit is 70 %'):
+    with pytest.raises(DrainRefused, match=r'no room for all applications of h1: application .* would rise to .*, the limit is 70 %'):
         drain(fleet)
     assert host_row(fleet).state == 'normal'
     assert drain(fleet, partial=True)['partial']

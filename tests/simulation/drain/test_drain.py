@@ -36,7 +36,7 @@ def test_all_containers_leave_and_every_step_is_recorded(fleet, monkeypatch):
     assert {fleet.row(name).moved_for for name in NAMES} == {'drain'}
     assert [kind for kind in kinds(fleet) if kind in ('leaving', 'drained')] == ['leaving', 'drained']
     fleet.run(10)
-    assert 'drained: this host has no workloads' in fleet['h1'].watcher.loop.message
+    assert 'drained: this host has no applications' in fleet['h1'].watcher.loop.message
     assert_no_open_moves(fleet)
     assert not drain(fleet)['changed']
 

@@ -80,7 +80,7 @@ def test_an_exclusive_container_waits_for_the_lease_of_its_host(fleet):
     fleet.tables.rows[WorkloadRow]['web'] = replace(fleet.row('web'), exclusive=True)
     fleet.tables.rows[WorkloadRow]['other'] = replace(fleet.row('web'), name='other', owner='h2')
     (against,) = plan(fleet, 'h2')['h2']['reasons']
-    assert against == 'workload other would stay down: it is exclusive and h2 has no lease, so no other host may start it'
+    assert against == 'application other would stay down: it is exclusive and h2 has no lease, so no other host may start it'
 
 
 def test_rows_without_a_quorum_are_counted_and_named(fleet):

@@ -143,6 +143,6 @@ def test_a_slow_target_does_not_delay_lower_priorities_forever(monkeypatch):
     fleet.run(4)
     # The coordinator runs often while a container is being placed.
     assert len(looks) >= 3
-    assert waits(fleet) == {'a': 'workloads of priority 10 come first', 'b': 'it is moving to %s' % slow}
+    assert waits(fleet) == {'a': 'applications of priority 10 come first', 'b': 'it is moving to %s' % slow}
     fleet.run_until(lambda: fleet.row('a').owner != 'h1')
     assert fleet.row('b').move_to == slow

@@ -46,7 +46,7 @@ def test_a_small_fleet_shows_that_it_has_no_failover():
     fleet = fleet_of(2)
     fleet['h1'].engine.run('db', 'web:1', LABELS)
     fleet.run(10)
-    assert 'exclusive workloads have no failover' in fleet['h1'].watcher.loop.message
+    assert 'exclusive applications have no failover' in fleet['h1'].watcher.loop.message
     assert gauges(fleet['h1'], 'ringfleet_failover_armed') == {'': 0}
 
 

@@ -32,7 +32,7 @@ def test_only_the_two_backups_get_the_image():
     assert {name for name in fleet.hosts if has(fleet, name)} == {'h1', *backups_of(fleet)}
     assert all(fleet[host].engine.image('web:1')['Id'] == image_of('web:1')['Id'] for host in backups_of(fleet))
     assert prefetched_on(fleet) == prefetched_on(fleet, by='h4') == sorted(backups_of(fleet))
-    assert message(fleet) == '1 workload here'
+    assert message(fleet) == '1 application here'
     assert pending_copies(fleet) == {host: 0 for host in backups_of(fleet)}
     assert fleet.files == {}
     assert fleet.open_moves() == []
@@ -228,7 +228,7 @@ def test_a_failed_transfer_is_shown_and_tried_again_later():
 def test_a_different_image_that_arrives_is_reported():
     fleet = fleet_with(3)
     fleet['h1'].engine.save = lambda ref: iter([b'[{"Id": "sha256:no", "RepoTags": [], "RootFS": {"Layers": ["x"]}}]'])
-    fleet.run_until(lambda: 'image web:1 is not on backup h2: a different image arrived' in message(fleet))
+    fleet.run_until(lambda: 'image web:1 is not on backup h2: A different image arrived' in message(fleet))
     assert fleet.files == {}
 
 

@@ -195,7 +195,7 @@ def test_a_fleet_of_two_hosts_has_no_leases_and_shows_that():
     fleet.run(20)
     assert fleet.settled('h1')
     assert fleet.lease('h1').renewals == 0
-    assert 'exclusive workloads have no failover' in fleet['h1'].watcher.loop.message
+    assert 'exclusive applications have no failover' in fleet['h1'].watcher.loop.message
     # The guard does not stop a container that no other host may start.
     cut_off(fleet['h1'])
     fleet.run(60)

@@ -40,7 +40,7 @@ def test_a_database_without_its_data_is_not_started(fleet):
     fleet['h1'].host_files.delete(VOLUME)
     with pytest.raises(MoveRefused, match='without its data'):
         start(fleet)
-    with pytest.raises(UnknownWorkload, match='no workload other'):
+    with pytest.raises(UnknownWorkload, match='no application other'):
         start(fleet, 'other')
 
 

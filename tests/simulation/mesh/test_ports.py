@@ -69,7 +69,7 @@ def test_the_first_of_two_workloads_keeps_its_port(fleet):
     run(fleet, 'h2', 'shop')
     run(fleet, 'h1', 'blog')
     assert [route(fleet, host) for host in ('h1', 'h2', 'h3')] == ['', '', 'h2']
-    assert 'port 8080/tcp of shop on h2 does not answer here: workload blog uses it' in fleet['h1'].call('watcher.status')['message']
+    assert 'port 8080/tcp of shop on h2 does not answer here: application blog uses it' in fleet['h1'].call('watcher.status')['message']
     fleet.pace.may_rest = False
     fleet['h2'].engine.remove_running('shop')
     fleet.run(60)

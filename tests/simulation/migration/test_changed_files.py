@@ -5,8 +5,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.cli import tables
 from simulator.fixtures.host_down import fleet_of
+from simulator.fixtures.surroundings import command
 
 COMPOSE = {'ringfleet.managed': 'true', 'com.docker.compose.project': 'shop'}
 
@@ -21,9 +21,7 @@ def fleet():
 
 def why(fleet, host, name):
     """The output of ``ringfleet why``."""
-    call = fleet[host].call
-    return tables.why(name, call('workload.info', name=name), call('load.info', name=name), call('decision.info', name=name),
-                      call('move.info', name=name))
+    return command(fleet[host], 'why', name)[1]
 
 
 def ended(fleet, ident):
@@ -48,7 +46,7 @@ def test_other_changed_files_are_listed_before_the_move_and_in_its_result(fleet)
     assert fleet['h1'].call('workload.info', name='shop')['workloads'][0]['changed_files'] == files
     assert 'A move would lose the files that changed in its containers: /app/cache, /app/upload.png.' in why(fleet, 'h1', 'shop')
     assert fleet['h2'].call('move.check', name='shop', target='h2')['changed_files'] is None
-    assert 'Run this command on h1 to see which files a move would lose.' in why(fleet, 'h2', 'shop')
+    assert 'A move would lose the files that changed in its containers: /app/cache, /app/upload.png.' in why(fleet, 'h2', 'shop')
     move = ended(fleet, fleet['h2'].call('move.ask', name='shop', target='h2')['id'])
     assert (move['outcome'], move['changed_files']) == ('done', files)
 

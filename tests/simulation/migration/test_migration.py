@@ -182,7 +182,7 @@ def test_a_move_is_aborted_if_the_image_cannot_be_sent():
 
 
 @pytest.mark.parametrize('params, kind, words', [
-    ({'name': 'nobody', 'target': 'h2'}, UnknownWorkload, 'No workload nobody'),
+    ({'name': 'nobody', 'target': 'h2'}, UnknownWorkload, 'No application nobody'),
     ({'name': 'web', 'target': 'h9'}, UnknownHost, 'No host h9'),
     ({'name': 'no name', 'target': 'h2'}, RingfleetError, 'not a container name'),
     ({'name': 'web', 'target': '-'}, RingfleetError, 'not a host name'),

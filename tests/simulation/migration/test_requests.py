@@ -49,7 +49,7 @@ def test_only_a_move_to_another_host_is_refused_for_a_pinned_workload_and_lists_
     assert [fleet['h1'].call('move.check', name='web', target=each)['changed_files'] for each in ('h1', 'h2')] == [[], ['/notes']]
     fleet.tables.loads['h1']['web'] = replace(fleet.tables.loads['h1']['web'], pinned=('it is privileged',))
     assert not fleet['h3'].call('move.check', name='web', target='h1')['moves']
-    with pytest.raises(MoveRefused, match='Workload web cannot move: it is privileged'):
+    with pytest.raises(MoveRefused, match='Application web cannot move: it is privileged'):
         fleet['h3'].call('move.check', name='web', target='h2')
 
 

@@ -40,7 +40,7 @@ def test_a_paused_container_does_not_move_until_its_user_unpauses_it():
     ident = fleet['h3'].call('move.ask', name='web', target='h2', by='test')['id']
     fleet.run_until(settled(fleet, ident))
     assert fleet.copies('web')[0][:2] == ('h1', 'paused')
-    assert 'Workload web is paused' in fleet.tables.moves[ident].source_note
+    assert 'Application web is paused' in fleet.tables.moves[ident].source_note
     fleet['h1'].engine.unpause('web')
     ident = fleet['h3'].call('move.ask', name='web', target='h2', by='test')['id']
     fleet.run_until(settled(fleet, ident))

@@ -118,7 +118,7 @@ def test_a_leftover_copy_of_a_released_container_is_stopped_and_not_adopted(flee
 
 def test_a_container_without_a_label_is_adopted_on_request(fleet):
     ident = run(fleet, 'h1', labels={})
-    with pytest.raises(UnknownWorkload, match='Run this on the host that has the workload'):
+    with pytest.raises(UnknownWorkload, match='Run this on the host that has the application'):
         set_state(fleet, 'h2', 'managed', name='web')
     assert set_state(fleet, 'h1', 'managed', check=True, name='web') == [('web', 'h1', True, '')]
     assert fleet.row('web') is None

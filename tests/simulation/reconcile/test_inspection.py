@@ -58,7 +58,7 @@ def test_a_changed_number_of_containers_is_logged(fleet, caplog):
     caplog.set_level(logging.INFO, 'simulator.h1')
     for number in range(3):
         run(fleet, 'h1', 'web%d' % number)
-    assert [each for each in ('2 workloads here', '3 workloads here') if each not in caplog.messages] == []
+    assert [each for each in ('2 applications here', '3 applications here') if each not in caplog.messages] == []
 
 
 def test_a_workload_that_cannot_be_inspected_is_reported(fleet, monkeypatch):
@@ -69,6 +69,6 @@ def test_a_workload_that_cannot_be_inspected_is_reported(fleet, monkeypatch):
         patch.setattr(fleet['h1'].engine, 'changes', too_slow)
         fleet['h1'].engine.run('web', 'web:1', {**MANAGED, 'com.docker.compose.project': 'web'})
         fleet.run(70)
-        assert 'workload web cannot be inspected' in str(fleet['h2'].call('fleet.status'))
+        assert 'application web cannot be inspected' in str(fleet['h2'].call('fleet.status'))
     fleet.run(70)
     assert (fleet.row('web').owner, fleet['h1'].watcher.own_problems.texts()) == ('h1', ())

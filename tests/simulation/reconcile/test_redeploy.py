@@ -24,7 +24,7 @@ def test_a_deployment_on_another_host_is_refused_by_default_with_a_remedy(fleet)
     fleet.run(10)
     word, problem = status_and_problem(fleet, 'h2')
     assert word == 'duplicate'
-    assert 'h1 owns the workload of this name (epoch 1). Remove or rename this one and deploy on h1, or' in problem
+    assert 'h1 owns the one of this name (epoch 1). Remove or rename this one and deploy on h1, or' in problem
     assert 'ringfleet.on_conflict=replace' in problem
     assert problem in fleet['h2'].watcher.loop.message
     assert fleet.row('web') == first
@@ -114,7 +114,7 @@ def test_a_replacement_waits_for_the_end_of_a_move(fleet):
     fleet.run_until(lambda: fleet.row('web').move)
     made = deploy(fleet, 'h2', REPLACE)
     fleet.run(5)
-    assert status_and_problem(fleet, 'h2') == ('replacement', 'Workload web here waits to replace the one on h1: it is in move %s' % fleet.row('web').move)
+    assert status_and_problem(fleet, 'h2') == ('replacement', 'Application web here waits to replace the one on h1: it is in move %s' % fleet.row('web').move)
     fleet['h3'].up = True
     fleet.run_until(lambda: fleet.row('web').instance == made and runs(fleet, 'web', 'h2'))
     assert (fleet.row('web').epoch, fleet.row('web').previous) == (3, 'h3')

@@ -77,7 +77,7 @@ def test_a_container_can_be_redeployed_on_other_hosts_repeatedly(fleet):
 def test_a_deployment_on_another_host_is_refused_by_default(fleet):
     fleet['h2'].engine.run('db', 'db:1', LABELS)
     fleet.fleet.run(10)
-    assert 'Workload db here is a duplicate: h1 owns the workload of this name (epoch 1)' in problem(fleet, 'h2')
+    assert 'Application db here is a duplicate: h1 owns the one of this name (epoch 1)' in problem(fleet, 'h2')
     assert fleet.row('db').owner == 'h1'
 
 
@@ -122,7 +122,7 @@ def test_a_replacement_waits_for_the_end_of_a_move(fleet):
     fleet['h1'].call('move.ask', name='db', target='h3')
     fleet.run_until(lambda: fleet.row('db').move)
     made = deploy(fleet, 'h2')
-    assert problem(fleet, 'h2') == 'Workload db here waits to replace the one on h1: it is in move %s' % fleet.row('db').move
+    assert problem(fleet, 'h2') == 'Application db here waits to replace the one on h1: it is in move %s' % fleet.row('db').move
     assert state(fleet, 'h2', made) == 'exited'
     fleet['h3'].up = True
     fleet.run_until(lambda: fleet.row('db').instance == made and fleet.settled('h2'), 200)
@@ -134,7 +134,7 @@ def test_a_replacement_waits_for_the_guard_of_the_new_host(fleet):
     fleet['h2'].guard.up = False
     made = fleet['h2'].engine.run('db', 'db:1', REPLACE)
     fleet.fleet.run(10)
-    assert problem(fleet, 'h2') == 'Workload db here waits to replace the one on h1: the guard has not confirmed yet that it has stopped'
+    assert problem(fleet, 'h2') == 'Application db here waits to replace the one on h1: the guard has not confirmed yet that it has stopped'
     assert (fleet.row('db').owner, fleet.row('db').epoch) == ('h1', 1)
     fleet['h2'].guard.up = True
     fleet['h2'].guard.boot()

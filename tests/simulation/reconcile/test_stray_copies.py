@@ -76,14 +76,14 @@ def test_the_project_returns_to_the_host_with_its_data(fleet, mistake):
     stray.boot()
     fleet.run(10)
     assert fleet.row("shop").owner == ""
-    assert problem(stray).startswith("Workload shop is not adopted: it was last on h2")
+    assert problem(stray).startswith("Application shop is not adopted: it was last on h2")
     # That is where "ringfleet compose up -d" deploys, on any host.
     assert {host.call("compose.place", name="shop", folder=FOLDER)["host"] for host in fleet.hosts.values()} == {"h2"}
     up(fleet["h2"], SERVICES)
     fleet.run(30)
     assert (fleet.row("shop").owner, states(fleet["h2"])["shop-db-1"]) == ("h2", "running")
     assert fleet["h2"].host_files.content[ROWS] == "all customers"
-    assert "h2 owns the workload of this name" in problem(stray)
+    assert "h2 owns the one of this name" in problem(stray)
 
 
 def test_a_stray_copy_is_adopted_after_its_user_has_started_it(fleet):

@@ -51,7 +51,7 @@ def test_the_former_host_can_take_the_database_back() -> None:
 
 def test_data_of_the_same_name_is_shown_and_never_replaced() -> None:
     fleet = fleet_with_volumes('of somebody else')
-    assert 'volume rows exists on h2 already: remove it there' in would_wait(fleet)
+    assert 'volume rows exists on h2 already: if nothing needs it, remove it there' in would_wait(fleet)
     fleet['h1'].alive = False
     fleet.run(200)
     assert fleet.row('db').owner == 'h1'

@@ -43,7 +43,7 @@ def test_a_failover_without_room_is_recorded_once_for_each_reason(fleet):
     fleet.run(25)
     [first] = decisions(fleet, trigger='down')
     assert_tells_all(fleet, first)
-    assert first.reason.startswith('requested by the failover of h1 by %s: host h1 is down; nothing moved, because workload web: no host can '
+    assert first.reason.startswith('requested by the failover of h1 by %s: host h1 is down; nothing moved, because application web: no host can '
                                    'take it; h2: it needs 10 MiB of memory, ' % coordinator_of(fleet, 'h1').name)
     # The failover is tried again every 30 s. Only the numbers change.
     fleet['h2'].cgroups.host_mib = fleet['h3'].cgroups.host_mib = 506
@@ -93,7 +93,7 @@ def test_a_drain_without_room_is_recorded(fleet):
     fleet.run(90)
     [decision] = decisions(fleet, trigger='drain')
     assert_tells_all(fleet, decision)
-    assert decision.reason.startswith('requested by the drain of h1: host h1 is being drained; nothing moved, because workload web: no host can take it')
+    assert decision.reason.startswith('requested by the drain of h1: host h1 is being drained; nothing moved, because application web: no host can take it')
 
 
 def test_a_manual_move_without_a_target_is_recorded(fleet):
@@ -104,7 +104,7 @@ def test_a_manual_move_without_a_target_is_recorded(fleet):
         fleet['h2'].call('move.check', name='web')
     [decision] = decisions(fleet, trigger='asked')
     assert_tells_all(fleet, decision)
-    assert decision.reason.startswith('requested by ada: nothing moved, because workload web: no host can take it')
+    assert decision.reason.startswith('requested by ada: nothing moved, because application web: no host can take it')
 
 
 def test_a_move_that_the_owner_refuses_is_recorded(fleet):
@@ -114,7 +114,7 @@ def test_a_move_that_the_owner_refuses_is_recorded(fleet):
     [decision] = decisions(fleet, trigger='rebalance')
     assert decision.choice == ''
     assert {each['host'] for each in decision.candidates} == set(fleet.hosts)
-    assert decision.reason.startswith('requested by nightly: the spread falls; nothing moved, because Workload web stays: h2 is no longer suitable')
+    assert decision.reason.startswith('requested by nightly: the spread falls; nothing moved, because Application web stays: h2 is no longer suitable')
 
 
 def test_a_decision_about_a_host_is_found_under_each_container_it_concerns():

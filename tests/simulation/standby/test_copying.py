@@ -51,8 +51,8 @@ def test_with_snapshots_the_workload_is_not_paused_while_its_data_is_sent(fleet)
     assert set(seen) == {('running', False), ('running', True)}
     assert not [each for each in fleet['h1'].host_files.content if 'snapshots' in each]
     power_off(fleet['h1'])
-    # Row 5 was written before the last pause, row 6 after it.
-    assert (read(fleet['h1']), read(fail_over(fleet))) == ('row 6', 'row 5')
+    # Row 4 was written before the pause, rows 5 and 6 after it.
+    assert (read(fleet['h1']), read(fail_over(fleet))) == ('row 6', 'row 4')
 
 
 def test_commands_of_the_user_run_before_and_after_a_copy():
@@ -77,9 +77,11 @@ def test_unchanged_data_is_not_copied_again(fleet):
     assert all(each['age_s'] < 310 and each['usable'] and each['pause_ms'] == 0 for each in copies(fleet))
 
 
-def test_a_crash_never_leaves_the_workload_paused():
+@pytest.mark.parametrize('calls', [('freeze', 'copy', 'end'), ('pause', 'unpause')])
+def test_a_crash_never_leaves_the_workload_paused(calls):
     def copied(at=None):
         fleet = fleet_with()
+        fleet['h1'].freezer.works = 'freeze' in calls
         write(fleet['h1'], 'row 2')
         fleet['h1'].fuse.at = at
         fleet.run(330)
@@ -87,14 +89,14 @@ def test_a_crash_never_leaves_the_workload_paused():
         return fleet
 
     crashes = 0
-    for call in ('pause', 'copy', 'unpause'):
+    for call in calls:
         for when in ('before', 'after'):
             fleet = copied((call, when))
             crashes += fleet['h1'].crashes
             fleet.run(60)
             power_off(fleet['h1'])
             assert read(fail_over(fleet)) == 'row 2'
-    assert crashes == 6
+    assert crashes == 2 * len(calls)
 
 
 def test_a_backup_that_fails_in_the_middle_of_a_copy_keeps_the_last_complete_one():

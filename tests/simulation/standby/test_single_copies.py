@@ -113,7 +113,7 @@ def test_a_pause_ends_in_time_even_if_the_disk_hangs(host: SimulatedHost, second
     monkeypatch.setattr(host.host_files, "sync", sync)
     write(host, "row 2")
     copy_after(host, 300)
-    assert (states, content(host.fleet), state(host)) == ([during] * 2, copied, "running")
+    assert (states, content(host.fleet), state(host)) == ([during], copied, "running")
     assert ("paused for more than 30 s" in str(problems(host))) == (during == "running")
 
 
@@ -205,6 +205,7 @@ def test_a_container_that_docker_does_not_unpause_is_tried_again(host: Simulated
     def refuse(_ident: str) -> None:
         raise EngineError("Docker refused")
 
+    host.freezer.works = False
     write(host, "row 2")
     with monkeypatch.context() as patch:
         patch.setattr(host.engine, "unpause", refuse)
@@ -233,7 +234,7 @@ def test_the_age_of_a_copy_is_shown_until_it_is_too_old() -> None:
 
 
 def test_no_old_copy_is_released_while_its_host_is_up(host: SimulatedHost) -> None:
-    with pytest.raises(MoveRefused, match="Host h1, which runs workload db, is not down"):
+    with pytest.raises(MoveRefused, match="Host h1, which runs application db, is not down"):
         host.fleet["h2"].call("standby.use", name="db")
 
 

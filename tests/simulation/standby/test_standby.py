@@ -117,7 +117,7 @@ def test_the_new_host_of_a_moved_workload_makes_new_copies(fleet):
 
 
 def test_a_person_can_start_the_workload_with_a_copy_that_is_too_old(fleet):
-    with pytest.raises(MoveRefused, match='h1, which runs workload db, is not down'):
+    with pytest.raises(MoveRefused, match='h1, which runs application db, is not down'):
         fleet['h2'].call('standby.use', name='db')
     fleet['h1'].transfer.refuses = True
     write(fleet['h1'], 'row 2')

@@ -109,7 +109,7 @@ def test_docker_has_lost_the_container():
     problems = fleet['h2'].call('fleet.status')['problems']
     assert [each.partition(' for ')[0] for each in problems] == [
         'host h1: application web is missing: Docker has not had its container',
-        'if host h1 is lost, workload web stays down: workload web: no host can take it; '
+        'if host h1 is lost, application web stays down: application web: no host can take it; '
         'h2: image web:1 is not on h2, and no registry has it: load it there; h3: image web:1 is not on h3, and no registry has it: load it there']
     assert state(fleet, 'web') == 'missing'
 

@@ -31,7 +31,7 @@ def deploy(fleet, mounts):
 
 def test_a_duplicate_with_data_is_stopped_and_kept(fleet):
     found, problem = deploy(fleet, [VOLUME])
-    assert (found, problem) == ({'exited'}, 'Workload shop was stopped here, because h2 owns it and has its data. Deploy on h2, and remove this copy')
+    assert (found, problem) == ({'exited'}, 'Application shop was stopped here, because h2 owns it and has its data. Deploy on h2, and remove this copy')
     assert set(states(fleet['h2']).values()) == {'running'}
     assert fleet.row('shop').owner == 'h2'
 

@@ -157,4 +157,4 @@ def test_a_read_only_folder_that_has_left_can_be_updated_also_after_a_failed_mov
     assert here.host_files.children(FILMS.path)
     assert not list(here.data.conflicts([FILMS]))
     change()
-    assert list(here.data.conflicts([FILMS])) == ['folder /srv/films exists on h1 already: rename or remove it there']
+    assert list(here.data.conflicts([FILMS])) == ['folder /srv/films exists on h1 already: if nothing needs it, rename it there']

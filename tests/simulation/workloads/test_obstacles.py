@@ -128,7 +128,7 @@ def test_the_new_host_must_have_the_paths_and_devices_and_no_other_data(here, th
     here.run('web', '/etc/timezone:/etc/timezone', '/dev/shm:/shm', 'db:/data', Devices=[{'PathOnHost': '/dev/fuse'}])
     there.run('other', 'db:/data')
     assert there.workloads.conflicts(here.request('web')) == [
-        '/etc/timezone does not exist on h2', 'h2 has no device /dev/fuse', 'volume db exists on h2 already: remove it there']
+        '/etc/timezone does not exist on h2', 'h2 has no device /dev/fuse', 'volume db exists on h2 already: container other uses it, so choose another host or another name']
     there.host_files.edit('/etc/timezone', 'UTC')
     there.engine.devices = ('/dev/fuse',)
     there.engine.remove_running('other')
@@ -149,7 +149,7 @@ def test_other_configuration_is_in_the_way_unless_it_has_left_with_the_workload(
 @pytest.mark.parametrize('text, is_in_the_way', [('rows', True), (note('web has moved'), False)], ids=['data', 'placeholder'])
 def test_a_file_is_in_the_way_of_data_unless_it_is_a_placeholder(there, text, is_in_the_way):
     there.host_files.edit('/data', text)
-    assert list(there.data.conflicts([Data(FILE, '/data'), DB])) == ['file /data exists on h2 already: rename or remove it there'] * is_in_the_way
+    assert list(there.data.conflicts([Data(FILE, '/data'), DB])) == ['file /data exists on h2 already: if nothing needs it, rename it there'] * is_in_the_way
 
 
 def test_former_configuration_gives_way_to_data_unless_a_running_container_uses_it(there):

@@ -23,7 +23,7 @@ def shop(here):
 
 
 def test_an_unknown_workload_is_named_by_its_short_id(here):
-    with pytest.raises(NoSuchContainer, match='no workload with the id 0123456789ab$'):
+    with pytest.raises(NoSuchContainer, match='no application with the id 0123456789ab$'):
         here.workloads.find('0123456789abcdef')
 
 

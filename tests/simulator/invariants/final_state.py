@@ -29,7 +29,7 @@ def unsettled(fleet, kinds):
     for name in sorted(kinds):
         row = rows.get(name)
         if row is None:
-            found.append('workload %s was never adopted' % name)
+            found.append('application %s was never adopted' % name)
         elif not row.owner:
             found.extend(_released(fleet, row, kinds[name]))
         elif name not in waiting:
@@ -107,18 +107,18 @@ def _released(fleet, row, kind):
         # A stopped duplicate must leave the name to the host that has the data.
         is_stray = row.previous not in ('', host.name) and box['State']['Status'] not in UP
         if _managed(box) and box['Id'] not in fleet.safety.instances and not is_stray:
-            yield 'workload %s on %s is not adopted' % (row.name, host.name)
+            yield 'application %s on %s is not adopted' % (row.name, host.name)
         elif box['State']['Status'] in UP and box['Id'] in fleet.safety.instances:
-            yield 'workload %s runs on %s but has no owner' % (row.name, host.name)
+            yield 'application %s runs on %s but has no owner' % (row.name, host.name)
 
 
 def _owned(fleet, row, kind):
     if row.move:
-        yield 'workload %s is still in move %s' % (row.name, row.move)
+        yield 'application %s is still in move %s' % (row.name, row.move)
     if not fleet[row.owner].alive:
         yield 'container %s still belongs to %s, which is dead' % (row.name, row.owner)
     elif fleet[row.owner].draining and not kind.pinned and kind.check != FAILING and _room(fleet, row, kind):
-        yield 'workload %s is still on %s, which is being drained' % (row.name, row.owner)
+        yield 'application %s is still on %s, which is being drained' % (row.name, row.owner)
     for name in kind.containers(row.name):
         yield from _owned_container(fleet, row, kind, name)
 
@@ -132,8 +132,8 @@ def _owned_container(fleet, row, kind, name):
     is_given_up = kind.services and name in fleet.safety.pruned
     if not current:
         if row.desired_state == RUNNING and not ((kind.pinned or kind.data) and row.instance in fleet.safety.gone or is_given_up):
-            yield 'workload %s: copy %s is missing on %s' % (name, row.instance[:6], row.owner)
+            yield 'application %s: copy %s is missing on %s' % (name, row.instance[:6], row.owner)
     elif row.desired_state == RUNNING and current[0]['State']['Status'] not in UP and not may_be_stopped(fleet.safety, current[0]):
-        yield 'workload %s does not run on %s' % (name, row.owner)
+        yield 'application %s does not run on %s' % (name, row.owner)
     elif row.desired_state != RUNNING and current[0]['State']['Status'] in UP:
-        yield 'workload %s runs on %s, but its desired state is stopped' % (name, row.owner)
+        yield 'application %s runs on %s, but its desired state is stopped' % (name, row.owner)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import itertools
+from unittest.mock import patch
 
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
 from ansible_collections.ringfleet.core.plugins.module_utils.migration.request import plan_of
@@ -92,7 +93,9 @@ class DataUsers(Users):
             self._delete(host, folder, volume_of(name))
 
     def _remove_volume(self, host, volume):
-        host.engine.remove_volume(volume)
+        # Without this, the files would be gone before their deletion is noted.
+        with patch.object(host.engine, "on_volume_removed"):
+            host.engine.remove_volume(volume)
         self._delete(host, f"/var/lib/docker/volumes/{volume}", volume)
 
     def _delete(self, host, folder, volume):

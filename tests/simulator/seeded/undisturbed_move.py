@@ -59,7 +59,7 @@ def move_undisturbed(fleet, with_data):
 
     fleet.trace("--", f"undisturbed move of {_NAME} ({kind.name}) from {source.name} to {target.name}")
     DataUsers(fleet, {_NAME: kind}, None).run(source, _NAME)
-    wait(lambda: runs_on(source), "the workload was not adopted")
+    wait(lambda: runs_on(source), "the application was not adopted")
     fleet.tasks.spawn(source.name, ask, after=_MEASURED_S)
     wait(lambda: answers, "the request got no answer")
     if isinstance(answers[0], RingfleetError):
@@ -72,4 +72,4 @@ def move_undisturbed(fleet, with_data):
     if move().source_step != state_machine.CLEANED or state_machine.HEALTHY not in move().target_times:
         fail(f"{move().source_step}: {move().source_note or move().target_note}")
     if not runs_on(target):
-        fail("the workload does not run on the target alone")
+        fail("the application does not run on the target alone")

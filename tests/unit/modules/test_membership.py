@@ -54,7 +54,7 @@ def test_a_host_that_cannot_answer_a_published_port_joins_with_a_warning(fleet):
     fleet["h1"].engine.run("shop", "web:1", MANAGED, PortBindings={"80/tcp": [{"HostIp": "", "HostPort": "8080"}]})
     fleet.run(15)
     assert "warnings" not in join(module(host="h2"), Client(fleet["h2"]))
-    warning = "Port 8080/tcp of workload shop on h1 does not answer here: another program uses it on h3."
+    warning = "Port 8080/tcp of application shop on h1 does not answer here: another program uses it on h3."
     assert join(module(host="h3"), Client(fleet["h3"]))["warnings"] == [warning]
 
 

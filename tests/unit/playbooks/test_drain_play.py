@@ -54,7 +54,7 @@ def test_without_room_the_plan_is_printed_and_nothing_is_drained(live_fleet: Liv
         live_fleet.fleet[host].cgroups.cores = 0.4
     live_fleet.fleet.run(15)
     code, output = drain(live_fleet, "h1", "--check")
-    assert (code != 0, "no room for all workloads of h1" in output) == (True, True)
+    assert (code != 0, "no room for all applications of h1" in output) == (True, True)
     assert ("h1: web stays (" in output, "h2 excluded: " in output, "h3: CPU " in output) == (True, True, True), output
     assert state(live_fleet, "h1") == "normal"
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ...engine.images import ImageIdentity
 from ...model import MovePlan, MoveRow, WorkloadRow
 from ...workloads.data import data_in
 from ..standby_data import history_of, is_copied
@@ -36,7 +37,8 @@ def create_copy(parts: Any, arriving: ArrivingData, plan: MovePlan, row: Workloa
             arriving.folders.check_unfilled(plan.id, request)
         workloads.files.create_parents(request)
         arriving.folders.reserve(plan.id, request)
-    instance: str = workloads.create(request, plan.id)
+    images = {name: ImageIdentity.from_dict(each) for name, each in plan.images.items()}
+    instance: str = workloads.create(request, plan.id, images)
     local.storage.record(plan.name, [instance], request['host_paths'])
     expect_project(parts, plan.id, project)
     if is_committed:

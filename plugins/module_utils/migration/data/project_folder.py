@@ -40,7 +40,7 @@ def check_project(parts: Any, request: dict[str, Any], containers: list[Any]) ->
     folder, paths = working_dir(containers), [each.path for each in project_in(request)]
     if not (paths or is_wide(folder)) or not any(map(is_built, containers)):
         return ''
-    refusal = 'Workload %s cannot move: its images are built from ' % request['name']
+    refusal = 'Application %s cannot move: its images are built from ' % request['name']
     if is_wide(folder):
         raise NotMovable(refusal + '%s, which holds more than this project' % folder,
                          'Put the project into a folder of its own.')

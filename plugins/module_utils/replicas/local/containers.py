@@ -100,14 +100,14 @@ class Containers:
         """Create and start the containers. Returns False while some wait for others."""
         core, spec = self._core, self.spec(replica.version)
         if workload is None or workload.state == 'created':
-            # Another version may have taken the names of the images since they were prepared.
             for name, image in spec.images.items():
                 if not images.is_here(core.engine, name, image.id, image.layers):
                     raise EngineError('The image %s is gone' % name)
             core.workloads.replicated.add(self._name)
             # A recreated replica waits for the helpers: it may have failed to resolve a name.
             with core.shared_networks.starting(self._name, replica.state == PLANNED) as created:
-                ident = core.workloads.create(spec.request, _MADE + str(replica.revision))
+                ident = core.workloads.create(spec.request, _MADE + str(replica.revision),
+                                              spec.images)
                 created()
                 waits = core.workloads.start_new(ident)
         else:

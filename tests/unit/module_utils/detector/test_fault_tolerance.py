@@ -85,7 +85,7 @@ def rehearse(residents, views, weights):
 def test_containers_can_move_if_a_host_other_than_the_failed_one_has_room():
     assert rehearse([resident('a'), resident('b')], [view('h1', 0.0), view('h2')], Weights()) == {}
     stuck = rehearse([resident('a')], [view('h1', 0.0), view('h2', memory_used=995)], Weights())
-    assert stuck['a'].startswith('workload a: no host can take it; h2: it needs ')
+    assert stuck['a'].startswith('application a: no host can take it; h2: it needs ')
 
 
 def test_a_busy_cpu_keeps_no_container_of_a_failed_host_from_starting():

@@ -31,13 +31,17 @@ def test_a_label_without_a_similar_name_is_reported_with_all_names():
 
 
 def test_known_and_foreign_labels_are_not_reported():
-    labels = dict.fromkeys((*names.USER_LABELS, names.LABEL_MOVE, names.LABEL_PROJECT, 'ringfleeting.x'), '1')
-    assert reported(labels) == {}
+    labels = dict.fromkeys((*names.USER_LABELS, names.LABEL_MOVE, names.LABEL_IMAGE_NAME, names.LABEL_PROJECT, 'ringfleeting.x'), '1')
+    assert reported({**labels, names.LABEL_IGNORE: 'Firewall, "address"'}) == {}
+
+
+def test_an_unknown_word_in_the_label_ignore_is_reported():
+    assert "has 'unit' in its label ringfleet.ignore, which has no effect. Use address" in reported({'ringfleet.ignore': 'files,unit'})['web']
 
 
 def test_every_label_that_ringfleet_defines_is_known():
     defined = {value for name, value in vars(names).items() if name.startswith('LABEL_') and value.startswith('ringfleet.')}
-    assert defined == {*names.USER_LABELS, names.LABEL_MOVE, names.LABEL_HELPER}
+    assert defined == {*names.USER_LABELS, names.LABEL_MOVE, names.LABEL_HELPER, names.LABEL_IMAGE_NAME}
 
 
 def test_another_problem_of_the_container_is_still_reported():

@@ -93,7 +93,7 @@ def test_workloads_that_may_still_run_stay(core, docker):
     (lambda core: core.workload(owner='h2', locked_by='ada', locked_until=core.clock.wall() + 1), 'it is locked by ada'),
     (lambda core: core.reports.update(web=LoadReport('web', pinned=('a device',), data=DATA)), 'it cannot run elsewhere (a device)'),
     (lambda core: core.reports.update(web=LoadReport('web', data=DATA)), 'its data cannot be found'),
-    (lambda core: core.targets.clear(), 'workload web: no host can take it')])
+    (lambda core: core.targets.clear(), 'application web: no host can take it')])
 def test_a_workload_that_cannot_leave_waits_for_docker(core, docker, act, reason):
     act(core)
     (problem,) = docker.problems_at(300)

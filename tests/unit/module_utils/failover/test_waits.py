@@ -75,14 +75,14 @@ def test_a_worker_shares_the_reasons_for_many_hosts_or_after_a_long_pass(core, h
 def test_lower_priorities_wait_for_up_to_a_minute_in_each_failover(core):
     for name, priority in (('low', -1), ('mid', 0), ('high', 5)):
         core.workload(name, priority=priority)
-    assert pending_after(core, 0) == {'high': 'it is being placed', **dict.fromkeys(('mid', 'low'), 'workloads of priority 5 come first')}
-    assert pending_after(core, 59.5)['mid'] == 'workloads of priority 5 come first'
-    assert pending_after(core, 0.5)['low'] == 'workloads of priority 0 come first'
+    assert pending_after(core, 0) == {'high': 'it is being placed', **dict.fromkeys(('mid', 'low'), 'applications of priority 5 come first')}
+    assert pending_after(core, 59.5)['mid'] == 'applications of priority 5 come first'
+    assert pending_after(core, 0.5)['low'] == 'applications of priority 0 come first'
     assert requested(core) == ['high', 'mid']
     core.workload('high', owner='h3')
     pending_after(core, 1)
     core.workload('high')
-    assert pending_after(core, 1)['low'] == 'workloads of priority 5 come first'
+    assert pending_after(core, 1)['low'] == 'applications of priority 5 come first'
 
 
 def test_the_minute_begins_again_with_the_next_try_of_a_higher_priority(core):
@@ -92,7 +92,7 @@ def test_the_minute_begins_again_with_the_next_try_of_a_higher_priority(core):
     core.end_move(source_note='no room')
     assert pending_after(core, 1)['high'] == 'no room'
     core.workload('low')
-    assert pending_after(core, 60)['low'] == 'workloads of priority 5 come first'
+    assert pending_after(core, 60)['low'] == 'applications of priority 5 come first'
 
 
 @pytest.mark.parametrize(('step', 'others'), [('admitted', []), ('image ready', ['low'])])

@@ -42,7 +42,7 @@ class Source:
         places.record('db', 'first', places.of([DATA], []), 'first')
 
     def keep_spec(self, *data, shared=()):
-        request = {'data': [each.to_dict() for each in (DATA, *data)], 'containers': [{'name': 'db'}], 'shared': shared}
+        request = {'data': [each.to_dict() for each in (DATA, *data)], 'containers': [{'name': 'db', 'config': {}}], 'shared': shared}
         keep(self.host.store, self.host.key, 'db', Spec(request, 'spec', {}))
 
     def add_copy(self, host='h2', **fields):
@@ -178,7 +178,7 @@ def test_after_the_loss_of_the_disk_the_copy_starts_as_it_is(source):
     (lambda source: source.add_copy('h3'), TO_A_COPY, UNKNOWN),
     (lambda source: source.add_copy(size=1 << 30), TO_A_COPY, 'lost most of its content'),
     (lambda source: source.add_copy('h3', size=1 << 30), WITH_ALL_DATA, 'lost most of its content'),
-    (lambda _source: None, replace(TO_A_COPY, source='h3'), 'h3 failed before it had handed the workload over')])
+    (lambda _source: None, replace(TO_A_COPY, source='h3'), 'h3 failed before it had handed the application over')])
 def test_nothing_is_sent_or_blocked_if_the_data_is_in_doubt(source, act, plan, reason):
     act(source)
     with pytest.raises(MoveRefused, match=reason):

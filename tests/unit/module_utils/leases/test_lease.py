@@ -88,7 +88,7 @@ GOOD = {'host': 'h1', 'address': '10.0.0.1', 'contact_points': ['10.0.0.1']}
 
 
 @pytest.mark.parametrize('change, words', [
-    ({'lease_ttl_s': 14}, 'lease_ttl_s: is 14, must be at least 15: the guard stops workloads in the last third of the lease and needs 5 s'),
+    ({'lease_ttl_s': 14}, 'lease_ttl_s: is 14, must be at least 15: the guard stops applications in the last third of the lease and needs 5 s'),
     ({'lease_renew_s': 6}, 'lease_renew_s: is 6, must be at most 5: 4 renewals must fit into two thirds'),
     ({'lease_margin_s': 0.5}, 'lease_margin_s: is 0.5, must be at least 1.0'), ({'lease_ttl_s': 'long'}, 'lease_ttl_s: is str')])
 def test_settings_that_leave_no_time_to_stop_containers_are_rejected(change, words):

@@ -121,7 +121,7 @@ def test_a_small_fleet_warns_only_if_it_has_exclusive_workloads(host, watcher):
     assert watcher.controller.message() == ''
     host.deploy()
     watcher.run(1)
-    assert watcher.controller.message() == 'exclusive workloads have no failover: the fleet has too few hosts for leases'
+    assert watcher.controller.message() == 'exclusive applications have no failover: the fleet has too few hosts for leases'
 
 
 def test_each_fencing_is_reported_once_even_if_it_takes_two_signals(host, watcher):

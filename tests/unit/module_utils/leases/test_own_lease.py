@@ -133,7 +133,7 @@ def test_the_lease_is_given_up_a_minute_after_the_last_exclusive_workload_has_le
     leased.acquire()
 
 
-@pytest.mark.parametrize('why', ['a container is armed', 'the workloads are not known yet'])
+@pytest.mark.parametrize('why', ['a container is armed', 'the applications are not known yet'])
 def test_the_lease_is_kept_while_an_exclusive_workload_may_be_here(leased, why):
     if why == 'a container is armed':
         leased.lease.set_containers([], [])

@@ -27,12 +27,12 @@ def test_every_other_host_passes_connections_on_to_the_owner():
 
 
 def test_a_copy_of_the_workload_gets_no_connections():
-    assert routes([SHOP], 'h2', {'80/tcp': 'workload shop'}).to == {'80/tcp': 'h1'}
+    assert routes([SHOP], 'h2', {'80/tcp': 'application shop'}).to == {'80/tcp': 'h1'}
 
 
 def test_ports_of_others_on_this_host_are_left_alone():
     assert routes([SHOP], 'h2', {'80/tcp': 'another program'}).to == {}
-    assert routes([SHOP], 'h2', {'80/tcp': 'workload blog'}).to == {}
+    assert routes([SHOP], 'h2', {'80/tcp': 'application blog'}).to == {}
     assert routes([SHOP], 'h2', {'80/tcp': 'container shop'}).to == {}
 
 

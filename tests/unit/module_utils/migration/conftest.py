@@ -37,7 +37,8 @@ from simulator.fleet import KEY
 
 HOSTS = ('h1', 'h2', 'h3')
 # What the other features answer while nothing is wrong.
-ANSWERS = {'gate': {'ready': '', 'ensure_stopped': ''}, 'transfer': {'copy': 0}, 'mesh': {'programs': ()},
+ANSWERS = {'gate': {'ready': '', 'ensure_stopped': ''}, 'transfer': {'copy': 0}, 'mesh': {'programs': (), 'kept_from': {}},
+           'surroundings': {'blocking_reasons': (), 'conflicts': ()},
            'shared_networks': {'conflicts': (), 'cut_off': ()}, 'giving_away': {'is_docker_dead': False}}
 
 
@@ -57,7 +58,7 @@ class Host:
             name, settings_of(name), RecentRows(self.store, self.clock), self.engine, self.workloads, self.host_files, self.clock, KEY, others.transfer,
             others.events, lambda: new_id(self.clock), lambda: ring.heartbeat_of(name).load, lambda: self.disk, lambda each: snapshot.report(each, name),
             ring.hosts, snapshot, others.ended, others.gate, others.decisions, others.mesh, others.shared_networks, others.giving_away,
-            LastRun(self.host_files, self.clock), others.prepared, lambda _name: False, threading.Lock(), threading.Lock())
+            LastRun(self.host_files, self.clock), others.prepared, lambda _name: False, threading.Lock(), threading.Lock(), others.surroundings)
         self.source, self.target = Source(self.parts), Target(self.parts)
 
     def watch_pauses(self):

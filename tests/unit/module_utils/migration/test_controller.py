@@ -42,7 +42,7 @@ def test_a_waiting_move_is_checked_less_and_less_often(ring, h1, name, times):
 def test_a_move_is_checked_at_once_after_a_step_of_the_other_host(ring, h1):
     move, controller = ring.run().ask(), controller_of(h1)
     controller.poll()
-    assert controller.waiting(move.id) == 'h2 to admit the workload'
+    assert controller.waiting(move.id) == 'h2 to admit the application'
     move.until('created')
     controller.poll()
     assert move.record.source_step == 'stopped'
@@ -157,7 +157,7 @@ def test_a_plan_that_this_version_cannot_read_is_declined_unless_the_move_has_be
 def test_a_coordinator_stays_in_a_failover_while_it_waits_for_the_target(ring):
     move, controller = ring.run().fail_over(), controller_of(ring['h3'])
     controller.poll()
-    assert (list(ring.store.open_moves('h3')), controller.waiting(move.id)) == ([move.id], 'h2 to admit the workload')
+    assert (list(ring.store.open_moves('h3')), controller.waiting(move.id)) == ([move.id], 'h2 to admit the application')
 
 
 def test_a_host_that_is_coordinator_and_target_takes_both_sides_in_one_job(ring):

@@ -15,6 +15,6 @@ from ansible_collections.ringfleet.core.plugins.module_utils.migration.copy_data
     (2_000, 1_000, 1.0, 'copying data: 2.0 KB of 2.0 KB, 2.0 KB/s'),
     (2, 2, 5.0, 'copying data: 2 bytes of 2 bytes, 0 bytes/s'),
     (100, 200, 1.0, 'copying data: 100 bytes of 200 bytes, 100 bytes/s, 1 s left'),
-    (0, 1_000, 0.0, 'copying data: 0 bytes of 1.0 KB, 0 bytes/s')])
+    (0, 1_000, 0.0, 'copying data: 0 bytes of 1.0 KB')])
 def test_the_progress_has_bytes_rate_and_time_left(done, total, seconds, text):
     assert progress_text(done, total, seconds) == text

@@ -160,7 +160,7 @@ def test_a_project_folder_of_more_than_a_gibibyte_stays_behind(shop, h1, more, n
 
 
 @pytest.mark.parametrize('more, note', [
-    (0, 'requested by'), (1, 'Workload shop cannot move: its images are built from its folder, which has more than 1.1 GB')])
+    (0, 'requested by'), (1, 'Application shop cannot move: its images are built from its folder, which has more than 1.1 GB')])
 def test_a_project_does_not_move_if_its_images_are_built_from_a_folder_that_would_stay_behind(shop, h1, more, note):
     h1.host_files.disk_usage = lambda path: GIB + more if path == SOURCES else 0
     h1.workloads.used_images.known = lambda _container: {**h1.engine.image('web:1'), 'Config': {'Labels': {'com.docker.compose.project': 'shop'}}}

@@ -34,20 +34,20 @@ def add_copy(ring, spec_hash=''):
 
 
 @pytest.mark.parametrize('row, asked, reason', [
-    ({'owner': 'h3'}, {}, 'Workload web is not owned by h1. Its owner is h3.'),
-    ({'owner': ''}, {}, 'Workload web is not owned by h1. It has no owner.'),
-    ({}, {'name': 'blog'}, 'Workload blog is not owned by h1. It has no owner.'),
-    ({'move': 'm'}, {}, 'Workload web is in move m.'),
-    (LOCK, {}, 'Workload web is locked by ada (backup)'),
+    ({'owner': 'h3'}, {}, 'Application web is not owned by h1. Its owner is h3.'),
+    ({'owner': ''}, {}, 'Application web is not owned by h1. It has no owner.'),
+    ({}, {'name': 'blog'}, 'Application blog is not owned by h1. It has no owner.'),
+    ({'move': 'm'}, {}, 'Application web is in move m.'),
+    (LOCK, {}, 'Application web is locked by ada (backup)'),
     ({}, {'target': 'h9'}, 'No host h9 in state normal. Hosts: h1, h2, h3.'),
     ({}, {'trigger': 'drain'}, 'Host h1 is no longer being drained.'),
     ({}, {'target': '', 'declined': ('h2', 'h3'), 'notes': {'h2': 'no room'}, 'failed': ('h2',), 'avoid': ('h3',)},
-     'workload web: no host can take it; h2: no room, a recent move there failed; h3: it declined just now, it is drained next.'),
-    ({}, {'trigger': 'anomaly', 'failed': ('h2',)}, 'Workload web stays: h2 is no longer suitable (a recent move there failed)'),
-    ({}, {'trigger': 'down', 'source': 'h2', 'on': 'h1'}, 'Workload web is no longer owned by h2'),
-    ({}, {'trigger': 'down', 'name': 'blog'}, 'Workload blog is no longer owned by h1'),
+     'application web: no host can take it; h2: no room, a recent move there failed; h3: it declined just now, it is drained next.'),
+    ({}, {'trigger': 'anomaly', 'failed': ('h2',)}, 'Application web stays: h2 is no longer suitable (a recent move there failed)'),
+    ({}, {'trigger': 'down', 'source': 'h2', 'on': 'h1'}, 'Application web is no longer owned by h2'),
+    ({}, {'trigger': 'down', 'name': 'blog'}, 'Application blog is no longer owned by h1'),
     ({}, {'trigger': 'down', 'on': 'h3'}, 'Host h1 is back.'),
-    ({'exclusive': True}, {'trigger': 'down', 'on': 'h3'}, 'Workload web is exclusive and the lease of h1 has not expired.')])
+    ({'exclusive': True}, {'trigger': 'down', 'on': 'h3'}, 'Application web is exclusive and the lease of h1 has not expired.')])
 def test_a_request_is_refused_with_its_reason(ring, row, asked, reason):
     ring.run().change('web', **row)
     assert refusal(ring.ask(**asked)).startswith(reason)
@@ -61,7 +61,7 @@ def test_another_host_that_is_leaving_is_no_target_and_no_reason_to_drain_this_o
 
 def test_only_rebalancing_waits_for_the_end_of_the_cooldown(ring, h1):
     ring.run().change('web', moved_at=h1.clock.wall() - 599_000, automatic_moves=1)
-    assert refusal(ring.ask(trigger='rebalance')) == 'Workload web moved recently and stays for another 1 s'
+    assert refusal(ring.ask(trigger='rebalance')) == 'Application web moved recently and stays for another 1 s'
     assert ring.ask().plan is not None
 
 
@@ -75,9 +75,9 @@ def test_a_request_waits_15_s_for_the_adoption_of_containers_that_were_created_a
 
 
 @pytest.mark.parametrize('happens, reason', [
-    (lambda host: host.engine.remove_running('web'), 'Workload web is missing on its owner h1.'),
-    (lambda host: host.engine.rename('web', 'blog'), 'Workload web is called blog now.'),
-    (lambda host: host.host_files.delete(VOLUME), 'Workload web cannot move: volume rows is gone.')])
+    (lambda host: host.engine.remove_running('web'), 'Application web is missing on its owner h1.'),
+    (lambda host: host.engine.rename('web', 'blog'), 'Application web is called blog now.'),
+    (lambda host: host.host_files.delete(VOLUME), 'Application web cannot move: volume rows is gone.')])
 def test_a_workload_that_has_changed_on_its_host_is_refused(ring, h1, happens, reason):
     ring.run(data=True)
     happens(h1)
@@ -107,7 +107,7 @@ def test_a_claimed_move_is_listed_on_its_target_and_its_decision_is_recorded(rin
     move = ring.run(data=True).ask(by='ada')
     assert (ring.row().move, ring.row().move_to, move.record.source_step, move.plan.data_size) == (move.id, 'h2', 'claimed', len('row 1'))
     assert ring.store.open_moves('h2')[move.id].name == 'web'
-    assert decision(ring).reason == 'requested by ada: workload web goes from h1 to h2'
+    assert decision(ring).reason == 'requested by ada: application web goes from h1 to h2'
     assert h1.parts.snapshot.chosen.all() == {}
 
 
@@ -191,7 +191,7 @@ def test_a_failover_ignores_a_lock_and_says_so(ring):
 
 def test_a_workload_with_data_fails_over_only_to_a_host_with_a_copy(ring):
     ring.run(data=True)
-    assert refusal(ring.fail_over()) == 'Workload web cannot start elsewhere: only its host has volume rows. It waits for h1.'
+    assert refusal(ring.fail_over()) == 'Application web cannot start elsewhere: only its host has volume rows: the label ringfleet.standby=15m keeps copies on other hosts. It waits for h1.'
     add_copy(ring)
     assert ring.fail_over().plan.data_size == 77
     assert 'its data is that of' in decision(ring).reason
@@ -207,7 +207,7 @@ def test_a_pinned_workload_fails_over_only_if_its_living_host_names_a_target(rin
 
 def test_a_living_host_keeps_a_workload_that_it_has_no_reason_to_give_away(ring, h1):
     h1.others.giving_away.reason.return_value = ''
-    assert refusal(ring.run().ask(trigger='down')) == 'Workload web stays on h1'
+    assert refusal(ring.run().ask(trigger='down')) == 'Application web stays on h1'
 
 
 @pytest.mark.parametrize('copy, can_send, size', [('none', True, 5), ('current', True, 77), ('older', True, 5), ('older', False, 77)])
@@ -225,7 +225,7 @@ def test_a_living_host_sends_its_own_data_if_there_is_no_copy_of_the_current_ver
 def test_a_move_is_refused_while_an_aborted_one_may_still_have_to_restart_the_workload(ring):
     first = ring.run().ask().until('stopped')
     ring.change('web', move='', move_to='')
-    assert refusal(ring.ask()).startswith('Workload web is still in move %s.' % first.id)
+    assert refusal(ring.ask()).startswith('Application web is still in move %s.' % first.id)
 
 
 def test_the_specification_is_stored_as_it_is_when_the_move_is_planned(ring):

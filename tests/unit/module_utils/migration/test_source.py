@@ -24,13 +24,13 @@ def assert_aborted(ring, move, reason):
 
 
 @pytest.mark.parametrize('changes, target_step, task, limit_s', [
-    ({}, '', 'admit the workload', 20),
+    ({}, '', 'admit the application', 20),
     ({}, 'admitted', 'get the image', 600),
     ({'data_size': 1000 * MIB}, 'image ready', 'create the copy', 60),
     # The target restores its standby copy meanwhile.
     ({'data_size': 1000 * MIB, 'mode': 'failover'}, 'image ready', 'create the copy', 160),
     ({'mode': 'start-first', 'health_grace': 7}, 'started', 'start a healthy copy', 82),
-    ({'mode': 'failover', 'stop_timeout': 3}, 'created', 'take the workload over', 33)])
+    ({'mode': 'failover', 'stop_timeout': 3}, 'created', 'take the application over', 33)])
 def test_the_source_aborts_a_move_when_a_step_of_the_target_is_overdue(ring, changes, target_step, task, limit_s):
     move = ring.run().ask().replan(**changes)
     move.set(target_step=target_step)
@@ -56,7 +56,7 @@ def test_the_deadline_of_the_target_does_not_run_while_the_source_gives_its_data
 @pytest.mark.parametrize('happens, reason', [
     (lambda ring, move: ring.change('h2', state='down'), 'h2 is down'),
     (lambda ring, move: move.replan(containers={'web': 'another id'}), 'its containers were replaced during the move'),
-    (lambda ring, move: ring['h1'].engine.remove_running('web'), 'the workload vanished from its host'),
+    (lambda ring, move: ring['h1'].engine.remove_running('web'), 'the application vanished from its host'),
     (lambda ring, move: move.replan(mode='start-first'), 'it has written data since the move began'),
     (lambda ring, move: ring['h1'].others.giving_away.is_docker_dead.configure_mock(return_value=True), 'Docker on h1 does not answer')])
 def test_the_source_aborts_a_move_at_once_when_it_cannot_succeed(ring, happens, reason):

@@ -26,7 +26,7 @@ def aborted(ring, move):
 
 def test_a_refused_request_is_recorded_counted_and_closed(ring, h1):
     move = ring.run().ask(target='h1')
-    h1.others.decisions.refuse.assert_called_once_with(move_request(move.record), 'Workload web is already on h1', None)
+    h1.others.decisions.refuse.assert_called_once_with(move_request(move.record), 'Application web is already on h1', None)
     h1.others.ended.assert_called_once_with(move_request(move.record), 'refused')
     assert (move.record.source_step, ring.store.open_moves('h1')) == ('aborted', {})
 
@@ -102,7 +102,7 @@ def test_the_end_of_a_move_names_the_failover_that_overtook_it(ring):
     move.set(source_note='copying data')
     ring.change('web', owner='h3', epoch=2, move='')
     move.source()
-    assert move.record.source_note == 'another move took the workload over'
+    assert move.record.source_note == 'another move took the application over'
 
 
 @pytest.mark.parametrize('fence', [Mock(side_effect=Conflict('changed')), None], ids=['row changes', 'claim arrives'])
@@ -153,7 +153,7 @@ def test_the_placement_is_dropped_if_the_old_copy_is_gone_already(ring, h1):
     lambda ring, move: move.replan(mode='failover'),
     lambda ring, move: ring.change('web', owner='h1', epoch=9, instance=move.plan.instance),
     lambda ring, move: move.replan(replacement={'idle': ()}) and ring['h1'].engine.write('web', '/notes')],
-    ids=['target is down', 'failover', 'it is the workload again', 'a replaced version has files of its own'])
+    ids=['target is down', 'failover', 'it is the application again', 'a replaced version has files of its own'])
 def test_an_old_copy_that_may_still_be_needed_stays_with_its_placement(ring, h1, happens):
     move = ring.run().ask().until('healthy')
     happens(ring, move)

@@ -137,7 +137,7 @@ def test_data_that_appears_on_the_target_after_the_admission_is_not_replaced(rin
     move = ring.run(data=True).ask().until('image ready')
     h2.host_files.write(VOLUME, 'a backup')
     h2.engine.run('restore', 'web:1', Binds=['rows:/rows'])
-    assert move.until('failed').record.target_note == 'volume rows exists on h2 already: remove it there'
+    assert move.until('failed').record.target_note == 'volume rows exists on h2 already: container restore uses it, so choose another host or another name'
 
 
 def test_arrived_data_keeps_its_lineage_and_is_sealed_by_its_move(ring, h2):

@@ -24,9 +24,9 @@ from ansible_collections.ringfleet.core.plugins.module_utils.errors import (
 )
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostLoad
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc import envelope
-from ansible_collections.ringfleet.core.plugins.module_utils.rpc.client import Client, iso_times
+from ansible_collections.ringfleet.core.plugins.module_utils.rpc.client import Client, deploy_socket, deploying, iso_times
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc.registry import Registry, query
-from ansible_collections.ringfleet.core.plugins.module_utils.rpc.server import Server
+from ansible_collections.ringfleet.core.plugins.module_utils.rpc.server import DEPLOYING, Server
 
 
 def refuse(name):
@@ -205,6 +205,24 @@ def test_members_of_the_reader_group_may_read_but_change_nothing(registry):
         with user(65534, 4712), pytest.raises(WatcherUnavailable, match='No permission .*member of the group'):
             client.call('look')
         server.stop()
+
+
+def test_members_of_the_deploy_group_may_deploy_and_nothing_else(registry):
+    registry.add('compose.place', lambda: 'placed')
+    with tempfile.TemporaryDirectory() as folder:
+        os.chmod(folder, 0o711)
+        client = Client(folder + '/s.sock')
+        servers = [Server(client.path, registry, pytest.fail, 4711), Server(deploy_socket(client.path), registry, pytest.fail, 4712, DEPLOYING)]
+        for each in servers:
+            each.start()
+        with user(65534, 4712):
+            assert deploying(client).call('compose.place') == 'placed'
+            with pytest.raises(NotPermitted):
+                deploying(client).call('echo', text='a')
+        with user(65534, 4711), pytest.raises(NotPermitted, match='the setting deploy_group is enough'):
+            deploying(client).call('compose.place')
+        for each in servers:
+            each.stop()
 
 
 def test_modules_return_times_as_text():

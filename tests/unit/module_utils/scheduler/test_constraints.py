@@ -69,8 +69,8 @@ def test_a_requirement_is_met_if_its_term_matches(text, holds):
     ('disk=ssd', 'it does not meet ringfleet.require disk=ssd (its disk is hdd)'),
     ('gpu=*', 'it does not meet ringfleet.require gpu=* (it has no gpu)'),
     ('host=h[23]', 'it does not meet ringfleet.require host=h[23] (it is h1)'),
-    ('workload=cache', 'it does not meet ringfleet.require workload=cache (no such workload is there)'),
-    ('workload!=web-*', 'it does not meet ringfleet.require workload!=web-* (workload web-1 is there)')])
+    ('workload=cache', 'it does not meet ringfleet.require workload=cache (no such application is there)'),
+    ('workload!=web-*', 'it does not meet ringfleet.require workload!=web-* (application web-1 is there)')])
 def test_the_reason_for_an_unmet_requirement_names_the_actual_value(text, reason):
     assert unmet_requirements(parse_rules({'ringfleet.require': text}), FACTS, CONTAINERS) == (reason,)
 
@@ -90,7 +90,7 @@ def test_a_fact_with_the_name_container_is_compared():
     rules = parse_rules({'ringfleet.require': 'container=steel'})
     assert unmet_requirements(rules, dict(FACTS, container='steel'), CONTAINERS) == ()
     assert unmet_requirements(rules, FACTS, CONTAINERS) == (
-        'it does not meet ringfleet.require container=steel (no such workload is there)',)
+        'it does not meet ringfleet.require container=steel (no such application is there)',)
 
 
 @pytest.mark.parametrize('name', ['ringfleet.require', 'ringfleet.prefer', 'ringfleet.avoid'])

@@ -109,6 +109,6 @@ def test_few_hosts_are_compared_for_each_workload(monkeypatch: pytest.MonkeyPatc
 def test_in_a_large_fleet_the_reason_names_a_few_hosts_among_them_those_with_the_data() -> None:
     views = [HostView(f"h{number:02}", HostLoad(4.0, 0.5, 1 << 30, 1 << 30), route_ms=1.0) for number in range(60)]
     reason = plan(Need("db", "h00", 0.1, 1 << 20, hosts=("h33",)), views, Weights()).reason
-    assert reason.startswith("workload db: no host can take it; h01: it has no new copy of its data, it needs 1 MiB")
+    assert reason.startswith("application db: no host can take it; h01: it has no new copy of its data, it needs 1 MiB")
     assert "; h33: it needs 1 MiB of memory, 0 MiB are free and not reserved; and 49 more hosts" in reason
     assert "h50" in plan(replace(Need("db", "h00"), memory=1 << 20), views[:51], Weights()).reason

@@ -14,7 +14,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.workloads.workloads
 
 REQUEST: dict[str, Any] = {
     "files": "", "data": [], "volumes": [], "networks": [], "creatable_networks": [{"Name": "proxy"}],
-    "containers": [{"name": "web", "config": {"Labels": {}, "HostConfig": {}}, "copied": ""}],
+    "containers": [{"name": "web", "config": {"Image": "web:1", "Labels": {}, "HostConfig": {}}, "copied": ""}],
 }
 
 

@@ -1,0 +1,133 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Real rules in this machine's kernel: what the fleet reads from them, and whether a stranger's packets agree."""
+
+from __future__ import annotations
+
+import socket
+
+import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.surroundings.firewall.protection import Path, fingerprint, protects_alike
+from ansible_collections.ringfleet.core.plugins.module_utils.surroundings.host import Host
+from lab.namespaces import Network
+
+HOST, STRANGER, CONTAINER = "10.213.98.1", "10.213.98.9", "172.17.0.2"
+PUBLISHED, ON_THE_HOST = Path("15432/tcp", 5432, CONTAINER, "docker0"), Path("9100/tcp")
+LISTEN = "import socket, sys, time; server = socket.create_server(('', int(sys.argv[1])), backlog=999); print('ready'); time.sleep(3600)"
+DOCKER = f"""nft flush ruleset
+iptables -t nat -A PREROUTING -p tcp --dport 15432 -j DNAT --to {CONTAINER}:5432
+iptables -P FORWARD DROP; iptables -N DOCKER; iptables -N DOCKER-USER; iptables -A FORWARD -j DOCKER-USER
+iptables -A FORWARD -i docker0 -j ACCEPT; iptables -A FORWARD -o docker0 -j DOCKER
+iptables -A DOCKER -d {CONTAINER} ! -i docker0 -o docker0 -p tcp --dport 5432 -j ACCEPT; iptables -A DOCKER ! -i docker0 -o docker0 -j DROP
+iptables -t raw -A PREROUTING -d {CONTAINER} ! -i docker0 -j DROP
+"""
+USER = "iptables -A DOCKER-USER"
+ONLY_OFFICE = f"{USER} -i eth0 ! -s 192.0.2.0/24 -j DROP"
+
+
+def nft(rules, hook="forward", more="", priority=-1, policy="accept"):
+    return f"nft -f - <<'END'\ntable inet mine {{\n{more}\nchain first {{\ntype filter hook {hook} priority {priority}; policy {policy};\n{rules}\n}}\n}}\nEND"
+
+
+@pytest.fixture(scope="module")
+def network():
+    with Network("rflab-firewall", {"host": (f"{HOST}/24",), "stranger": (f"{STRANGER}/24",)}) as made:
+        made.attach("host", "docker0", ("172.17.0.1/16",), "db", (f"{CONTAINER}/16",))
+        made.start("db", LISTEN, "5432")
+        made.start("host", LISTEN, "9100")
+        yield made
+
+
+def fingerprint_of(network, rules, path=PUBLISHED, members=()):
+    network.on("host", "sh", "-ec", DOCKER + rules)
+    with network.inside("host"):
+        host = Host()
+        return fingerprint(host.firewall(), path, host.facts().interfaces, members)
+
+
+def connects(network, path, timeout_s):
+    with network.inside("stranger"), socket.socket() as conn:
+        conn.settimeout(timeout_s)
+        return conn.connect_ex((HOST, int(path.port.partition("/")[0]))) == 0
+
+
+@pytest.mark.parametrize(("rules", "path", "is_protected"), [
+    ("", PUBLISHED, False),
+    (ONLY_OFFICE, PUBLISHED, True),
+    (f"{USER} -i eth+ -p tcp -m conntrack --ctorigdstport 15432 --ctdir ORIGINAL -j DROP", PUBLISHED, True),
+    (f"{USER} -p tcp -m multiport --dports 80,5000:6000 -m comment --comment 'no -j ACCEPT' -j REJECT", PUBLISHED, True),
+    (f"{USER} -p tcp --dport 15432 -j DROP", PUBLISHED, False),
+    (f"{USER} -p udp -j DROP; {USER} -i eth1 -j DROP; {USER} -j LOG; {USER} -m conntrack --ctstate INVALID -j DROP", PUBLISHED, False),
+    (f"{USER} -p tcp ! --syn -m state --state NEW -j DROP; {USER} -p tcp --tcp-flags ALL NONE -j DROP", PUBLISHED, False),
+    (f"{USER} -m state --state ESTABLISHED -j RETURN; {USER} -s 192.0.2.7 -j RETURN; {USER} -j DROP", PUBLISHED, True),
+    (f"{USER} -p tcp --dport 5432 -j RETURN; {USER} -i eth0 -j DROP", PUBLISHED, False),
+    (f"{USER} -s 192.168.0.0/16 -j RETURN; {USER} -p tcp --syn -d 172.16.0.0/12 -j DROP", PUBLISHED, True),
+    (f"{USER} -d {CONTAINER} -j DROP", PUBLISHED, True),
+    ("iptables -I DOCKER -i eth0 ! -s 192.0.2.1 -j DROP", PUBLISHED, True),
+    ("iptables -t raw -A PREROUTING -p tcp --dport 15432 ! -s 192.0.2.1 -j DROP", PUBLISHED, True),
+    ("iptables -A FORWARD -j REJECT; iptables -P INPUT DROP", PUBLISHED, False),
+    ("iptables -P INPUT DROP", ON_THE_HOST, True),
+    ("iptables -P INPUT DROP; iptables -A INPUT -p tcp --dport 9100 -j ACCEPT", ON_THE_HOST, False),
+    (f"{USER} -s 192.0.2.66 -j DROP", PUBLISHED, False),
+    (f"iptables -N DOCKER-MINE; iptables -A DOCKER-MINE -i eth0 -j DROP; {USER} -j DOCKER-MINE", PUBLISHED, True),
+    (f"iptables -t mangle -A PREROUTING -p tcp --dport 15432 -j MARK --set-mark 1; {USER} -m mark --mark 1 -j DROP", PUBLISHED, True),
+    (f"{USER} -p tcp -m state --state NEW -m tcpmss ! --mss 536:65535 -j DROP", PUBLISHED, False),
+    (nft("tcp dport 5432 drop").replace("mine", "filter").replace("first", "FORWARD"), PUBLISHED, True),
+    (f"iptables -N f2b-db; iptables -A f2b-db -s 192.0.2.66 -j REJECT; {USER} -p tcp --dport 5432 -j f2b-db", PUBLISHED, False),
+    (nft("meta l4proto tcp ct original proto-dst 15432 ip saddr != 192.0.2.0/24 drop"), PUBLISHED, True),
+    (nft('iifname "eth*" tcp dport @closed ip saddr != @office drop', more=(
+        "set closed { type inet_service; elements = { 5432 }; }\nset office { type ipv4_addr; elements = { 192.0.2.1 }; }")), PUBLISHED, True),
+    (nft("ip saddr @banned drop; ip6 saddr != ::1 drop; udp dport 5432 drop", more="set banned { type ipv4_addr; }"), PUBLISHED, False),
+    (nft("ct state vmap { established : accept, new : goto other }", more="chain other { tcp dport > 1024 reject; }"), PUBLISHED, True),
+    (nft("ct state established,related accept; ct status dnat accept; reject"), PUBLISHED, False),
+    (nft("ct state established accept; ip saddr 192.0.2.1 accept", policy="drop"), PUBLISHED, True),
+    (nft("tcp dport 15432 drop", "prerouting", priority=-150), PUBLISHED, True),
+    (nft("tcp dport 15432 drop", "prerouting", priority=0), PUBLISHED, False),
+    (nft("tcp flags & (fin | syn | rst | ack) != syn ct state new drop; tcp flags syn limit rate over 1000/second drop"), PUBLISHED, False),
+    (nft("tcp dport { 22, 80-90 } accept", "input", policy="drop"), ON_THE_HOST, True),
+])
+def test_a_port_is_protected_if_a_stranger_cannot_connect(network, rules, path, is_protected):
+    assert bool(fingerprint_of(network, rules, path)) == is_protected
+    assert connects(network, path, 0.2 if is_protected else 60) != is_protected
+
+
+def test_a_ban_that_names_the_port_protects_it(network):
+    assert fingerprint_of(network, f"{USER} -s 192.0.2.0/24 -p tcp --dport 5432 -j DROP")
+
+
+@pytest.mark.parametrize(("rules", "is_same"), [
+    (f"iptables -N mine; iptables -A mine -s 192.0.2.0/24 -j RETURN; iptables -A mine -j REJECT; {USER} -i eth0 -j mine", True),
+    (nft("iif eth0 ip saddr != 192.0.2.0/24 drop"), True),
+    (f"{USER} -s 198.51.100.66 -j DROP; {ONLY_OFFICE}", True),
+    (f"{USER} -s 10.213.98.2 -j RETURN; {ONLY_OFFICE}", True),
+    (f"{USER} -s 10.213.98.3 -j RETURN; {ONLY_OFFICE}", False),
+    (ONLY_OFFICE.replace("/24", "/23"), False),
+    (f"{USER} -i eth0 -j DROP", False),
+])
+def test_two_hosts_protect_a_port_alike_if_they_admit_the_same_clients(network, rules, is_same):
+    assert (fingerprint_of(network, rules, members=["10.213.98.2"]) == fingerprint_of(network, ONLY_OFFICE)) == is_same
+
+
+def test_a_container_on_the_network_of_its_host_may_use_any_port(network):
+    rules = ("", "iptables -A INPUT -p tcp --dport 22 -j ACCEPT", "iptables -A INPUT -p tcp --dport 9100 ! -s 192.0.2.1 -j DROP")
+    assert [bool(fingerprint_of(network, each, Path("0/tcp"))) for each in rules] == [False, False, True]
+
+
+def test_a_host_must_not_have_a_further_kind_of_open_interface(network):
+    network.on("host", "sh", "-ec", DOCKER + ONLY_OFFICE)
+    with network.inside("host"):
+        firewall = Host().firewall()
+    one, vpn = (fingerprint(firewall, PUBLISHED, {"eth0": [HOST], **more}) for more in ({}, {"tailscale0": ["100.64.0.1"]}))
+    assert [protects_alike(*each) for each in ((one, vpn), (vpn, one), ("", vpn))] == [True, False, False]
+
+
+def test_long_lists_of_clients_are_compared(network):
+    def allowing(count):
+        return nft("ip saddr != { %s } drop" % ", ".join(f"192.{number // 250}.{number % 250}.7" for number in range(count)))
+
+    assert len({fingerprint_of(network, allowing(count)) for count in (3000, 3000, 3001)} - {""}) == 2
+
+
+def test_a_rule_for_one_container_does_not_count_for_a_new_one(network):
+    assert not fingerprint_of(network, f"{USER} -d {CONTAINER} -j DROP", Path("15432/tcp", 5432, CONTAINER, "docker0", is_exact=False))
