@@ -59,7 +59,8 @@ class Registry:
     def queries(self, and_also=()):
         """A Registry that refuses all methods but those that only read, and those whose names begin with one of ``and_also``."""
         found = Registry()
-        found._methods = {name: each if each.is_query or name.startswith(tuple(and_also)) else replace(each, call=_refuse) for name, each in self._methods.items()}
+        found._methods = {name: each if each.is_query or name.startswith(tuple(and_also)) else replace(each, call=_refuse)
+                          for name, each in self._methods.items()}
         return found
 
     def register(self, api):

@@ -30,7 +30,8 @@ def examine(api, accept=()):
     plan, tolerance = api.call('failover.plan', accept=list(accept)), fleet['failover']['tolerance']
     problems = hosts['problems'] + reported(hosts)
     problems.extend('application %s is missing here' % each['name'] for each in workloads['workloads']
-                    if each['missing'] and not each['removed'] and not any('application %s is missing' % each['name'] in text for text in watcher['own_problems']))
+                    if each['missing'] and not each['removed']
+                    if not any('application %s is missing' % each['name'] in text for text in watcher['own_problems']))
     problems.extend('application %s: %s' % item for item in sorted(workloads['problems'].items()))
     problems.extend('move %s of application %s has been %s' % (each['id'], each['name'], texts.stuck(each))
                     for each in api.call('move.info', open=True)['moves'] if each['stuck_s'])

@@ -128,7 +128,8 @@ def test_the_new_host_must_have_the_paths_and_devices_and_no_other_data(here, th
     here.run('web', '/etc/timezone:/etc/timezone', '/dev/shm:/shm', 'db:/data', Devices=[{'PathOnHost': '/dev/fuse'}])
     there.run('other', 'db:/data')
     assert there.workloads.conflicts(here.request('web')) == [
-        '/etc/timezone does not exist on h2', 'h2 has no device /dev/fuse', 'volume db exists on h2 already: container other uses it, so choose another host or another name']
+        '/etc/timezone does not exist on h2', 'h2 has no device /dev/fuse',
+        'volume db exists on h2 already: container other uses it, so choose another host or another name']
     there.host_files.edit('/etc/timezone', 'UTC')
     there.engine.devices = ('/dev/fuse',)
     there.engine.remove_running('other')

@@ -97,7 +97,7 @@ def _rules(table: str, statements: Iterable[Item], sets: Item) -> Iterator[Rule]
 
 
 def _matches(left: Any, operator: str, right: Any, sets: Item) -> Iterator[Match]:
-    kind, body = next(iter(left.items())) if isinstance(left, dict) else ('', None)
+    kind, body = next(iter(left.items() if isinstance(left, dict) else ()), ('', None))
     if kind == 'concat' and operator != '!=':
         rows = [each['concat'] for each in _elements(right, sets)
                 if isinstance(each, dict) and 'concat' in each]

@@ -191,7 +191,8 @@ def test_a_failover_ignores_a_lock_and_says_so(ring):
 
 def test_a_workload_with_data_fails_over_only_to_a_host_with_a_copy(ring):
     ring.run(data=True)
-    assert refusal(ring.fail_over()) == 'Application web cannot start elsewhere: only its host has volume rows: the label ringfleet.standby=15m keeps copies on other hosts. It waits for h1.'
+    assert refusal(ring.fail_over()) == (
+        'Application web cannot start elsewhere: only its host has volume rows: the label ringfleet.standby=15m keeps copies on other hosts. It waits for h1.')
     add_copy(ring)
     assert ring.fail_over().plan.data_size == 77
     assert 'its data is that of' in decision(ring).reason

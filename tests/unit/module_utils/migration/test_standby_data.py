@@ -64,7 +64,8 @@ def test_the_place_for_arriving_data_is_created(ring, h2):
 
 
 @pytest.mark.parametrize('source, row, number, reason', [
-    ('h3', {}, 0, 'h3 does not own the application [0-9a-f]{12},'), ('h1', {'move': 'm'}, 0, 'or it is moving'), ('h1', {'instance': 'newer'}, 0, 'does not own'),
+    ('h3', {}, 0, 'h3 does not own the application [0-9a-f]{12},'), ('h1', {'move': 'm'}, 0, 'or it is moving'),
+    ('h1', {'instance': 'newer'}, 0, 'does not own'),
     ('h1', {}, 2, 'Application web has no data with the number 2')])
 def test_only_the_owner_of_a_workload_that_does_not_move_may_send_its_data(ring, h2, source, row, number, reason):
     instance = ring.run(data=True).row().instance
