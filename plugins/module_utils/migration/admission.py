@@ -112,7 +112,7 @@ def reasons_against(parts, reservations, plan, request, leftovers, listed=None):
     :param request: the creation request of the workload. :param leftovers: its leftover copies on this host. :param listed: as for ``capacity``.
     """
     found = [*reasons_to_decline(plan, reservations.capacity(leftovers, plan.id, listed)), *parts.workloads.conflicts(request),
-             *parts.shared_networks.conflicts(plan.name, plan.source), *parts.surroundings.conflicts(plan.name, plan.mode == FAILOVER)]
+             *parts.shared_networks.conflicts(plan.name, plan.source), *parts.surroundings.conflicts(plan.name, plan.mode == FAILOVER, not plan.id)]
     found.extend('port %s on %s belongs to %s, which is stopped: publish another port' % (port, parts.host, user)
                  for port, user in sorted(_clashes(plan.ports, parts.mesh.kept_from(plan.name))))
     # In a failover, the application is down and has nothing to lose.

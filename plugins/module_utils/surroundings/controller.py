@@ -78,12 +78,14 @@ class Surroundings:
         return found
 
     def look(self) -> None:
-        """Read the units and the firewall of this host again. Docker has no events for them."""
+        """Read again what has no events: units, the firewall, and what other hosts record."""
         profiles = self._core.reconciler.view.profiles.values()
         if profiles:
             self._facts_within(_RECENT_S)
         if any(each.paths for each in profiles):
             self._read_firewall()
+        if self._shared is not None and self._core.clock.monotonic() - self._read_at >= _RECENT_S:
+            self._read()
 
     def run(self) -> None:
         """Record the dependencies that have changed. Runs no program."""
@@ -166,13 +168,14 @@ class Surroundings:
                 for name, each in protected
                 if not has_same_rules(each, *here, forwarded_to=self._core.me.address)}
 
-    def conflicts(self, name: str, may_be_old: bool) -> list[str]:
+    def conflicts(self, name: str, may_be_old: bool, is_rehearsal: bool = False) -> list[str]:
         """Why a workload or an application with replicas must not come to this host.
 
         :param may_be_old: whether a read of the last seconds will do, as in a failover.
+        :param is_rehearsal: the last read will do. ``look`` repeats it every minute.
         """
         is_fresh = may_be_old and self._core.clock.monotonic() - self._read_at < _FRESH_S
-        known = self._known() if is_fresh else self._read()
+        known = self._known() if is_fresh or is_rehearsal else self._read()
         found = [each for other, its in known.items() for each in its if other == name or (
             is_replica(other) and application_of(other) == name and self._is_current(other))]
         if not found or not self._is_enforced():
