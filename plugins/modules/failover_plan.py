@@ -67,6 +67,11 @@ copies:
   description: Number of copies that the ring keeps of each row.
   returned: success or when a host cannot be lost
   type: int
+dependencies:
+  description: For each workload, a list of what it takes from its host and what does not come along. Each entry has a C(subject) and a C(text).
+  returned: success or when a host cannot be lost
+  type: dict
+  version_added: 1.7.0
 hosts:
   description: The plan for each host.
   returned: success or when a host cannot be lost

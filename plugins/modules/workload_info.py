@@ -125,6 +125,10 @@ workloads:
     missing:
       description: Whether the answering host owns the workload but does not have it.
       type: bool
+    removed:
+      description: Whether it is missing because a user has just removed it.
+      type: bool
+      version_added: 1.7.0
     not_reporting:
       description:
         - Empty while the owner reports. Otherwise its status, such as V(down) or V(watcher down); it is then unknown whether the workload runs.

@@ -9,7 +9,9 @@ import pathlib
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.score import NEARLY
 import yaml
+from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.score import NEARLY
 from lab import hosts
 
 from integration.fleet import unique_name
@@ -118,7 +120,8 @@ def test_migrate_to_the_best_host_chooses_the_host_with_the_best_score(fleet, we
     weights = decision['weights']
     scores = {each['host']: (each['C'] * weights['alpha'] + each['M'] * weights['beta']) / (each['T'] * weights['tau'])
               for each in decision['candidates'] if not each['excluded']}
-    assert max(scores, key=scores.get) == decision['choice']
+    # Among scores that are nearly the best, the host with fewer applications wins.
+    assert scores[decision['choice']] >= NEARLY * max(scores.values())
 
 
 def test_fleet_is_idempotent_and_has_a_check_mode(fleet):
