@@ -198,7 +198,7 @@ def container_forgotten_by_a_move(patch):
     """A move creates all containers of a project but the last one, and does not count them."""
     create, copy = Workloads.create, Watch.copy_of_move
     patch.setattr(Watch, 'copy_of_move', lambda self, plan: replace(copy(self, plan), is_partial=False))
-    patch.setattr(Workloads, 'create', lambda self, request, move: create(self, dict(request, containers=request['containers'][:1]), move))
+    patch.setattr(Workloads, 'create', lambda self, request, *more: create(self, dict(request, containers=request['containers'][:1]), *more))
 
 
 def start_before_the_commit(patch):
