@@ -59,6 +59,7 @@ class Surroundings:
         # As in the ring. None before the first read.
         self._shared: dict[str, tuple[Dependency, ...]] | None = None
         self._read_at = 0.0
+        self._seen: object = None
         # {workload: (what its dependencies were computed from, the result)}
         self._computed = Notes()
         self._recorded: frozenset[str] = frozenset()
@@ -78,18 +79,19 @@ class Surroundings:
         return found
 
     def look(self) -> None:
-        """Read again what has no events: units, the firewall, and what other hosts record."""
+        """Read the units and the firewall of this host again. Docker has no events for them."""
         profiles = self._core.reconciler.view.profiles.values()
         if profiles:
             self._facts_within(_RECENT_S)
         if any(each.paths for each in profiles):
             self._read_firewall()
-        if self._shared is not None and self._core.clock.monotonic() - self._read_at >= _RECENT_S:
-            self._read()
 
     def run(self) -> None:
         """Record the dependencies that have changed. Runs no program."""
         view = self._core.reconciler.view
+        if view.rows and view is not self._seen:
+            self._read()
+            self._seen = view
         found = {name: each for name, profile in view.profiles.items()
                  if (each := self._dependencies(name, profile)) is not None}
         self._computed.retain(found)
@@ -172,7 +174,7 @@ class Surroundings:
         """Why a workload or an application with replicas must not come to this host.
 
         :param may_be_old: whether a read of the last seconds will do, as in a failover.
-        :param is_rehearsal: the last read will do. ``look`` repeats it every minute.
+        :param is_rehearsal: the last read will do. ``run`` repeats it after each pass.
         """
         is_fresh = may_be_old and self._core.clock.monotonic() - self._read_at < _FRESH_S
         known = self._known() if is_fresh or is_rehearsal else self._read()
