@@ -8,10 +8,15 @@ from __future__ import annotations
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.host_state import helpers
 from ansible_collections.ringfleet.core.plugins.module_utils.host_state.host import Host, HostError
-from ansible_collections.ringfleet.core.plugins.module_utils.names import LABEL_HELPER
+from ansible_collections.ringfleet.core.plugins.module_utils.names import ALIAS, LABEL_HELPER
 from ansible_collections.ringfleet.core.plugins.module_utils.shared_networks import image
 
 ANSWERS = {
+    "docker image ls --format {{.Repository}}:{{.Tag}} ringfleet-image": "ringfleet-image:free\nringfleet-image:used\n",
+    "docker image inspect --format {{len .RepoTags}} ringfleet-image:free": "1\n",
+    "docker image inspect --format {{len .RepoTags}} ringfleet-image:used": "1\n",
+    "docker ps --all --quiet --filter ancestor=ringfleet-image:free": "",
+    "docker ps --all --quiet --filter ancestor=ringfleet-image:used": "web\n",
     "docker ps --all --quiet --filter label=ringfleet.helper": "gateway\nambassador\n",
     "docker ps --quiet": "gateway\nwiki\ntraefik\n",
     "docker image ls --quiet ringfleet-place:1": "1234\n",
@@ -22,6 +27,7 @@ ANSWERS = {
 CHANGES = [
     "docker rm --force gateway ambassador",
     "docker image rm --force ringfleet-place:1",
+    "docker image rm ringfleet-image:free",
     "nsenter --target 7 --net nft delete table ip ringfleet",
 ]
 
@@ -45,4 +51,4 @@ def test_helpers_and_rules_are_removed(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_the_names_are_those_of_the_watcher() -> None:
-    assert (helpers.LABEL, helpers.IMAGE) == (LABEL_HELPER, image.NAME)
+    assert (helpers.LABEL, helpers.IMAGE, helpers.ALIAS) == (LABEL_HELPER, image.NAME, ALIAS)
