@@ -899,3 +899,51 @@ releases:
     fragments:
       - release.yml
     release_date: '2026-12-31'
+  1.8.0:
+    changes:
+      breaking_changes:
+        - Compose - ``ringfleet compose`` refuses if the Compose file has been changed
+          on the project's host only. Before, it deployed the outdated file.
+        - Data - after ``docker compose down``, a deployment on another host is stopped
+          if it would start an empty database beside the real one. Run ``ringfleet
+          release`` or ``docker compose down -v`` first, or ``ringfleet accept-data``.
+      bugfixes:
+        - Data - an ended ``docker compose run`` no longer keeps the old volume usable
+          after a move.
+        - Data - old data is deleted only if the application still has each of its
+          volumes and folders.
+        - Deployments - an application that crashes or cannot start right after its
+          deployment is a problem.
+        - Exclusive applications - they do not start while the source of one of their
+          mounts is missing.
+        - Failover - ``use-copy`` counts for one failover, and also starts an application
+          that was stopped.
+        - Failover - a host that fails right after a move no longer lets a copy start
+          that is too old.
+        - Failover - after a deployment with other data, such as the upgrade of a
+          database, the former copies need ``use-copy``.
+        - Ports - UDP flows follow a move even if one call of ``nft`` fails.
+        - Replicas - ``ringfleet compose restart`` no longer removes the application
+          if one replica has no container.
+        - Replicas - ``status`` reports replicas that write data.
+        - Standby copies - ``ringfleet.standby.before`` also runs if no file has changed.
+        - Standby copies - ``status`` reports failing copies on every host, and an
+          application that has no volume to copy.
+        - Standby copies - a copy does not count if the application's volumes changed
+          while it was made.
+      major_changes:
+        - Data - the fleet notices data from the past, such as a host that has returned
+          or a virtual machine that was rolled back. It does not start it by itself,
+          and ``ringfleet status`` reports it. See ``docs/data.md``.
+      minor_changes:
+        - Command - ``status`` reports writes that a failover has left behind, until
+          you run ``accept-data``.
+        - Command - ``use-copy`` also works on a host whose own data is older than
+          the copies.
+        - The files in ``module_utils`` have moved. The former paths are redirected.
+      release_summary: The fleet keeps a ledger of where the newest data of each application
+        is. It no longer starts an empty or older database in its place, and older
+        data replaces no standby copy.
+    fragments:
+      - ledger.yml
+    release_date: '2026-12-31'

@@ -131,7 +131,7 @@ class NotMovable(RingfleetError):
 class MoveRefused(RingfleetError):
     """The move cannot start: wrong owner, another open move, or an unsuitable target.
 
-    :param considered: the candidate hosts, as scheduler.decision_log.Considered. Not sent over the socket.
+    :param considered: the candidate hosts, as cluster.scheduler.decision_log.Considered. Not sent over the socket.
     """
 
     def __init__(self, message, remedy='', considered=None):

@@ -231,9 +231,9 @@ class MovePlan(FromDict):
 
     In the mode ``failover``, the coordinator acts in place of the source. With ``source_lives``, only the data of the source is gone, and it acts itself.
     An ``exclusive`` workload starts after the commit, under the target's lease. ``containers``: {name: id}, those in ``idle`` stay stopped. ``images``:
-    {name: ImageIdentity as a dictionary}. ``changed_files`` are not copied. ``replacement``: what differs for the target (migration/request.py).
-    ``data``: names of what only the source has. ``lineage``, ``seals``: which data that is (old_data/ancestry.py). ``data_size``: in bytes, with layers.
-    ``source_digest``: of a large project folder from which images are built (files/source_digest.py). ``again``: those in ``idle`` that the target starts.
+    {name: ImageIdentity as a dictionary}. ``changed_files`` are not copied. ``replacement``: what differs for the target (moves/migration/request.py).
+    ``data``: names of what only the source has. ``lineage``, ``seals``: its identity and history (data/entries.py). ``data_size``: in bytes, with layers.
+    ``source_digest``: of a large project folder from which images are built (lib/files/source_digest.py). ``again``: those in ``idle`` that the target starts.
     """
     id: str
     name: str

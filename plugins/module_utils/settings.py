@@ -14,6 +14,7 @@ import ipaddress
 import json
 import os
 from dataclasses import dataclass, make_dataclass
+from typing import TYPE_CHECKING, Any
 
 from . import tunnel_range
 from .errors import ConfigError
@@ -101,8 +102,15 @@ KEYS = {
 }
 
 
-Settings = make_dataclass('Settings', [(name, tuple if key.kind is list else key.kind) for name, key in KEYS.items()], frozen=True)
-Settings.__doc__ = """The validated configuration: one field for each of KEYS, lists as tuples."""
+if TYPE_CHECKING:
+    class Settings:
+        """A type checker cannot follow make_dataclass."""
+
+        def __getattr__(self, name: str) -> Any:
+            """One field for each of KEYS."""
+else:
+    Settings = make_dataclass('Settings', [(name, tuple if key.kind is list else key.kind) for name, key in KEYS.items()], frozen=True)
+    Settings.__doc__ = """The validated configuration: one field for each of KEYS, lists as tuples."""
 
 
 @dataclass(frozen=True)

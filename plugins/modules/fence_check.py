@@ -42,7 +42,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.errors import report
 from ..module_utils.lib.commands import execute
-from ..module_utils.power.agent import Agent
+from ..module_utils.failover.power.agent import Agent
 
 
 def main() -> None:

@@ -85,8 +85,8 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine.reader import EngineReader
 from ..module_utils.errors import report
-from ..module_utils.surroundings.check import Check
-from ..module_utils.surroundings.host import Host
+from ..module_utils.network.surroundings.check import Check
+from ..module_utils.network.surroundings.host import Host
 
 
 def check(warn, docker_socket, members, ports, others):

@@ -15,7 +15,7 @@ from ansible.module_utils.parsing.convert_bool import BOOLEANS
 
 from ..module_utils.errors import ConfigError
 from ..module_utils.notation import in_seconds
-from ..module_utils.power.agent import options_of
+from ..module_utils.failover.power.agent import options_of
 from .trust import TrustError, check_secret
 
 SECRET = "ringfleet_secret"

@@ -11,7 +11,7 @@ from __future__ import annotations
 import math
 import random
 
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.select_host import Choice
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.select_host import Choice
 
 from bench.day import MINUTES, Day
 from bench.virtual_fleet import Fleet, Strategy, same_route

@@ -16,7 +16,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.ringfleet.core.plugins.module_utils.detector.probes import Probe
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector.probes import Probe
 from ansible_collections.ringfleet.core.plugins.module_utils.model import Heartbeat, HostLoad, HostRow, LoadReport, WorkloadRow
 from ansible_collections.ringfleet.core.plugins.module_utils.store.interface import Endpoint
 from simulator.fake_images import image_of

@@ -8,11 +8,11 @@ from __future__ import annotations
 import time
 from collections.abc import Callable
 
-from ansible_collections.ringfleet.core.plugins.module_utils.balance.offload import Tenant, relieve
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.balance.offload import Tenant, relieve
 from ansible_collections.ringfleet.core.plugins.module_utils.model import START_FIRST, HostLoad
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.host_view import HostView, Need
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.score import Weights
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.select_host import plan
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.host_view import HostView, Need
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.score import Weights
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.select_host import plan
 
 COUNT = 30
 HOSTS = (10, 100, 1000)

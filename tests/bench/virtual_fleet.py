@@ -13,13 +13,13 @@ import random
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 
-from ansible_collections.ringfleet.core.plugins.module_utils.balance.offload import Relief, Tenant, relieve
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.admission import Capacity, reasons_to_decline
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.balance.offload import Relief, Tenant, relieve
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.admission import Capacity, reasons_to_decline
 from ansible_collections.ringfleet.core.plugins.module_utils.model import START_FIRST, WorkloadRow, HostLoad, MovePlan
-from ansible_collections.ringfleet.core.plugins.module_utils.monitoring.anomaly import ROUND_S, Trend, next_trend, over_threshold
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler import cooldown, select_host
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.host_view import HostView, Need
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.score import Weights
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.load.anomaly import ROUND_S, Trend, next_trend, over_threshold
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler import cooldown, select_host
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.host_view import HostView, Need
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.score import Weights
 
 from bench.day import Day, Machine
 

@@ -17,7 +17,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.engine.layer import
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.reader import EngineReader
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, NoSuchContainer, NoSuchImage, NoSuchVolume
 from ansible_collections.ringfleet.core.plugins.module_utils.names import LABEL_MOVE, LABEL_PROJECT, leftover_name
-from ansible_collections.ringfleet.core.plugins.module_utils.rehearsal.creation import stand_in
+from ansible_collections.ringfleet.core.plugins.module_utils.failover.rehearsal.creation import stand_in
 from lab import hosts
 from simulator.fake_engine import NOWHERE
 

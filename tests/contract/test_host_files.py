@@ -10,7 +10,7 @@ import time
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
-from ansible_collections.ringfleet.core.plugins.module_utils.files.moved_note import note
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.moved_note import note
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import FILE, FOLDER, LARGE, LIMIT, MISSING, HostFiles
 from contract.file_hosts import FakeFiles, RealFiles
 from lab.disks import mounted_xfs

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, NoSuchContainer, NoSuchVolume
-from ansible_collections.ringfleet.core.plugins.module_utils.old_data.placeholders import Placeholders
+from ansible_collections.ringfleet.core.plugins.module_utils.workloads.placeholders import Placeholders
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import HostFiles
 
 NO = {'Name': 'no', 'MaximumRetryCount': 0}

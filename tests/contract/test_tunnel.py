@@ -13,9 +13,9 @@ import typing
 from unittest import mock
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.tunnel.device import Device
-from ansible_collections.ringfleet.core.plugins.module_utils.tunnel.peers import mac, peers
-from ansible_collections.ringfleet.core.plugins.module_utils.tunnel.ruleset import Plan
+from ansible_collections.ringfleet.core.plugins.module_utils.network.tunnel.device import Device
+from ansible_collections.ringfleet.core.plugins.module_utils.network.tunnel.peers import mac, peers
+from ansible_collections.ringfleet.core.plugins.module_utils.network.tunnel.ruleset import Plan
 from lab.engine import install_missing
 from lab.namespaces import Network
 from simulator.fleet import Fleet

@@ -5,21 +5,38 @@
 from __future__ import annotations
 
 import copy
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.create_request import name_of
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import NoSuchContainer, NoSuchVolume
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.outcome import GO, Step
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.workers import for_each
 from ansible_collections.ringfleet.core.plugins.module_utils.names import UP
+from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore, Tables
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import HostFiles
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.workloads import Workloads
+from simulator.wiring import ledger_of, starter_of, stops_of
 
 NO = {'Name': 'no', 'MaximumRetryCount': 0}
 
 
 @pytest.fixture
-def workloads(bench, tmp_path):
-    return Workloads(bench.engine, HostFiles(str(tmp_path)), for_each, bench.clock, 'h1')
+def files(tmp_path):
+    return HostFiles(str(tmp_path))
+
+
+@pytest.fixture
+def workloads(bench, files):
+    return Workloads(bench.engine, files, for_each, bench.clock, 'h1')
+
+
+@pytest.fixture
+def starter(bench, files, workloads):
+    """Its lease ends after the first container of an exclusive workload has started."""
+    store, answers = MemoryStore(Tables()), iter([True, False])
+    gate = SimpleNamespace(start=lambda _name, _ident, start: start(lambda: next(answers)))
+    return starter_of('h1', store, bench.engine, workloads, files, ledger_of('h1', store, files, workloads, bench.clock), stops_of(files, bench.clock), gate)
 
 
 @pytest.fixture
@@ -42,10 +59,10 @@ def project(bench, workloads):
     return next(each for each in workloads.list() if each.name == bench.name)
 
 
-def test_a_recreated_project_equals_the_original(bench, workloads, project):
+def test_a_recreated_project_equals_the_original(bench, workloads, starter, project):
     request = workloads.request(project, workloads.inspect(project.id))
     assert [each['name'][len(bench.name):] for each in request['containers']] == ['-web-1', '-sidecar-1']
-    workloads.start(project.id)
+    assert starter.start_at_once(bench.name, project.id) == GO
     workloads.stop(project.id)
     workloads.remove(project.id)
     with pytest.raises(NoSuchContainer):
@@ -54,20 +71,19 @@ def test_a_recreated_project_equals_the_original(bench, workloads, project):
     ident = workloads.create(copy.deepcopy(request), 'm1')
     assert workloads.create(request, 'm1') == ident
     assert workloads.request(workloads.find(ident), workloads.inspect(ident)) == request
-    answers = iter([True, False])
-    workloads.start_new(ident, allowed=lambda: next(answers))
+    assert starter.start_new(bench.name, ident, is_exclusive=True).step is Step.WAIT
     assert [each.state in UP for each in workloads.find(ident).containers].count(True) == 1
-    assert workloads.start_new(ident) == ''
+    assert starter.start_new(bench.name, ident) == GO
     assert [each.state in UP for each in workloads.find(ident).containers] == [True, True]
 
 
-def test_a_leftover_copy_makes_room_for_a_new_one(bench, workloads, project):
+def test_a_leftover_copy_makes_room_for_a_new_one(bench, workloads, starter, project):
     request = workloads.request(project, workloads.inspect(project.id))
     workloads.rename_leftover(project.id)
     ident = workloads.create(request, 'm1')
     assert sorted(name_of(each) for each in workloads.inspect(ident)) == ['%s-sidecar-1' % bench.name, '%s-web-1' % bench.name]
     workloads.remove(project.id)
-    assert workloads.start_new(ident) == ''
+    assert starter.start_new(bench.name, ident) == GO
 
 
 def test_the_volume_of_a_removed_workload_is_put_aside_and_can_be_taken_back(bench, workloads):
@@ -79,6 +95,6 @@ def test_the_volume_of_a_removed_workload_is_put_aside_and_can_be_taken_back(ben
         bench.engine.volume(volume)
     (aside,) = workloads.data.aside.listed().values()
     assert (aside['name'], len(aside['paths']), aside['pending']) == (bench.name, 1, [])
-    workloads.data.take_back(ident[:12])
+    workloads.data.take_back(ident[:12], lambda _name: None)
     assert (workloads.data.aside.listed(), bench.engine.volume(volume)) == ({}, created)
     bench.engine.remove_volume(volume)

@@ -24,7 +24,8 @@ from gates.part import ROOT
 Surface = dict[str, dict[str, Any]]
 _PLUGINS = {"modules": "module", **{kind: kind for kind in ("action", "inventory", "filter", "lookup")}}
 # {function that makes a metric: (prefix of its name, position of the name, position of the labels)}
-_METRICS = {"Gauge": ("", 0, 2), "GaugeMetricFamily": ("", 0, None), "_made": ("ringfleet_", 1, 3)}
+_METRICS = {"Gauge": ("", 0, 2), "_single": ("", 0, None), "_by_host": ("", 0, None),
+            "GaugeMetricFamily": ("", 0, None), "_made": ("ringfleet_", 1, 3)}
 _PART = re.compile(r"(?: option \S+| argument \d+| -\S+)$")
 
 
@@ -143,6 +144,8 @@ def _metrics(tree: ast.Module) -> Iterator[tuple[str, dict[str, Any]]]:
             labels = node.args[labels_at] if labels_at and len(node.args) > labels_at else ast.Tuple([])
             name = f"metric {prefix}{node.args[name_at].value}"
             yield name, {}
+            if maker == "_by_host":
+                yield f"{name} label host", {}
             yield from ((f"{name} label {label}", {}) for label in ast.literal_eval(labels))
 
 

@@ -21,38 +21,43 @@ LEVELS = (
     ("errors", "from_dict", "version", "notation", "tunnel_range"),
     ("names", "model"),
     ("settings",),
-    ("lib", "files", "devices", "networking"),
-    ("engine", "rpc", "store", "observability", "hints"),
-    ("old_data", "transfer"),
-    ("scheduler", "workloads"),
-    ("cluster", "monitoring"),
-    ("tunnel", "surroundings"),
-    ("detector", "locks", "mesh", "shared_networks"),
-    ("migration", "ring"),
-    ("reconcile", "leases", "drain", "exit", "balance", "images", "standby", "rehearsal", "replacement", "restarts", "compose"),
-    ("failover", "replicas", "power", "drill"),
-    ("status",),
+    ("lib",),
+    ("engine", "rpc", "store"),
+    ("workloads",),
+    ("cluster",),
+    ("network",),
+    ("data",),
+    ("moves",),
+    ("runner",),
+    ("failover",),
+    ("replicas",),
     ("watcher",),
 )
 # Separate programs, and the only folders that each may import.
 STANDALONE = {
+    # Only the paths that units and forced commands run.
+    "mesh": set(), "transfer": set(),
     "guard": set(), "host_state": {"errors", "version", "tunnel_range"},
     "cli": {"errors", "names", "model", "settings", "lib", "rpc", "version", "notation"},
     "ringadmin": {"errors", "names", "model", "settings", "lib", "store"},
 }
 # The watcher and the guard exchange files and share the code that reads and writes them.
-SHARED = {("leases", "guard"), ("watcher", "guard")}
+SHARED = {("cluster", "guard"), ("watcher", "guard")}
 PURE = (
-    "scheduler/c*.py", "scheduler/evacuate.py", "scheduler/host_view.py", "scheduler/r*.py", "scheduler/s*.py",
-    "detector/liveness.py", "detector/loss_vote.py", "detector/backup_hosts.py", "detector/fault_tolerance.py", "detector/range_quorum.py",
-    "detector/clock_skew.py", "cluster/host_states.py", "leases/lease_rules.py", "guard/fence.py", "monitoring/load_report.py",
+    "cluster/scheduler/c*.py", "cluster/scheduler/evacuate.py", "cluster/scheduler/host_view.py", "cluster/scheduler/r*.py", "cluster/scheduler/s*.py",
+    "cluster/detector/liveness.py", "cluster/detector/loss_vote.py", "cluster/detector/backup_hosts.py", "cluster/detector/fault_tolerance.py",
+    "cluster/detector/range_quorum.py",
+    "cluster/detector/clock_skew.py", "cluster/host_states.py", "cluster/leases/lease_rules.py", "guard/fence.py", "cluster/load/load_report.py",
     "workloads/workload.py", "workloads/start_order.py", "workloads/networks.py", "workloads/data.py",
-    "mesh/routes.py", "mesh/ruleset.py", "monitoring/anomaly.py", "monitoring/condition.py", "monitoring/history.py", "migration/state_machine.py",
-    "tunnel/paths.py", "tunnel/peers.py", "tunnel/ruleset.py", "balance/offload.py", "balance/rebalance.py",
-    "replicas/placement.py", "replicas/progress.py", "replicas/replica_set.py", "replicas/rollout.py", "hints/message.py", "power/ledger.py",
-    "surroundings/firewall/*.py", "surroundings/addresses.py", "surroundings/compose_inputs.py", "surroundings/dependencies.py",
-    "surroundings/starters.py", "mesh/port_users.py",
-    "ring/view.py", "ring/splits.py", "drill/result.py", "drill/route.py", "drill/texts.py", "drill/application.py",
+    "network/mesh/routes.py", "network/mesh/ruleset.py", "cluster/load/anomaly.py", "cluster/load/condition.py", "cluster/load/history.py",
+    "moves/migration/state_machine.py",
+    "network/tunnel/paths.py", "network/tunnel/peers.py", "network/tunnel/ruleset.py", "moves/balance/offload.py", "moves/balance/rebalance.py",
+    "replicas/placement.py", "replicas/progress.py", "replicas/replica_set.py", "replicas/rollout.py", "cluster/hints/message.py", "failover/power/ledger.py",
+    "data/entries.py", "data/verdict.py", "data/texts.py", "runner/decision.py", "lib/outcome.py", "network/surroundings/firewall/*.py",
+    "network/surroundings/addresses.py", "network/surroundings/compose_inputs.py", "network/surroundings/dependencies.py",
+    "network/surroundings/starters.py", "network/mesh/port_users.py",
+    "cluster/ring/view.py", "cluster/ring/splits.py", "failover/drill/result.py", "failover/drill/route.py", "failover/drill/texts.py",
+    "failover/drill/application.py",
 )
 # Clocks, randomness and I/O. A pure file receives such values as arguments.
 IMPURE = {"asyncio", "docker", "cassandra", "datetime", "io", "logging", "os", "pathlib", "random", "secrets", "selectors", "signal",
@@ -116,16 +121,37 @@ def test_pure_files_use_no_clock_randomness_or_io() -> None:
 def test_only_these_files_delete_or_replace_what_may_be_data() -> None:
     """Before you add one, read docs/data.md, and ask what it could destroy."""
     call = re.compile(r"(files|records)\.(delete|rename|unpack)\(|\.copy_back\(|remove_volume")
-    assert [str(path.relative_to(UTILS)) for path in FILES if call.search(path.read_text(encoding="utf-8"))] == [
-        "compose/files.py", "drill/traces.py", "engine/docker.py", "engine/interface.py", "host_state/placeholders.py", "migration/standby_data.py",
-        "old_data/placeholders.py", "standby/data_api.py", "standby/quiesce.py", "workloads/aside.py", "workloads/configuration.py",
-        "workloads/local_data.py", "workloads/workloads.py"]
+    assert files_with(call) == [
+        "data/api.py", "data/standby/quiesce.py", "data/standby/received.py", "engine/docker.py", "engine/interface.py", "failover/drill/traces.py",
+        "host_state/placeholders.py", "watcher/compose/files.py", "workloads/aside.py", "workloads/configuration.py", "workloads/local_data.py",
+        "workloads/placeholders.py", "workloads/workloads.py"]
+
+
+def test_only_the_starter_starts_containers_of_users() -> None:
+    """The other two start containers of the fleet itself: the client of a drill, and helpers."""
+    assert files_with(re.compile(r"engine\.(start|restart)\b")) == ["failover/drill/participant.py", "network/shared/arrangement.py", "runner/starter.py"]
+
+
+def test_only_the_sender_sends_data() -> None:
+    assert files_with(re.compile(r"transfer\.copy\b")) == ["data/sender.py"]
+
+
+def test_only_the_ledger_judges_data() -> None:
+    assert files_with(re.compile(r"\bVerdict\(Kind\.")) == ["data/verdict.py"]
+
+
+def test_no_part_gets_the_whole_watcher() -> None:
+    assert files_with(re.compile(r"wiring import|import wiring")) == ["watcher/main.py"]
+
+
+def files_with(pattern: re.Pattern[str]) -> list[str]:
+    return [str(path.relative_to(UTILS)) for path in FILES if pattern.search(path.read_text(encoding="utf-8"))]
 
 
 def test_an_import_from_a_higher_level_is_found(tmp_path: Path) -> None:
-    for name in ("store", "detector"):
+    for name in ("store", "cluster"):
         (tmp_path / "module_utils" / name).mkdir(parents=True)
         (tmp_path / "module_utils" / name / "__init__.py").touch()
     wrong = tmp_path / "module_utils" / "store" / "interface.py"
-    wrong.write_text("def f():\n    from ..detector import x\n", encoding="utf-8")
-    assert upward([wrong], tmp_path) == ["store/interface.py:2: store -> detector"]
+    wrong.write_text("def f():\n    from ..cluster import x\n", encoding="utf-8")
+    assert upward([wrong], tmp_path) == ["store/interface.py:2: store -> cluster"]

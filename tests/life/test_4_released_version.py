@@ -9,6 +9,7 @@ works together with newer ones for $MIXED_MINUTES. The fleet stays for later tes
 from __future__ import annotations
 
 import itertools
+import json
 import os
 import time
 from collections.abc import Iterator
@@ -108,6 +109,12 @@ def _state(fleet: Fleet) -> dict[str, Any]:
     }
 
 
+def _is_in_the_ledger(fleet: Fleet, name: str) -> bool:
+    """Whether the ring has given the data of an application a number on its host."""
+    owner = next(host for host in fleet.hosts if host.name == fleet.row(name)["owner"])
+    return bool(json.loads(owner.sh("cat", "/var/lib/ringfleet/data.json"))[name]["number"])
+
+
 def _versions(fleet: Fleet) -> set[str]:
     return {each["heartbeat"]["version"] for each in fleet[1].call("host.info")["hosts"]}
 
@@ -165,6 +172,8 @@ def test_an_upgrade_loses_nothing(old_fleet: Fleet, release: str) -> None:
         assert ("[WARNING]: The drill of" if release == "f63470f" else " UTC passed in ") in output, output
         old_fleet.until(lambda: _versions(old_fleet) == {VERSION}, "all hosts to report the new version")
     assert old_fleet.until(lambda: _state(old_fleet), "answers of all hosts") == before
+    old_fleet.until(lambda: all(_is_in_the_ledger(old_fleet, name) for name in APPLICATIONS[1:]), "the ledger")
+    assert [each for each in old_fleet[1].call("fleet.status")["problems"] if "accept-data" in each] == []
     assert (visitors.failed, min(visitors.visits.values()) > 0) == ([], True)
     old_fleet.until(lambda: _answers_by_name(old_fleet[2]), "an answer by name on another host")
     code, output = old_fleet.playbook("upgrade", drill=True)

@@ -8,29 +8,31 @@ from dataclasses import dataclass, replace
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.membership import Membership
-from ansible_collections.ringfleet.core.plugins.module_utils.detector import loss_vote
-from ansible_collections.ringfleet.core.plugins.module_utils.detector.detector import FailureDetector
-from ansible_collections.ringfleet.core.plugins.module_utils.exit.api import ExitApi
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector import loss_vote
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector.detector import FailureDetector
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.exit.api import ExitApi
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import Conflict
 from ansible_collections.ringfleet.core.plugins.module_utils.failover.controller import FailoverController
 from ansible_collections.ringfleet.core.plugins.module_utils.failover.reschedule import Rescheduler
 from ansible_collections.ringfleet.core.plugins.module_utils.guard.fence import Fence
 from ansible_collections.ringfleet.core.plugins.module_utils.guard.orders import NEVER
-from ansible_collections.ringfleet.core.plugins.module_utils.leases import lease_rules
-from ansible_collections.ringfleet.core.plugins.module_utils.leases.failsafe import Failsafe, verified
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.context import Watch
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.copy_data import DataCopier
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.data.arriving import ArrivingData
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.planner import Planner
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.source import Source
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.target import Target
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.leases import lease_rules
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.leases.failsafe import Failsafe, verified
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.context import Watch
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.copy_data import DataCopier
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.data.arriving import ArrivingData
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.planner import Planner
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.source import Source
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.target import Target
 from ansible_collections.ringfleet.core.plugins.module_utils.model import WorkloadRow, HostRow
-from ansible_collections.ringfleet.core.plugins.module_utils.reconcile.restart_failed import FailedStarts
-from ansible_collections.ringfleet.core.plugins.module_utils.standby.proven_deletion import ProvenDeletion
+from ansible_collections.ringfleet.core.plugins.module_utils.runner.controller import Runner
+from ansible_collections.ringfleet.core.plugins.module_utils.data.old.proven_deletion import ProvenDeletion
 from ansible_collections.ringfleet.core.plugins.module_utils.store.interface import Store
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.aside import Aside
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.local_data import LocalData
-from ansible_collections.ringfleet.core.plugins.module_utils.workloads.tracking.places import Places
+from ansible_collections.ringfleet.core.plugins.module_utils.data import verdict
+from ansible_collections.ringfleet.core.plugins.module_utils.data.ledger import Ledger
+from ansible_collections.ringfleet.core.plugins.module_utils.data.verdict import Kind, Verdict
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.workloads import Workloads
 from simulator.fake_host_files import FakeHostFiles
 from simulator.seeded.ring import RingStore
@@ -40,7 +42,7 @@ from simulator.seeded.run import simulate
 def commit_without_the_nonce(patch):
     """The target commits even if the row changed after it was read."""
     swap = Target._swap
-    patch.setattr(Target, '_swap', lambda self, before, after: swap(self, self._parts.store.read(WorkloadRow, before.name), after))
+    patch.setattr(Target, '_swap', lambda self, before, after: swap(self, self._store.read(WorkloadRow, before.name), after))
 
 
 def settle_without_the_barrier(patch):
@@ -55,11 +57,11 @@ def claim_of_a_host_that_was_not_watched(patch):
     claim = FailoverController._claim
 
     def late(self, row, why):
-        self._core.detector.losses = lambda: {row.host: why}
+        self._detector.losses = lambda: {row.host: why}
         try:
-            return claim(self, self._core.store.read(HostRow, row.host), why)
+            return claim(self, self._store.read(HostRow, row.host), why)
         finally:
-            del self._core.detector.losses
+            del self._detector.losses
 
     patch.setattr(FailoverController, '_claim', late)
 
@@ -102,7 +104,7 @@ def claim_without_a_decision(patch):
     claim = Planner._claim
 
     def silent(self, *arguments):
-        store = self._parts.store
+        store = self._store
         patch.setattr(store, 'put_decision', lambda each: None)
         return claim(self, *arguments)
     patch.setattr(Planner, '_claim', silent)
@@ -165,7 +167,7 @@ def takeover_of_a_row_that_was_not_watched(patch):
 
 def failed_start_left_to_docker(patch):
     """A start that failed at boot is not tried again."""
-    patch.setattr(FailedStarts, 'run', lambda self: None)
+    patch.setattr(Runner, 'run', lambda self: None)
 
 
 def failover_that_waits_for_a_host_that_is_gone(patch):
@@ -207,7 +209,7 @@ def start_before_the_commit(patch):
 
     def hasty(self, plan, row, move, copy, why):
         create(self, plan, row, move, copy, why)
-        self._parts.workloads.start(self._watch.copy_of_move(plan).id)
+        self._starter.start_at_once(plan.name, self._watch.copy_of_move(plan).id)
     patch.setattr(Target, '_create', hasty)
 
 
@@ -226,7 +228,7 @@ def old_data_that_is_not_put_aside(patch):
 
 def empty_volume_after_a_lost_disk(patch):
     """A missing workload is created again although its data is gone."""
-    patch.setattr(LocalData, 'lost', lambda self, name, data: [])
+    patch.setattr(Ledger, 'check_remains', lambda self, name, data: Verdict(Kind.UNKNOWN))
 
 
 def deletion_without_proof(patch):
@@ -240,7 +242,8 @@ def deletion_without_proof(patch):
 
 def move_without_the_disk(patch):
     """A workload moves although the disk with its data is not mounted."""
-    patch.setattr(Places, 'damaged', lambda self, name, instance: [])
+    patch.setattr(verdict, '_damage', lambda found: ((), ()))
+    patch.setattr(verdict, '_changed', lambda holding, used: ())
 
 
 def changes_on_the_target_that_are_overlooked(patch):

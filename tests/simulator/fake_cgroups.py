@@ -4,7 +4,7 @@
 """The control groups of a simulated host."""
 from __future__ import annotations
 
-from ansible_collections.ringfleet.core.plugins.module_utils.monitoring.cgroup import Counters, read_text
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.load.cgroup import Counters, read_text
 
 
 class FakeCgroups:

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import re
 
-from ansible_collections.ringfleet.core.plugins.module_utils.drill import application
-from ansible_collections.ringfleet.core.plugins.module_utils.drill.http_client import TIMED_OUT
+from ansible_collections.ringfleet.core.plugins.module_utils.failover.drill import application
+from ansible_collections.ringfleet.core.plugins.module_utils.failover.drill.http_client import TIMED_OUT
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, NetworkError
 from ansible_collections.ringfleet.core.plugins.module_utils.names import DRILL
 

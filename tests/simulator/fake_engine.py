@@ -12,7 +12,7 @@ import pickle
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.create_request import PREDEFINED_NETWORKS
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.interface import Change, Engine, Event, Summary
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import ContainerLocked, EngineError, NoSuchContainer, NoSuchNetwork
-from ansible_collections.ringfleet.core.plugins.module_utils.mesh.routes import published
+from ansible_collections.ringfleet.core.plugins.module_utils.network.mesh.routes import published
 from ansible_collections.ringfleet.core.plugins.module_utils.names import LABEL_HELPER, LABEL_MOVE, UP
 
 from simulator.docker_defaults import drop_unsupported, fill_in

@@ -5,9 +5,9 @@
 
 from __future__ import annotations
 
-from ansible_collections.ringfleet.core.plugins.module_utils.surroundings.firewall import iptables
-from ansible_collections.ringfleet.core.plugins.module_utils.surroundings.firewall.rules import Firewall
-from ansible_collections.ringfleet.core.plugins.module_utils.surroundings.host import Facts
+from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.firewall import iptables
+from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.firewall.rules import Firewall
+from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.host import Facts
 
 
 class FakeHost:

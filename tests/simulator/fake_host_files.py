@@ -9,11 +9,11 @@ import json
 import zlib
 
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
-from ansible_collections.ringfleet.core.plugins.module_utils.files.databases import SQLITE
-from ansible_collections.ringfleet.core.plugins.module_utils.files.disk import Room
-from ansible_collections.ringfleet.core.plugins.module_utils.files.source_digest import IGNORED
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.databases import SQLITE
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.disk import Room
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.source_digest import IGNORED
 from ansible_collections.ringfleet.core.plugins.module_utils.names import ASIDE
-from ansible_collections.ringfleet.core.plugins.module_utils.files.moved_note import is_note
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.moved_note import is_note
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.file_versions import PERSONAL, after_unpacking, counted, hidden, is_below, is_settings
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import FILE, FOLDER, LARGE, LIMIT, MISSING
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 from contextlib import AbstractContextManager, nullcontext
 from dataclasses import replace
 
-from ansible_collections.ringfleet.core.plugins.module_utils.shared_networks.way import Rules
+from ansible_collections.ringfleet.core.plugins.module_utils.network.shared.way import Rules
 
 
 class FakeNamespaces:

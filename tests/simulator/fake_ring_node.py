@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.ringfleet.core.plugins.module_utils.ring.view import View
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.ring.view import View
 
 START_S = 25.0
 

@@ -7,14 +7,14 @@ from __future__ import annotations
 import hashlib
 import io
 import posixpath
-from dataclasses import replace
 from fnmatch import fnmatch
 
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, MoveRefused
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.copy_data import path_of_data
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc import envelope
 from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.workloads import Workloads
+
+from simulator.wiring import rewired
 
 
 def one_after_the_other(call, items):
@@ -49,8 +49,8 @@ class FakeTransfer:
             raise EngineError('Data could not be copied to %s' % row.host)
         # Without the proxies of the target, because its watcher must not crash in the middle of a call of this host.
         workloads = Workloads(target.engine, target.host_files, one_after_the_other, target.clock, target.name)
-        parts = replace(target.watcher.move_context, store=MemoryStore(self.host.fleet.tables), engine=target.engine, workloads=workloads)
-        there, content = path_of_data(parts, self.host.name, move, number), self.host.host_files.content
+        destinations = rewired(target.watcher.destinations, store=MemoryStore(self.host.fleet.tables), engine=target.engine, workloads=workloads)
+        there, content = destinations.path_of_data(self.host.name, move, number), self.host.host_files.content
         try:
             target.watcher.migrations.checked_path(move, there)
         except MoveRefused as exc:

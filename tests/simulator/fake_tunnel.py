@@ -8,13 +8,13 @@ from __future__ import annotations
 import typing
 
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import NetworkError
-from ansible_collections.ringfleet.core.plugins.module_utils.tunnel.device import DEVICE, Interface
+from ansible_collections.ringfleet.core.plugins.module_utils.network.tunnel.device import DEVICE, Interface
 
 if typing.TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
 
-    from ansible_collections.ringfleet.core.plugins.module_utils.tunnel.peers import Peer
-    from ansible_collections.ringfleet.core.plugins.module_utils.tunnel.ruleset import Plan
+    from ansible_collections.ringfleet.core.plugins.module_utils.network.tunnel.peers import Peer
+    from ansible_collections.ringfleet.core.plugins.module_utils.network.tunnel.ruleset import Plan
 
     from simulator.fleet import SimulatedHost
 

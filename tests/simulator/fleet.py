@@ -10,13 +10,13 @@ import json
 import logging
 
 from ansible_collections.ringfleet.core.plugins.module_utils import settings as settings_module
-from ansible_collections.ringfleet.core.plugins.module_utils.detector.probes import Probe
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector.probes import Probe
 from ansible_collections.ringfleet.core.plugins.module_utils.model import WorkloadRow, HostRow
 from ansible_collections.ringfleet.core.plugins.module_utils.store.interface import Endpoint
 from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore, Tables
 from ansible_collections.ringfleet.core.plugins.module_utils.store.partitioner import token_of
-from ansible_collections.ringfleet.core.plugins.module_utils.watcher.core import Outside
-from ansible_collections.ringfleet.core.plugins.module_utils.watcher.features import build
+from ansible_collections.ringfleet.core.plugins.module_utils.watcher.outside import Outside
+from ansible_collections.ringfleet.core.plugins.module_utils.watcher.wiring import Watcher
 
 from simulator import shortcuts
 from simulator.clock import VirtualClock, VirtualTime
@@ -168,7 +168,7 @@ class SimulatedHost:
         self.store = self.make_store()
         self.datagrams = FakeDatagrams(self)
         self._rests_until = 0.0
-        self.watcher = build(self.outside(settings), self.wake)
+        self.watcher = Watcher(self.outside(settings), self.wake)
         self._measure_less_often(self.watcher.metrics)
 
     def _measure_less_often(self, metrics):

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import functools
 
-from ansible_collections.ringfleet.core.plugins.module_utils.hints import message
-from ansible_collections.ringfleet.core.plugins.module_utils.monitoring import host
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.hints import message
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.load import host
 
 
 def install():

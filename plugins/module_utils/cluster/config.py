@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 
 from ..errors import ConfigError, Conflict
 from ..from_dict import FromDict
-from ..scheduler.score import Weights
+from .scheduler.score import Weights
 from ..store.values import put_value, value_at
 
 WEIGHTS = 'weights'

@@ -4,7 +4,7 @@
 """Events tell all hosts that a row has changed, so that they read it at once. They are only hints: hosts always act on the rows."""
 from __future__ import annotations
 
-from ..hints.message import HOSTS, WORKLOADS
+from .hints.message import HOSTS, WORKLOADS
 from ..model import EVENT_KINDS, ClusterEvent
 
 JOINED, ADOPTED, RELEASED, MOVED, EFFECTIVE, DOWN, AWAY, BACK, EXPIRED, LEAVING, DRAINED, LEFT = EVENT_KINDS
@@ -13,7 +13,7 @@ OF_HOSTS = frozenset((JOINED, DOWN, AWAY, BACK, EXPIRED, LEAVING, DRAINED, LEFT)
 
 
 class ClusterEvents:
-    """Sends the events of this host and receives those of all hosts, each event once. :param hint: hints.exchange.Hints.broadcast."""
+    """Sends the events of this host and receives those of all hosts, each event once. :param hint: cluster.hints.exchange.Hints.broadcast."""
 
     def __init__(self, store, clock, host, new_id, hint=lambda kind: None):
         self._hint = hint

@@ -4,7 +4,7 @@
 """The facts of this host that placement labels can refer to: rack, datacenter, architecture, and those set by the user."""
 from __future__ import annotations
 
-from ..devices.names import DEVICES, as_fact
+from ..engine.devices.names import DEVICES, as_fact
 from ..engine.interface import architecture_of
 from ..errors import EngineError
 from ..names import WITNESS

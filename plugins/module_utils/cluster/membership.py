@@ -6,14 +6,14 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ..errors import Conflict, StateRefused, UnknownHost
+from ..errors import Conflict, EngineError, StateRefused, UnknownHost
 from ..lib.timestamps import time_of
 from ..model import HostRow
 from ..names import RESERVED_FACTS
 from ..store.retry import tried
 from .events import AWAY, BACK, JOINED
 from .events import LEAVING as LEAVING_EVENT
-from .host_states import DRAINED, JOINING, LEAVING, LEFT, DOWN, MEMBERS, NORMAL, PERSON, WATCHER, describe, moved, remedy
+from .host_states import DOWN, DRAINED, JOINING, LEAVING, LEFT, MEMBERS, NORMAL, PERSON, WATCHER, describe, moved, remedy
 
 # The longest maintenance. If the host fails meanwhile, nobody notices before it is over.
 LONGEST_AWAY_S = 86400
@@ -198,6 +198,12 @@ class Membership:
     def of(self, host):
         """The HostRow of a host as last read, or None."""
         return self._hosts.get(host)
+
+    def row(self, host):
+        """The same. :raises EngineError: it is no longer in the fleet."""
+        if (found := self.of(host)) is None:
+            raise EngineError('Host %s is no longer in the fleet' % host)
+        return found
 
     def listed(self, host):
         """The monotonic second when this watcher first read the present generation and boot id of a host."""

@@ -18,23 +18,30 @@ from ..engine.interface import Summary
 from ..errors import EngineError
 from ..model import WorkloadRow
 from ..names import LABEL_PROJECT, UP
-from ..scheduler.placement_labels import replaces
 from ..workloads.data import Data, data_in
 from ..workloads.file_versions import is_below
-from ..workloads.tracking.places import Places
 from ..workloads.workload import Workload
+from .scheduler.placement_labels import replaces
 from .spec_store import kept
 
 _FOLDER = 'com.docker.compose.project.working_dir'
 
 
 class Deployed(Protocol):
-    """What this file needs of reconcile.adoption.LocalWorkload."""
+    """What this file needs of runner.reconcile.adoption.LocalWorkload."""
 
     name: str
     running: bool
     exclusive: bool
     replaces: bool
+
+
+class DataVerdict(Protocol):
+    """What this file needs of data.verdict.Verdict."""
+
+    @property
+    def is_own(self) -> bool:
+        """Whether the host has recorded this data, and no newer state of it is known."""
 
 
 @dataclass(frozen=True)
@@ -118,15 +125,16 @@ def stray_advice(workload: Workload, row: WorkloadRow) -> str:
     )
 
 
-def has_own_data(workload: Workload, places: Places, row: WorkloadRow, host: str) -> bool:
+def has_own_data(workload: Workload, verdict: DataVerdict, row: WorkloadRow, host: str) -> bool:
     """Whether ``host`` has data of a workload that its next owner did not get, so that it may be
     the only real data. After a failover the data is still here too, but it is outdated.
 
     A deployment that asks to replace the owner's gets the owner's data. Its own empty volumes are
     recorded while it waits, so the record proves nothing for it.
     """
+    # An older version moves data without a note in the ledger.
     has_left = row.previous == host and row.moved_at
-    return not has_left and not replaces(workload.labels) and places.is_intact(row.name)
+    return not has_left and not replaces(workload.labels) and verdict.is_own
 
 
 def advice(here: Deployed, workload: Workload, row: Any, rival: Rival, own_data: bool) -> str:

@@ -26,7 +26,7 @@ class StandbyCopy(FromDict):
 
     ``number``: newer copies have higher numbers. ``slot``: 0 or 1, the folder with the copy. ``instance`` and ``spec_hash``: of the workload when it was
     copied, at the wall-clock millisecond ``taken_at`` of its host. ``size``: bytes. ``pause_ms``: how long the workload was paused for it. ``lineage``:
-    which data was copied (workloads/tracking/places.py), '' if an older version made the copy. ``seals``: from which states it descends (old_data/ancestry.py).
+    the identity of the data, '' if an older version made the copy. ``seals``: its history. ``generation``: its number, or 0 (data/entries.py).
     ``is_superseded``: a person has accepted other data since. ``is_changed``: somebody has changed the copy itself. ``deployment``: a hash of the images,
     commands, variables and data of the workload, '' if an older version made the copy.
     """
@@ -42,6 +42,7 @@ class StandbyCopy(FromDict):
     is_superseded: bool = False
     is_changed: bool = False
     deployment: str = ''
+    generation: int = 0
 
     @property
     def good_size(self):
@@ -84,6 +85,10 @@ class StandbyCopies(FromDict):
     def overrides(self, report):
         """Whether "ringfleet use-copy" was run after this LoadReport. A pinned workload may get no new copy, which would end ``is_forced``."""
         return self.is_forced and report is not None and report.sampled_at == self.forced_at
+
+    def unforced(self, max_age_s):
+        """The same after the failover for which a person ran "ringfleet use-copy", or after the return of the host."""
+        return replace(self, max_age_s=max_age_s, forced_at=0) if self.is_forced else self
 
     def without(self, host):
         """The same without the copy on a host."""

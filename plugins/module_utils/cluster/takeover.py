@@ -7,7 +7,8 @@ One conditional write makes the new workload the current version, and the old on
 must not start before the old one has stopped. Until then ``move`` in the row has the mark of a replacement, and ``previous`` is the old host. The old
 host removes the mark after it has stopped its copy. If it cannot, the new owner removes the mark after the lease of the old host has expired.
 
-A workload with data is replaced by a move instead, which brings the data (replacement/controller.py). ``misfit`` says whether the new version would find it.
+A workload with data is replaced by a move instead, which brings the data (moves/replacement/controller.py). ``misfit`` says whether the new version would find
+it.
 """
 from __future__ import annotations
 

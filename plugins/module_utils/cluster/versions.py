@@ -8,34 +8,41 @@ block or rename anything.
 from __future__ import annotations
 
 import re
-from typing import Any
 
+from .detector.heartbeats import Heartbeats
 from .host_states import DOWN, LEFT
+from .membership import Membership
 
 
-def all_have(core: Any, version: str) -> bool:
-    """Whether all hosts that are up run this version or a newer one, by their last heartbeats.
+class HostVersions:
+    """The versions of the other hosts, by their last heartbeats."""
 
-    :param core: watcher.core.Core.
-    """
-    for row in core.members.hosts():
-        if row.host == core.host or row.state in (DOWN, LEFT):
-            continue
-        heartbeat = core.heartbeats.heartbeat_of(row.host)
-        if heartbeat is None or _numbers(heartbeat.version) < _numbers(version):
-            return False
-    return True
+    def __init__(self, *, heartbeats: Heartbeats, host: str, members: Membership) -> None:
+        self._heartbeats = heartbeats
+        self._host = host
+        self._members = members
 
+    def all_have(self, version: str) -> bool:
+        """Whether all hosts that are up run this version or a newer one, by their last heartbeats.
+        """
+        for row in self._members.hosts():
+            if row.host == self._host or row.state in (DOWN, LEFT):
+                continue
+            heartbeat = self._heartbeats.heartbeat_of(row.host)
+            if heartbeat is None or _numbers(heartbeat.version) < _numbers(version):
+                return False
+        return True
 
-def has_older(core: Any, version: str) -> bool:
-    """Whether a host that is up is known to run an older version.
+    def has_older(self, version: str) -> bool:
+        """Whether a host that is up is known to run an older version.
 
-    For protections: unlike ``all_have``, it does not lift them while a heartbeat is still unknown.
-    """
-    heartbeats = (core.heartbeats.heartbeat_of(row.host) for row in core.members.hosts()
-                  if row.host != core.host and row.state not in (DOWN, LEFT))
-    return any(each is not None and _numbers(each.version) < _numbers(version)
-               for each in heartbeats)
+        For protections: unlike ``all_have``, it does not lift them while a heartbeat is still
+        unknown.
+        """
+        heartbeats = (self._heartbeats.heartbeat_of(row.host) for row in self._members.hosts()
+                      if row.host != self._host and row.state not in (DOWN, LEFT))
+        return any(each is not None and _numbers(each.version) < _numbers(version)
+                   for each in heartbeats)
 
 
 def _numbers(version: str) -> tuple[int, ...]:

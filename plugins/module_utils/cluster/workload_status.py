@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The status of a container on this host, compared with its row in the table ``workloads`` (see reconcile/adoption.py)."""
+"""The status of a container on this host, compared with its row in the table ``workloads`` (see runner/reconcile/adoption.py)."""
 from __future__ import annotations
 
 # The row names this host and this workload.

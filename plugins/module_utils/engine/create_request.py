@@ -12,7 +12,7 @@ from __future__ import annotations
 import copy
 import posixpath
 
-from ..devices.shared import pinning
+from .devices.shared import pinning
 from ..names import ALIAS, LABEL_IMAGE, LABEL_IMAGE_NAME, LABEL_MOVE, LABEL_STANDBY_AFTER, LABEL_STANDBY_BEFORE
 from .connection import numbers_of
 

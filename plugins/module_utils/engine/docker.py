@@ -11,7 +11,7 @@ import re
 import time
 from dataclasses import replace
 
-from ..devices.shared import present
+from .devices.shared import present
 from ..errors import EngineError, NoSuchImage, NoSuchNetwork, NoSuchVolume
 from ..lib.shared_call import SharedCall
 from ..names import LABEL_HELPER, LABEL_MOVE

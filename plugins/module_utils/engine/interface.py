@@ -6,8 +6,12 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from dataclasses import dataclass, field
+from typing import Any, Dict
 
 from ..names import LABEL_HELPER
+
+# What Docker answers to "docker inspect" of a container.
+Inspected = Dict[str, Any]
 
 
 @dataclass(frozen=True)

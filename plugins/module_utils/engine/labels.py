@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Parses the ``ringfleet.*`` labels that users set on containers, except those on placement (scheduler/constraints.py)."""
+"""Parses the ``ringfleet.*`` labels that users set on containers, except those on placement (cluster/scheduler/constraints.py)."""
 from __future__ import annotations
 
 import difflib
@@ -45,7 +45,7 @@ _LEAST_STANDBY_S, _USUAL_STANDBY_S = 60, 900
 # By default a copy of data may be this number of periods old for a failover.
 _MAX_PERIODS = 4
 _LONGEST_WINDOW_S = 3600
-# The words of the label ringfleet.ignore (surroundings/dependencies.py).
+# The words of the label ringfleet.ignore (network/surroundings/dependencies.py).
 IGNORABLE = ('address', 'files', 'firewall', 'owner', 'starter')
 _PREFIX = 'ringfleet.'
 _OURS = re.compile(r'\s*ringfleet[._-]', re.IGNORECASE)

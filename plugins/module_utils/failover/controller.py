@@ -3,36 +3,60 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Fails over the workloads of hosts that are down. The host that detects a failure claims the failed host and coordinates its failover.
 
-The claim is one conditional write on the failed host's row. The host that marks a lease as expired (leases/expiry_watch.py) becomes
+The claim is one conditional write on the failed host's row. The host that marks a lease as expired (cluster/leases/expiry_watch.py) becomes
 coordinator too; unless the owner of that lease is down as well, it fails over exclusive workloads only. A coordinator decides by rows and
 open moves alone, and every step can be repeated, so its successor continues where it stopped.
 """
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import replace
 from itertools import groupby
 
+from ..cluster.arming import Arming
+from ..cluster.detector.detector import FailureDetector
 from ..cluster.events import DOWN as DOWN_EVENT
-from ..cluster.host_states import LEFT, DOWN, MEMBERS, OBSERVER, moved
+from ..cluster.events import ClusterEvents
+from ..cluster.host_states import DOWN, MEMBERS, OBSERVER, moved
+from ..cluster.last_pass import LastPass
+from ..cluster.leases import lease_rules
+from ..cluster.leases.expiry_watch import ExpiryWatch
+from ..cluster.membership import Membership
+from ..cluster.scheduler.cooldown import DRAIN
+from ..cluster.scheduler.decision_log import DecisionLog
+from ..cluster.scheduler.evacuate import pinned
 from ..cluster.takeover import is_replacing
-from ..detector.loss_vote import too_few
 from ..errors import Conflict
-from ..leases import lease_rules
 from ..lib.bulk import for_many
-from ..migration import state_machine
-from ..migration.request import coordinator_of, readable_plan
-from ..model import FAILOVER, RUNNING, WorkloadRow, HostRow
+from ..lib.clock import Clock
+from ..lib.observability.hooks import HOST_DOWN, Hooks
+from ..lib.workers import Hurry, Workers
+from ..model import FAILOVER, RUNNING, HostRow, WorkloadRow
+from ..moves.migration import state_machine
+from ..moves.migration.controller import MigrationController
+from ..moves.migration.request import coordinator_of, readable_plan
 from ..names import is_replica
-from ..observability.hooks import HOST_DOWN
-from ..scheduler.cooldown import DRAIN
-from ..scheduler.evacuate import pinned
+from ..settings import Settings
+from ..store.interface import Store
 from .copy_delay import CopyDelay
-from .pending import ITS_HOST, ITS_LEASE, MOVING, NO_LEASE, NOT_ARMED, OTHERS, PRIORITY_FIRST, ROOM_IS_SHORT, STOPPED, STOPPED_BY_USER, UNDER_WAY, Wait
+from .pending import (
+    ITS_HOST,
+    ITS_LEASE,
+    MOVING,
+    NO_LEASE,
+    NOT_ARMED,
+    OTHERS,
+    PRIORITY_FIRST,
+    ROOM_IS_SHORT,
+    STOPPED,
+    STOPPED_BY_USER,
+    UNDER_WAY,
+    PendingWorkloads,
+    Wait,
+)
 from .reschedule import Rescheduler, request_for
 from .room import Room
 
-# A coordinator whose watcher is silent for this long is replaced.
-_STUCK_S = 30.0
 # Time between two passes while nothing changes.
 _CALM_S = 5.0
 # After claims that took so long together, other tasks have their turn before the workloads are placed.
@@ -49,22 +73,35 @@ _HAS_ROOM = frozenset((state_machine.IMAGE_READY, state_machine.CREATED, state_m
 
 
 class FailoverController:
-    """Claims failed hosts and coordinates their failover. ``room``: its Room.
+    """Claims failed hosts and coordinates their failover."""
 
-    :param core: watcher.core.Core.
-    """
-
-    def __init__(self, core):
-        self._core = core
-        self._placing = Rescheduler(core)
+    def __init__(self, *, arming: Arming, clock: Clock, copy_delay: CopyDelay, decisions: DecisionLog, detector: FailureDetector, events: ClusterEvents,
+                 hooks: Hooks, hurry: Hurry, last_pass: LastPass, lease_watch: ExpiryWatch, members: Membership, migrations: MigrationController,
+                 new_pool: Callable[[str, int], Workers], pending_workloads: PendingWorkloads, placing: Rescheduler, room: Room, settings: Settings,
+                 store: Store):
+        self._arming = arming
+        self._clock = clock
+        self._decisions = decisions
+        self._detector = detector
+        self._events = events
+        self._hooks = hooks
+        self._hurry = hurry
+        self._last_pass = last_pass
+        self._lease_watch = lease_watch
+        self._members = members
+        self._migrations = migrations
+        self._pending_workloads = pending_workloads
+        self._room = room
+        self._settings = settings
+        self._store = store
+        self._placing = placing
         # A lost host may have coordinated hundreds of moves itself.
-        self._jobs = core.pool('moves of lost hosts', 2)
+        self._jobs = new_pool('moves of lost hosts', 2)
         self._due = self._began = 0.0
         self._seen = None
         self._held_since = {}
         self._waits = {}
-        self._copy_delay = CopyDelay(core)
-        self.room = Room(core)
+        self._copy_delay = copy_delay
 
     @property
     def pending(self):
@@ -81,28 +118,14 @@ class FailoverController:
         """{workload: kind of waiting} of the same workloads."""
         return {name: wait.kind for name, wait in self._waits.items()}
 
-    def not_armed_reason(self):
-        """Why the loss of a host would not lead to a failover, or ''."""
-        return self._not_armed_reason(self._core.config.pause())
-
-    def known_not_armed_reason(self):
-        """The same by the last known pause, without a read from the store."""
-        return self._not_armed_reason(self._core.config.known_pause)
-
-    def _not_armed_reason(self, pause):
-        few = too_few(self._core.members.hosts())
-        if few:
-            return few
-        return 'the fleet is paused (%s)' % pause.reason if pause.reason else ''
-
     def run(self):
         """Claim failed hosts and advance the failovers that this host coordinates. Raises as the store does."""
-        rows, me, self._began = {row.host: row for row in self._core.members.hosts()}, self._core.settings.host, self._core.clock.monotonic()
+        rows, me, self._began = {row.host: row for row in self._members.hosts()}, self._settings.host, self._clock.monotonic()
         self._index_failovers(rows)
-        losses = self._core.detector.losses()
+        losses = self._detector.losses()
         mine = [row for row in rows.values() if row.coordinator == me != row.host and (row.state == DOWN or row.lease_expired)]
-        gone = self.gone() if any(row.state == DOWN or row.lease_expired for row in rows.values()) else ()
-        failed = [row for row in rows.values() if row.state in MEMBERS and row.host in losses and self._core.detector.may_claim(row)]
+        gone = self._arming.gone() if any(row.state == DOWN or row.lease_expired for row in rows.values()) else ()
+        failed = [row for row in rows.values() if row.state in MEMBERS and row.host in losses and self._detector.may_claim(row)]
         orphaned = [row for row in rows.values() if row.coordinator != me != row.host and row.coordinator in gone and (
             row.state == DOWN or row.lease_expired)]
         claimable = failed + [row for row in orphaned if row not in failed]
@@ -110,11 +133,11 @@ class FailoverController:
         if not mine and not claimable:
             self._publish({}, ())
             return
-        now = self._core.clock.monotonic()
+        now = self._clock.monotonic()
         if not claimable and now < self._due:
             return
         self._due = now + _CALM_S
-        reason = self.not_armed_reason()
+        reason = self._arming.not_armed_reason()
         if reason:
             self._placing.begin()
             self._publish({row.name: self._settled(row) or Wait(row.owner, reason, NOT_ARMED)
@@ -124,14 +147,14 @@ class FailoverController:
         for row in claimable:
             if self._claim(row, losses.get(row.host, '')):
                 mine.append(row)
-            if len(mine) > known and self._core.clock.monotonic() - now >= _CLAIMS_S:
+            if len(mine) > known and self._clock.monotonic() - now >= _CLAIMS_S:
                 break
         if claimable:
-            rows = {row.host: row for row in self._core.members.refresh()}
-            self._core.hurry('power fencing', 'replicas', 'shared networks')
-            if len(mine) > known and self._core.clock.monotonic() - now >= _CLAIMS_S:
+            rows = {row.host: row for row in self._members.refresh()}
+            self._hurry('power fencing', 'replicas', 'shared networks')
+            if len(mine) > known and self._clock.monotonic() - now >= _CLAIMS_S:
                 self._due = now
-                self._core.loop.hurry('failover')
+                self._hurry('failover')
                 return
         pending = self._fail_over([rows.get(row.host, row) for row in mine])
         if any(wait.placing for wait in pending.values()) or {name: wait.reason for name, wait in pending.items()} != self.pending:
@@ -141,82 +164,72 @@ class FailoverController:
 
     def _publish(self, waits, mine):
         """Keep the Waits, share their reasons with the other hosts, and record those that are decisions. ``mine``: HostRows coordinated here."""
-        core = self._core
         self._waits = waits
         reasons = {row.host: {name: wait.lasting_reason for name, wait in waits.items() if wait.host == row.host} for row in mine}
         # For many hosts, or at the end of a long pass, a worker thread writes them.
-        is_late = len(reasons) > _FEW_HOSTS or core.clock.monotonic() - self._began >= _LONG_S
-        for_many(self._jobs, 'publish', core.pending.publish, [reasons], is_late)
+        is_late = len(reasons) > _FEW_HOSTS or self._clock.monotonic() - self._began >= _LONG_S
+        for_many(self._jobs, 'publish', self._pending_workloads.publish, [reasons], is_late)
         for name, wait in waits.items():
             if wait.kind in _DECIDED:
-                core.decisions.refuse(request_for(core, name, wait.host), wait.reason)
+                self._decisions.refuse(request_for(self._settings.host, name, wait.host), wait.reason)
 
     def look_again(self):
         """Do not skip the next pass."""
         self._due = 0.0
 
-    def gone(self):
-        """Names of the hosts that cannot coordinate a failover: down, about to be marked down, left, or with a watcher that is silent for long."""
-        detector, found = self._core.detector, set(self._core.detector.losses())
-        for row in self._core.members.hosts():
-            judged = detector.judgement(row)
-            if row.state in (DOWN, LEFT) or ('heartbeat' in judged.silent and (judged.since_s or 0.0) >= _STUCK_S):
-                found.add(row.host)
-        return found
-
     def _claim(self, row, loss):
         """Become the coordinator of a host; True when that succeeded. ``loss``: why the host is marked down as well, or ''."""
-        core, me = self._core, self._core.settings.host
-        before = core.store.read(HostRow, row.host)
+        me = self._settings.host
+        before = self._store.read(HostRow, row.host)
         if before is None or before.nonce != row.nonce:
             # The row changed since it was judged: the host returned, or another host claimed it first.
             return False
-        if loss and row.host not in core.detector.losses():
+        if loss and row.host not in self._detector.losses():
             # This host has paused since it judged the other one, which may be alive again.
             return False
         try:
-            core.store.swap(before, replace(
-                moved(before, DOWN, OBSERVER, me, core.clock.wall()) if loss and before.state != DOWN else before,
+            self._store.swap(before, replace(
+                moved(before, DOWN, OBSERVER, me, self._clock.wall()) if loss and before.state != DOWN else before,
                 coordinator=me, failover_epoch=before.failover_epoch + 1))
         except Conflict:
             return False
-        core.events.send(DOWN_EVENT, detail='%s: %s' % (row.host, loss or 'its coordinator %s is gone' % before.coordinator))
+        self._events.send(DOWN_EVENT, detail='%s: %s' % (row.host, loss or 'its coordinator %s is gone' % before.coordinator))
         if loss and before.state != DOWN:
-            core.hooks.tell(HOST_DOWN, row.host, reason=loss)
+            self._hooks.tell(HOST_DOWN, row.host, reason=loss)
         self.take_over_moves(row.host, before.coordinator)
         return True
 
     def take_over_moves(self, lost, predecessor):
         """Index at this host the moves from the host ``lost`` that its previous coordinator had open: this host now acts as their source."""
-        core, self._due = self._core, 0.0
+        self._due = 0.0
 
         def take_over(ident):
-            plan = readable_plan(core.store.move(ident))
+            plan = readable_plan(self._store.move(ident))
             if plan is not None and plan.source == lost:
-                core.store.index_move(core.settings.host, ident, plan.name)
+                self._store.index_move(self._settings.host, ident, plan.name)
 
         # What a worker thread leaves undone is found by _index_failovers.
-        found = list(core.store.open_moves(predecessor)) if predecessor else []
+        found = list(self._store.open_moves(predecessor)) if predecessor else []
         for_many(self._jobs, 'take over ' + lost, take_over, found)
 
     def _index_failovers(self, rows):
         """Index the open failovers that this host must finish as their source but does not know: those of a host that it coordinates, after a
         crash between the claim and the takeover of the moves, and those of this host itself, which have no coordinator after its return.
         """
-        core, view = self._core, self._core.reconciler.view
+        view = self._last_pass.view
         if view is self._seen:
             return
-        me, known = core.settings.host, set(core.migrations.open)
+        me, known = self._settings.host, set(self._migrations.open)
 
         def is_mine(row):
             # The source is the owner until the commit and the previous owner afterwards. Moves of other workloads need no read.
             return any(me in (source, getattr(rows.get(source), 'coordinator', '')) for source in (row.owner, row.previous) if source)
 
         def index(row):
-            plan = readable_plan(core.store.move(row.move))
+            plan = readable_plan(self._store.move(row.move))
             if plan is not None and plan.mode == FAILOVER and me in (plan.source, coordinator_of(plan, rows.values())):
-                core.store.index_move(me, row.move, row.name)
-                self._core.hurry('moves')
+                self._store.index_move(me, row.move, row.name)
+                self._hurry('moves')
 
         # After its commit, the row shows that a move belongs to a drain.
         moving = [row for row in view.rows.values() if row.move and not is_replacing(row) and (row.owner, row.moved_for) != (row.move_to, DRAIN)]
@@ -234,7 +247,7 @@ class FailoverController:
             if host.state == DOWN:
                 self._end_committed_moves(host.host)
         rows = sorted(self._containers_of(of), key=lambda row: (-row.priority, row.name))
-        self.room.reserve(of, rows)
+        self._room.reserve(of, rows)
         self._placing.begin(self._began)
         self._held_since = {level: since for level, since in self._held_since.items() if level in {row.priority for row in rows}}
         pending, before, timed = {}, '', {}
@@ -246,18 +259,18 @@ class FailoverController:
             if not before and self._holds_up(level, waits.values()):
                 before = PRIORITY_FIRST % level
         for host in of.keys() - timed.keys():
-            self.room.release(host)
+            self._room.release(host)
         return pending
 
     def _ask(self, row, first):
         """Request the failover of a workload. :param first: the name of one with a higher priority that will be placed later, or None."""
-        if first and self.room.holds_back(row):
+        if first and self._room.holds_back(row):
             return Wait(row.owner, ROOM_IS_SHORT % first, OTHERS)
         return self._placing.ask(row)
 
     def _containers_of(self, of, losses=()):
         """WorkloadRows of these hosts that need a failover: all of a host that is down, only exclusive ones where just the lease expired."""
-        return [row for row in self._core.store.scan(WorkloadRow)
+        return [row for row in self._store.scan(WorkloadRow)
                 if row.owner in of and not is_replica(row.name) and (row.exclusive or of[row.owner].state == DOWN or row.owner in losses)]
 
     def _holds_up(self, level, waits):
@@ -265,25 +278,24 @@ class FailoverController:
         if not any(wait.placing for wait in waits):
             self._held_since.pop(level, None)
             return False
-        now = self._core.clock.monotonic()
+        now = self._clock.monotonic()
         return now - self._held_since.setdefault(level, now) < _PATIENCE_S
 
     def _end_committed_moves(self, lost):
         """Close the source's part of committed moves from a failed host. Only the clean-up is missing, and the host does that when it returns.
         Uncommitted moves are replaced by those of the failover.
         """
-        core = self._core
 
         def end(ident):
-            move = core.store.move(ident)
+            move = self._store.move(ident)
             plan = readable_plan(move)
             if plan is None or plan.source != lost or move.source_step in state_machine.SOURCE_ENDS:
                 return
-            row = core.store.read(WorkloadRow, plan.name)
+            row = self._store.read(WorkloadRow, plan.name)
             if state_machine.committed(plan, row) and row.owner != lost:
-                core.store.put_move(ident, source_step=state_machine.CLEANED, source_note='the source host is down')
+                self._store.put_move(ident, source_step=state_machine.CLEANED, source_note='the source host is down')
 
-        for_many(self._jobs, 'end moves of ' + lost, end, list(core.store.open_moves(lost)))
+        for_many(self._jobs, 'end moves of ' + lost, end, list(self._store.open_moves(lost)))
 
     def _leased(self, host, row):
         """The Wait of an exclusive workload whose lease has not expired yet, or None. Whether the host is down does not matter here."""
@@ -291,7 +303,7 @@ class FailoverController:
             return None
         if not lease_rules.has_lease(host):
             return Wait(host.host, NO_LEASE % host.host, ITS_HOST)
-        return Wait(host.host, lease_rules.in_words(self._core.lease_watch.runs_out_s(host)), ITS_LEASE, is_timed=True)
+        return Wait(host.host, lease_rules.in_words(self._lease_watch.runs_out_s(host)), ITS_LEASE, is_timed=True)
 
     def _standing(self, row):
         """The Wait of a workload, or None when it is time to request its failover."""
@@ -299,7 +311,7 @@ class FailoverController:
         if settled is not None:
             return settled
         copies = self._placing.copies(row)
-        reason = pinned(row, self._placing.report(row), copies, self._core.members.hosts())
+        reason = pinned(row, self._placing.report(row), copies, self._members.hosts())
         if reason:
             return Wait(row.owner, '%s; it waits for %s' % (reason, row.owner), ITS_HOST)
         return self._copy_delay.wait_of(row, copies) or self._placing.standing(row)

@@ -7,12 +7,15 @@ from __future__ import annotations
 
 import math
 from collections.abc import Container
-from typing import Any
 
+from ..cluster.detector import outage
+from ..cluster.detector.detector import FailureDetector
 from ..cluster.host_states import DOWN
+from ..cluster.membership import Membership
 from ..cluster.standby_copies import StandbyCopies
-from ..detector import outage
+from ..lib.clock import Clock
 from ..model import WorkloadRow
+from ..settings import Settings
 from .pending import ITS_HOST, NEWER_DATA, Wait
 
 # After its own boot, this host waits so many times longer, also for a host that it has seen since.
@@ -22,10 +25,14 @@ _REMEDY = ', because it may be booting after an outage. If it is not, run "ringf
 
 
 class CopyDelay:
-    """:param core: watcher.core.Core."""
+    """The waits in the failovers that this host coordinates."""
 
-    def __init__(self, core: Any) -> None:
-        self._core = core
+    def __init__(self, *, clock: Clock, detector: FailureDetector, members: Membership,
+                 settings: Settings) -> None:
+        self._clock = clock
+        self._detector = detector
+        self._members = members
+        self._settings = settings
         # {(host, workload): when its usual wait and that after an outage end, in monotonic seconds}
         self._ends: dict[tuple[str, str], tuple[float, float]] = {}
 
@@ -37,18 +44,17 @@ class CopyDelay:
         """None if the workload has no copies, or may start with one now."""
         if not copies.hosts:
             return None
-        core = self._core
-        host = core.members.of(row.owner)
-        is_away = host is not None and host.state != DOWN and core.members.maintenance_left_s(host)
+        host = self._members.of(row.owner)
+        is_away = host is not None and host.state != DOWN and self._members.maintenance_left_s(host)
         if is_away and not copies.is_forced:
             # Its lease expired before the maintenance. The usual wait begins again after it.
             self._ends.pop((row.owner, row.name), None)
             return Wait(row.owner, _AWAY % row.owner, ITS_HOST)
-        now, delay_s = core.clock.monotonic(), core.settings.standby_delay_s
+        now, delay_s = self._clock.monotonic(), self._settings.standby_delay_s
         usual, longer = self._ends.get((row.owner, row.name), (now + delay_s, -math.inf))
         # It never shrinks: a host that returns sends heartbeats before it has its lease again.
-        longer = max(longer, now + _OUTAGES * delay_s - core.clock.boottime(),
-                     now + outage.WAIT_S - core.detector.awaited_s(row.owner))
+        longer = max(longer, now + _OUTAGES * delay_s - self._clock.boottime(),
+                     now + outage.WAIT_S - self._detector.awaited_s(row.owner))
         self._ends[row.owner, row.name] = usual, longer
         left_s, remedy = usual - now, ''
         if longer > usual and not copies.is_forced:

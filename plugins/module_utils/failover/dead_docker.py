@@ -10,17 +10,23 @@ keeps running. The wait leaves time for an upgrade of Docker, or for a person to
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Any
 
+from ..cluster.arming import Arming
 from ..cluster.host_states import NORMAL
-from ..cluster.versions import all_have
+from ..cluster.leases.without_docker import RUNS, WithoutDocker
+from ..cluster.load.condition import GRACE_S
+from ..cluster.load.engine_watch import EngineWatch
+from ..cluster.locks.lock import lock_of
+from ..cluster.membership import Membership
+from ..cluster.scheduler.evacuate import pinned
+from ..cluster.versions import HostVersions
+from ..lib.clock import Clock
 from ..lib.texts import age, listed
-from ..leases.without_docker import RUNS
-from ..locks.lock import lock_of
 from ..model import RUNNING, HostRow, WorkloadRow
-from ..monitoring.condition import GRACE_S
+from ..moves.giving_away import GivingAway
 from ..names import is_replica
-from ..scheduler.evacuate import pinned
+from ..settings import Settings
+from ..store.interface import Store
 from .pending import UNDER_WAY
 from .reschedule import Rescheduler
 
@@ -29,34 +35,42 @@ _SINCE = '1.3.0'
 
 
 class DeadDocker:
-    """The workloads of one host while Docker does not answer there.
+    """The workloads of one host while Docker does not answer there."""
 
-    :param core: watcher.core.Core.
-    """
-
-    def __init__(self, core: Any) -> None:
-        self._core = core
-        self._placing = Rescheduler(core, in_loop=False)
+    def __init__(self, *, arming: Arming, clock: Clock, engine_watch: EngineWatch,
+                 giving_away: GivingAway, host: str, host_versions: HostVersions,
+                 members: Membership, placing: Rescheduler, settings: Settings, store: Store,
+                 without_docker: WithoutDocker) -> None:
+        self._arming = arming
+        self._clock = clock
+        self._engine_watch = engine_watch
+        self._giving_away = giving_away
+        self._host = host
+        self._host_versions = host_versions
+        self._members = members
+        self._settings = settings
+        self._store = store
+        self._without_docker = without_docker
+        self._placing = placing
         # Names of the workloads that leave, and {workload: why it stays}.
         self._leave: tuple[str, ...] = ()
         self._stay: dict[str, str] = {}
 
     def run(self) -> None:
         """Request the failovers that are due. Raises as the store does."""
-        core = self._core
-        if core.engine_watch.silent_s() < GRACE_S:
-            self._leave, self._stay, core.engine_watch.running = (), {}, frozenset()
+        if self._engine_watch.silent_s() < GRACE_S:
+            self._leave, self._stay, self._engine_watch.running = (), {}, frozenset()
             return
-        mine = sorted((row for row in core.store.scan(WorkloadRow)
-                       if row.owner == core.host and row.desired_state == RUNNING
+        mine = sorted((row for row in self._store.scan(WorkloadRow)
+                       if row.owner == self._host and row.desired_state == RUNNING
                        if not is_replica(row.name)),
                       key=lambda row: (-row.priority, row.name))
         for row in mine:
             if not row.move:
-                core.without_docker.release_staying(row.name, row.instance)
-        running = {row.name: core.without_docker.running_reason(row.name, row.instance)
+                self._without_docker.release_staying(row.name, row.instance)
+        running = {row.name: self._without_docker.running_reason(row.name, row.instance)
                    for row in mine}
-        core.engine_watch.running = frozenset(name for name, why in running.items() if why == RUNS)
+        self._engine_watch.running = frozenset(name for name, why in running.items() if why == RUNS)
         reason, stay = self._reason(), {}
         self._placing.begin()
         for row in mine:
@@ -69,33 +83,30 @@ class DeadDocker:
 
     def _reason(self) -> str:
         """Why no workload may leave this host now, or ''."""
-        core = self._core
-        own = core.store.read(HostRow, core.host)
+        own = self._store.read(HostRow, self._host)
         if own is None or own.state != NORMAL:
-            return '%s is %s' % (core.host, own.state if own is not None else 'no member')
-        away_s = core.members.maintenance_left_s(own)
+            return '%s is %s' % (self._host, own.state if own is not None else 'no member')
+        away_s = self._members.maintenance_left_s(own)
         if away_s:
-            return '%s is away for %s more' % (core.host, age(away_s))
-        if not all_have(core, _SINCE):
+            return '%s is away for %s more' % (self._host, age(away_s))
+        if not self._host_versions.all_have(_SINCE):
             return 'not all hosts have version %s of ringfleet' % _SINCE
-        return str(core.failover.not_armed_reason())
+        return str(self._arming.not_armed_reason())
 
     def _why_it_stays(self, row: WorkloadRow) -> str:
-        core = self._core
-        lock = lock_of(row, core.clock.wall())
+        lock = lock_of(row, self._clock.wall())
         if lock is not None:
             return 'it is %s' % lock
         report, copies = self._placing.report(row), self._placing.copies(row)
-        hosts = core.members.hosts()
+        hosts = self._members.hosts()
         if report is None or not report.data or report.pinned or copies.usable(hosts, report):
             return str(pinned(row, report, copies, hosts))
-        return str(core.giving_away.why_data_stays(row))
+        return str(self._giving_away.why_data_stays(row))
 
     def _place(self, row: WorkloadRow) -> str:
         """Request the failover of a workload if it is due. Returns why it has to wait, or ''."""
-        core = self._core
-        silent_s = core.engine_watch.silent_s()
-        if silent_s < core.settings.docker_wait_s:
+        silent_s = self._engine_watch.silent_s()
+        if silent_s < self._settings.docker_wait_s:
             return ''
         wait = self._placing.standing(row) or self._placing.ask(
             row, 'Docker on %s has not answered for %s' % (row.owner, age(silent_s)),
@@ -104,12 +115,12 @@ class DeadDocker:
 
     def problems(self) -> Iterator[str]:
         """What happens to the workloads of this host, and how a person prevents it."""
-        left_s = self._core.settings.docker_wait_s - self._core.engine_watch.silent_s()
+        left_s = self._settings.docker_wait_s - self._engine_watch.silent_s()
         leave, stay = self._leave, self._stay
         if leave and left_s > 0:
             yield ('Without Docker, these applications start on other hosts in about %d min: %s. '
                    'To keep them here, start Docker, or run on %s: ringfleet away --for 1h'
-                   % (max(1, round(left_s / 60)), listed(leave), self._core.host))
+                   % (max(1, round(left_s / 60)), listed(leave), self._host))
         elif leave:
             yield 'Without Docker, these applications start on other hosts now: %s' % listed(leave)
         for reason in sorted(set(stay.values())):

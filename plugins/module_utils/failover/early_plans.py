@@ -10,12 +10,17 @@ move and the preferred target from here. The plans are not stored, so no id is u
 from __future__ import annotations
 
 import math
-from typing import Any, NamedTuple
+from collections.abc import Callable
+from typing import NamedTuple
 
+from ..cluster.detector.detector import FailureDetector
 from ..cluster.host_states import MEMBERS
+from ..cluster.membership import Membership
+from ..lib.clock import Clock
 from ..lib.notes import Notes
 from ..names import is_replica
 from ..rpc import peers
+from ..store.interface import Store
 from .forecast import Forecast
 from .preparation import KEPT_S, PREPARE
 
@@ -33,10 +38,17 @@ class EarlyPlan(NamedTuple):
 
 
 class EarlyPlans:
-    """Those of the failovers that this host would coordinate. :param core: watcher.core.Core."""
+    """Those of the failovers that this host would coordinate."""
 
-    def __init__(self, core: Any) -> None:
-        self._core = core
+    def __init__(self, *, clock: Clock, detector: FailureDetector, members: Membership,
+                 new_forecast: Callable[[tuple[str, ...]], Forecast], new_id: Callable[[], str],
+                 store: Store) -> None:
+        self._clock = clock
+        self._detector = detector
+        self._members = members
+        self._new_forecast = new_forecast
+        self._new_id = new_id
+        self._store = store
         # {quiet host: (when it was planned, {workload: EarlyPlan})}
         self._plans = Notes()
 
@@ -47,25 +59,24 @@ class EarlyPlans:
 
     def run(self) -> None:
         """Plan for the hosts that have become quiet. Raises as the store does."""
-        core = self._core
-        for host in sorted(core.detector.quiet()):
-            row = core.members.of(host)
-            may_fail = row.state in MEMBERS and not core.members.maintenance_left_s(row)
-            if may_fail and self._of(host)[0] >= _AGAIN_S and core.detector.is_first_observer(host):
+        for host in sorted(self._detector.quiet()):
+            row = self._members.of(host)
+            may_fail = row.state in MEMBERS and not self._members.maintenance_left_s(row)
+            if may_fail and self._of(host)[0] >= _AGAIN_S and self._detector.is_first_observer(
+                    host):
                 self._plan(host)
 
     def _of(self, host: str) -> tuple[float, dict[str, EarlyPlan]]:
         at, plans = self._plans.get(host, (-math.inf, {}))
-        return self._core.clock.monotonic() - at, plans
+        return self._clock.monotonic() - at, plans
 
     def _plan(self, host: str) -> None:
-        core = self._core
-        forecast = Forecast(core, ())
+        forecast = self._new_forecast(())
         if forecast.reason:
             return
         (found,) = forecast.describe([host])
         takes = [each for each in found['takes'] if not is_replica(each['name'])]
-        plans = {each['name']: EarlyPlan(core.new_id(), each['target'])
+        plans = {each['name']: EarlyPlan(self._new_id(), each['target'])
                  for each in takes[:_MOST] if not each['after']}
         wanted: dict[str, dict[str, str]] = {}
         for name, plan in plans.items():
@@ -74,8 +85,8 @@ class EarlyPlans:
             # The target of an exclusive workload is chosen later, often by the age of its copies.
             for target in (each['target'], *found['backups']):
                 wanted.setdefault(target, {})[each['name']] = ''
-        self._plans.put(host, (core.clock.monotonic(), plans))
+        self._plans.put(host, (self._clock.monotonic(), plans))
         for target, moves in wanted.items():
             params = {'host': host, 'moves': list(moves.items())}
-            until = core.clock.wall() + int(KEPT_S * 1000)
-            peers.send(core.store, core.new_id(), target, PREPARE, params, until)
+            until = self._clock.wall() + int(KEPT_S * 1000)
+            peers.send(self._store, self._new_id(), target, PREPARE, params, until)

@@ -4,36 +4,31 @@
 """Forecasts the next losses: how many more hosts the fleet can lose, and what would happen to the workloads of each host."""
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import replace
 from fnmatch import fnmatchcase
 
+from ..cluster.arming import Arming
+from ..cluster.config import ClusterConfig
+from ..cluster.detector.detector import FailureDetector
+from ..cluster.detector.fault_tolerance import no_majority
+from ..cluster.detector.range_quorum import Quorums
+from ..cluster.leases import lease_rules
+from ..cluster.membership import Membership
+from ..cluster.scheduler.evacuate import Leaver, pinned
+from ..cluster.scheduler.rehearse import Rehearsal
 from ..cluster.standby_copies import StandbyCopies, all_copies
-from ..detector.fault_tolerance import Tolerance, no_majority, tolerance
-from ..detector.range_quorum import Quorums
-from ..leases import lease_rules
-from ..migration.planner import need_of
-from ..model import RUNNING, WorkloadRow, HostRow
+from ..model import RUNNING, HostRow, WorkloadRow
+from ..moves.migration.cluster_snapshot import ClusterSnapshot, need_of
 from ..names import DRILL
-from ..scheduler.evacuate import Leaver, pinned
-from ..scheduler.rehearse import Rehearsal
+from ..settings import Settings
+from ..store.interface import Store
 from ..store.partitioner import token_of
 from .pending import NO_LEASE, STOPPED_BY_USER
+from .rehearsal.refusals import FleetRefusals
 
 # A plan for the loss of each host has the utilisation of all other hosts up to this number of figures.
 _MOST_FIGURES = 200 ** 2
-
-
-def tolerance_of(core):
-    """The Tolerance of the fleet as this host sees it. Raises as the store does."""
-    suspended = _suspended_reason(core)
-    if suspended:
-        return Tolerance(0, (suspended,))
-    return tolerance(core.detector.nodes(), core.store.copies(), core.failover.not_armed_reason())
-
-
-def _suspended_reason(core):
-    reason = core.detector.detector_suspended()
-    return 'the failure detector of %s is suspended: %s' % (core.settings.host, reason) if reason else ''
 
 
 def leaver_of(row, report, host_rows, copies, refused):
@@ -53,33 +48,38 @@ class Forecast:
     :param accept: globs of names of workloads that may wait for their host.
     """
 
-    def __init__(self, core, accept):
-        self._core = core
+    def __init__(self, accept, *, arming: Arming, config: ClusterConfig, detector: FailureDetector, is_spare_replica: Callable[..., bool], members: Membership,
+                 refusals: FleetRefusals, scheduler: ClusterSnapshot, settings: Settings, store: Store):
+        self._config = config
+        self._is_spare_replica = is_spare_replica
+        self._refusals = refusals
+        self._scheduler = scheduler
+        self._settings = settings
+        self._store = store
         self._accept = accept
-        self._rows = {row.name: row for row in sorted(core.store.scan(WorkloadRow), key=lambda each: each.name) if row.name != DRILL}
+        self._rows = {row.name: row for row in sorted(store.scan(WorkloadRow), key=lambda each: each.name) if row.name != DRILL}
         # {host: its WorkloadRows}
         self._owned = {}
         for row in self._rows.values():
             self._owned.setdefault(row.owner, []).append(row)
-        self._hosts = {row.host: row for row in core.members.hosts()}
-        self._nodes = core.detector.nodes()
-        self._backups = core.detector.backups()
-        self._quorums = Quorums(core.detector.places(), core.store.copies(), {each.host for each in self._nodes if not each.serves},
+        self._hosts = {row.host: row for row in members.hosts()}
+        self._nodes = detector.nodes()
+        self._backups = detector.backups()
+        self._quorums = Quorums(detector.places(), store.copies(), {each.host for each in self._nodes if not each.serves},
                                 {WorkloadRow: list(self._rows), HostRow: sorted(self._hosts)}, token_of)
         self._alive, self._counted = {each.host for each in self._nodes if each.alive}, sum(each.counted for each in self._nodes)
-        self.reason = _suspended_reason(core) or core.failover.not_armed_reason()
+        self.reason = arming.suspended_reason() or arming.not_armed_reason()
 
     def describe(self, hosts):
         """The forecast as plain objects, one for each of these members."""
-        core = self._core
-        rehearsal = Rehearsal(core.scheduler.views('', core.scheduler.moving(rows=self._rows.values())), core.config.weights())
-        copies, refusals, reports = all_copies(core.store), core.refusals.all(), core.scheduler.reports_of(hosts)
+        rehearsal = Rehearsal(self._scheduler.views('', self._scheduler.moving(rows=self._rows.values())), self._config.weights())
+        copies, refusals, reports = all_copies(self._store), self._refusals.all(), self._scheduler.reports_of(hosts)
         found = []
         for host in dict.fromkeys(hosts):
             leavers = [leaver_of(row, reports[host].get(row.name), self._hosts, copies.get(row.name, StandbyCopies()),
                                  refusals.against(row.name, self._backups.get(host, ())))
                        for row in self._owned.get(host, ()) if row.desired_state == RUNNING]
-            departures, after = rehearsal.of(core.scheduler.origin(host), leavers)
+            departures, after = rehearsal.of(self._scheduler.origin(host), leavers)
             # For every host of a large fleet the utilisation of all others would be millions of figures.
             shown = rehearsal.before if len(hosts) * len(rehearsal.before) <= _MOST_FIGURES else after
             before = {name: rehearsal.before[name] for name in shown if name != host}
@@ -98,14 +98,14 @@ class Forecast:
 
     def _waits(self, host, departures):
         found = [{'name': each.name, 'reason': each.reason, 'stopped': False} for each in departures
-                 if not each.target and not self._core.replicas.is_spare(each.name)]
+                 if not each.target and not self._is_spare_replica(each.name)]
         found += [{'name': row.name, 'reason': STOPPED_BY_USER, 'stopped': True} for row in self._owned.get(host, ()) if row.desired_state != RUNNING]
         return [dict(each, accepted=any(fnmatchcase(each['name'], glob) for glob in self._accept))
                 for each in sorted(found, key=lambda each: each['name'])]
 
     def _after(self, host, name):
         """What delays the start of a workload on another host, or ''."""
-        row, settings = self._hosts[host], self._core.settings
+        row, settings = self._hosts[host], self._settings
         if not self._rows[name].exclusive:
             return ''
         return lease_rules.in_words(lease_rules.runs_out_s(lease_rules.Seen(row.renewals, 0.0), row, settings.lease_ttl_s, settings.lease_margin_s, 0.0))

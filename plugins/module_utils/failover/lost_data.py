@@ -10,14 +10,22 @@ waits as long as for a host that is down: a disk may be mounted late, and has th
 from __future__ import annotations
 
 from collections.abc import Collection
+from logging import Logger
 from typing import Any
 
-from ..cluster.versions import all_have
+from ..cluster.arming import Arming
+from ..cluster.last_pass import LastPass
+from ..cluster.locks.lock import lock_of
+from ..cluster.membership import Membership
+from ..cluster.versions import HostVersions
 from ..errors import RingfleetError
-from ..locks.lock import lock_of
-from ..migration.standby_data import vanished
+from ..lib.clock import Clock
 from ..model import RUNNING, WorkloadRow
+from ..moves.giving_away import GivingAway
 from ..names import UP
+from ..runner.reconcile.controller import Reconciler
+from ..runner.stops import Stops
+from ..settings import Settings
 from .reschedule import Rescheduler
 
 # The first version whose targets wait until the living source has blocked its own copy.
@@ -29,58 +37,67 @@ _BOOT_S = 120.0
 
 
 class LostData:
-    """The workloads of one host that wait for a failover because their data is gone.
+    """The workloads of one host that wait for a failover because their data is gone."""
 
-    :param core: watcher.core.Core.
-    """
-
-    def __init__(self, core: Any) -> None:
-        self._core = core
-        self._placing = Rescheduler(core, in_loop=False)
+    def __init__(self, *, arming: Arming, clock: Clock, giving_away: GivingAway, host: str,
+                 host_versions: HostVersions, last_pass: LastPass, log: Logger, members: Membership,
+                 placing: Rescheduler, reconciler: Reconciler, settings: Settings,
+                 stops: Stops) -> None:
+        self._arming = arming
+        self._clock = clock
+        self._giving_away = giving_away
+        self._host = host
+        self._host_versions = host_versions
+        self._last_pass = last_pass
+        self._log = log
+        self._members = members
+        self._reconciler = reconciler
+        self._settings = settings
+        self._stops = stops
+        self._placing = placing
         # {workload: monotonic second since which its data is gone}
         self._since: dict[str, float] = {}
 
     def run(self) -> None:
         """Request the failovers that are due. Raises as the store does."""
-        core, now, found = self._core, self._core.clock.monotonic(), {}
-        view = core.reconciler.view
+        now, found = self._clock.monotonic(), {}
+        view = self._last_pass.view
         up = {workload.id for workload in view.managed if workload.state in UP}
         down = [row for row in view.rows.values() if self._is_down(row, up)]
         if not down or not self._is_armed():
             self._since = {}
             return
         self._placing.begin()
-        ending, delay_s = self._ending(view), max(core.settings.standby_delay_s, _LEAST_S)
+        ending, delay_s = self._ending(view), max(self._settings.standby_delay_s, _LEAST_S)
         for row in (each for each in down if each.name not in ending):
             try:
-                lost = vanished(core, row)
+                lost = self._giving_away.lost_data(row)
             except RingfleetError as exc:
-                core.log.info('application %s: its data cannot be checked: %s', row.name, exc)
+                self._log.info('application %s: its data cannot be checked: %s', row.name, exc)
                 continue
             if not lost:
                 continue
             since = found[row.name] = self._since.get(row.name, now)
-            is_due = now - since >= delay_s and core.clock.boottime() >= _BOOT_S
+            is_due = now - since >= delay_s and self._clock.boottime() >= _BOOT_S
             if not is_due or not self._placing.copies(row).hosts:
                 continue
             if self._placing.standing(row) is None:
-                self._placing.ask(row, '%s on %s' % (lost, core.host), 'lost data')
+                self._placing.ask(row, '%s on %s' % (lost, self._host), 'lost data')
         self._since = found
 
     def _is_armed(self) -> bool:
         """Whether workloads may leave. In maintenance, a person may be working on the disks."""
-        core = self._core
-        if core.failover.known_not_armed_reason() or not all_have(core, _SINCE):
+        if self._arming.known_not_armed_reason() or not self._host_versions.all_have(_SINCE):
             return False
-        return not core.members.maintenance_left_s(core.members.of(core.host))
+        return not self._members.maintenance_left_s(self._members.of(self._host))
 
     def _ending(self, view: Any) -> set[str]:
         """The workloads whose stop or removal is not in their rows yet. Their user may have deleted
-        the data on purpose, or may be replacing it. :param view: reconcile.snapshot.Snapshot.
+        the data on purpose, or may be replacing it. :param view: cluster.snapshot.Snapshot.
         """
-        reconciler = self._core.reconciler
+        reconciler = self._reconciler
         stopped = {workload.name for workload in view.managed
-                   if any(reconciler.stopping(each.name) for each in workload.containers)}
+                   if any(self._stops.is_stopping(each.name) for each in workload.containers)}
         return stopped | (set(view.missing) - set(reconciler.missing()))
 
     def _is_down(self, row: WorkloadRow, up: Collection[str]) -> bool:
@@ -88,7 +105,7 @@ class LostData:
 
         :param up: ids of those that run.
         """
-        if row.owner != self._core.host or row.desired_state != RUNNING or row.instance in up:
+        if row.owner != self._host or row.desired_state != RUNNING or row.instance in up:
             return False
         # The user who has locked it may be working on the disk.
-        return row.exclusive and not row.move and lock_of(row, self._core.clock.wall()) is None
+        return row.exclusive and not row.move and lock_of(row, self._clock.wall()) is None

@@ -6,9 +6,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..migration.request import last_of, readable_plan
+from ..moves.migration.request import last_of, readable_plan
 from ..model import MoveRow
-from ..scheduler.cooldown import DOWN
+from ..cluster.scheduler.cooldown import DOWN
 
 
 def _first(ident: str) -> str:
@@ -100,7 +100,7 @@ class FailoverMoves:
         return entry is not None and not entry.changed_at
 
     def last(self, ident: str) -> MoveRow | None:
-        """As migration.request.last_of, for a move that is not open."""
+        """As moves.migration.request.last_of, for a move that is not open."""
         if ident and ident not in self._ended:
             self._ended[ident] = last_of(self._store, ident, self._host)
         return self._ended.get(ident)

@@ -8,16 +8,22 @@ failed host.
 """
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 
-from ..cluster.config import Waits
+from ..cluster.arming import Arming
+from ..cluster.config import ClusterConfig, Waits
+from ..cluster.detector.detector import FailureDetector
 from ..cluster.host_states import DOWN, MEMBERS
+from ..cluster.membership import Membership
 from ..cluster.takeover import is_replacing
 from ..errors import Conflict
 from ..lib.fingerprint import without_figures
-from ..migration.request import readable_plan
 from ..model import FAILOVER, RUNNING, WorkloadRow
+from ..moves.migration.request import readable_plan
 from ..names import is_replica, selects
+from ..settings import Settings
+from ..store.interface import Store
 
 # Shown while a failover is in progress; neither is a reason to wait.
 BEING_PLACED, MOVING = 'it is being placed', 'it is moving to %s'
@@ -51,11 +57,18 @@ class Wait:
 class PendingWorkloads:
     """Shares the reasons of the failovers that this host coordinates, and reads those of the other coordinators.
 
-    :param core: watcher.core.Core.
+    :param own_reasons: returns {workload: reason} of the failovers that this host coordinates.
     """
 
-    def __init__(self, core):
-        self._core = core
+    def __init__(self, *, arming: Arming, config: ClusterConfig, detector: FailureDetector, members: Membership, own_reasons: Callable[[], Mapping[str, str]],
+                 settings: Settings, store: Store):
+        self._arming = arming
+        self._config = config
+        self._detector = detector
+        self._members = members
+        self._own_reasons = own_reasons
+        self._settings = settings
+        self._store = store
         self._published = {}
 
     def publish(self, waits):
@@ -70,7 +83,7 @@ class PendingWorkloads:
             if _bare(reasons) == _bare(before):
                 continue
             try:
-                self._core.config.set_waits(host, Waits(self._core.settings.host, reasons))
+                self._config.set_waits(host, Waits(self._settings.host, reasons))
             except Conflict:
                 # Another host took over this failover just now. The next pass sees whose reasons count.
                 continue
@@ -79,13 +92,12 @@ class PendingWorkloads:
 
     def known(self):
         """[{name, host, coordinator, reason, under_way}] of the workloads of all failed hosts, sorted by name."""
-        core = self._core
-        not_armed, suspects = core.failover.not_armed_reason(), set(core.detector.suspects())
-        failed = {row.host: row for row in core.members.hosts() if row.state == DOWN or (not_armed and row.state in MEMBERS and row.host in suspects)}
+        not_armed, suspects = self._arming.not_armed_reason(), set(self._detector.suspects())
+        failed = {row.host: row for row in self._members.hosts() if row.state == DOWN or (not_armed and row.state in MEMBERS and row.host in suspects)}
         if not failed:
             return []
         reasons = {host: self._reasons(row) for host, row in failed.items()}
-        found = [(row, not_armed or reasons[row.owner].get(row.name)) for row in sorted(core.store.scan(WorkloadRow), key=lambda each: each.name)
+        found = [(row, not_armed or reasons[row.owner].get(row.name)) for row in sorted(self._store.scan(WorkloadRow), key=lambda each: each.name)
                  if row.owner in failed and not is_replica(row.name) and selects('', row.name)]
         return [_describe(row, failed[row.owner], reason, self._moves(row, reason)) for row, reason in found]
 
@@ -93,7 +105,7 @@ class PendingWorkloads:
         """Whether a workload of a failed host is on its way to another one. A move that was open when the host failed does not go on."""
         if not row.move or is_replacing(row):
             return False
-        plan = readable_plan(self._core.store.move(row.move)) if reason else None
+        plan = readable_plan(self._store.move(row.move)) if reason else None
         return plan is None or (plan.mode, plan.source) == (FAILOVER, row.owner)
 
     @staticmethod
@@ -103,9 +115,9 @@ class PendingWorkloads:
 
     def _reasons(self, row):
         """{workload: reason} of a failed host, from its coordinator. Workloads whose failover is in progress have '' or are missing."""
-        if row.coordinator == self._core.settings.host:
-            return self._core.failover.reasons
-        waits = self._core.config.waits(row.host)
+        if row.coordinator == self._settings.host:
+            return self._own_reasons()
+        waits = self._config.waits(row.host)
         # The reasons of a previous coordinator are outdated.
         return waits.reasons if waits.by == row.coordinator else {}
 

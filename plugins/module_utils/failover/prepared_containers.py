@@ -16,7 +16,7 @@ from typing import Any
 
 from ..engine.interface import Summary
 from ..errors import NoSuchContainer
-from ..files.record import Record, RecordFiles
+from ..lib.files.record import Record, RecordFiles
 from ..model import MovePlan
 from ..names import LABEL_MOVE, has_leftover_name, leftover_name
 from ..workloads.workload import group

@@ -7,19 +7,30 @@ The request goes to this host, which acts as the source in place of the failed o
 """
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 from itertools import product
 
+from ..cluster.detector.detector import FailureDetector
+from ..cluster.leases.failsafe_time import FailsafeTime
+from ..cluster.membership import Membership
+from ..cluster.scheduler.cooldown import DOWN as TRIGGER
+from ..cluster.scheduler.decision_log import Considered, DecisionLog
 from ..cluster.standby_copies import StandbyCopies, all_copies
-from ..migration import state_machine
-from ..migration.cluster_snapshot import FEW_REPORTS
-from ..migration.planner import choice_for, need_of
-from ..migration.request import MoveRequest, readable_plan, send
-from ..migration.target_backoff import Failures
-from ..scheduler.decision_log import Considered
-from ..scheduler.cooldown import DOWN as TRIGGER
+from ..lib.clock import Clock
+from ..lib.workers import Hurry
+from ..model import LoadReport
+from ..moves.migration import state_machine
+from ..moves.migration.cluster_snapshot import FEW_REPORTS, ClusterSnapshot, need_of
+from ..moves.migration.planner import choice_for
+from ..moves.migration.request import MoveRequest, readable_plan, send
+from ..moves.migration.target_backoff import Failures
+from ..settings import Settings
+from ..store.interface import Store
+from .early_plans import EarlyPlans
 from .moves import FailoverMoves
 from .pending import BEING_PLACED, NO_PLACE, UNDER_WAY, Wait
+from .rehearsal.refusals import FleetRefusals
 
 _AGAIN_S = 30.0
 # While no host can take a workload, a try costs no request.
@@ -57,25 +68,38 @@ class _Asked:
 class Rescheduler:
     """Requests the moves for the failovers that this host coordinates. ``moves``: its failover.moves.FailoverMoves.
 
-    :param core: watcher.core.Core. :param in_loop: whether a pass must end soon, because other tasks wait for it.
+    :param in_loop: whether a pass must end soon, because other tasks wait for it.
     """
 
-    def __init__(self, core, in_loop=True):
-        self._core = core
+    def __init__(self, in_loop=True, *, clock: Clock, decisions: DecisionLog, detector: FailureDetector, early_plans: EarlyPlans, failsafe_time: FailsafeTime,
+                 hurry: Hurry, members: Membership, new_id: Callable[[], str], refusals: FleetRefusals, scheduler: ClusterSnapshot, settings: Settings,
+                 store: Store):
+        self._clock = clock
+        self._decisions = decisions
+        self._detector = detector
+        self._early_plans = early_plans
+        self._failsafe_time = failsafe_time
+        self._hurry = hurry
+        self._members = members
+        self._new_id = new_id
+        self._refusals = refusals
+        self._scheduler = scheduler
+        self._settings = settings
+        self._store = store
         self._in_loop = in_loop
-        self.moves = FailoverMoves(core.store, core.settings.host)
+        self.moves = FailoverMoves(store, settings.host)
         self._began = self._pass_began = 0.0
         self._asked = {}
         self._seen = {}
         # {workload: StandbyCopies}, None until they are needed in this pass
         self._copies = None
         # The KnownRefusals and the backups of all hosts, None until they are needed in this pass
-        self._refusals = None
-        # The Weights, and migration.cluster_snapshot.ClusterSnapshot.moving, None until they are needed in this pass
+        self._known_refusals = None
+        # The Weights, and moves.migration.cluster_snapshot.ClusterSnapshot.moving, None until they are needed in this pass
         self._weights = self._moving = None
         # Numbers of requests, of tries and of moves that were read in this pass.
         self._sent = self._tried = self._reads = 0
-        self._failures = Failures(core.clock)
+        self._failures = Failures(clock)
 
     def begin(self, since=None):
         """Begin a pass: forget the state of the hosts and old tries.
@@ -85,16 +109,20 @@ class Rescheduler:
         Tries are kept by age, not by whether their workload still belongs to a failed host: between a commit and a start that fails, an
         exclusive workload belongs to its target.
         """
-        now = self._began = self._core.clock.monotonic()
+        now = self._began = self._clock.monotonic()
         self._pass_began, self._reads = now if since is None else since, 0
         self.moves.begin()
-        self._seen, self._sent, self._tried, self._copies, self._refusals, self._weights, self._moving = {}, 0, 0, None, None, None, None
+        self._seen, self._sent, self._tried, self._copies, self._known_refusals, self._weights, self._moving = {}, 0, 0, None, None, None, None
         self._asked = {name: asked for name, asked in self._asked.items() if now - asked.at < _KEPT_S}
         self.moves.retain({asked.ident for asked in self._asked.values()})
 
     def report(self, row):
         """The last LoadReport of a workload that its failed host shared, or None."""
-        return self._hosts(row.owner)[2].get(row.name)
+        found = self._hosts(row.owner)[2].get(row.name)
+        if found is None and self.copies(row).hosts:
+            # Its host has failed right after a move. The workload has written until then.
+            return LoadReport(row.name, data=('only its host has its data',), sampled_at=row.moved_at)
+        return found
 
     def copies(self, row):
         """The StandbyCopies of a workload, read once a pass. Only exclusive workloads have some.
@@ -104,13 +132,13 @@ class Rescheduler:
         if not row.exclusive:
             return StandbyCopies()
         if self._copies is None:
-            self._copies = all_copies(self._core.store)
-        unreported_s = max(self._core.detector.silent_s(row.owner), self._core.failsafe_time.of(self._core.members.of(row.owner)))
+            self._copies = all_copies(self._store)
+        unreported_s = max(self._detector.silent_s(row.owner), self._failsafe_time.of(self._members.of(row.owner)))
         return self._copies.get(row.name, StandbyCopies()).aged(unreported_s)
 
     def standing(self, row):
         """The Wait of a workload after its last try, or None when it is time for the next one."""
-        lost, now = row.owner, self._core.clock.monotonic()
+        lost, now = row.owner, self._clock.monotonic()
         asked = self._asked.get(row.name, _Asked())
         if asked.lost == lost and (self.moves.is_open(asked.ident) or self._lasts_s() >= _READS_S and not self.moves.is_known(asked.ident)):
             return Wait(lost, BEING_PLACED, UNDER_WAY, True)
@@ -140,7 +168,7 @@ class Rescheduler:
         self._reads += 1
         if self._reads <= _LEAST_READS or self._lasts_s() < _READS_S:
             return False
-        self._core.hurry('failover')
+        self._hurry('failover')
         return True
 
     def ask(self, row, why='', cause=''):
@@ -148,14 +176,14 @@ class Rescheduler:
         is_over = self._lasts_s() >= _REQUESTS_S
         if self._in_loop and self._sent >= _AT_ONCE or self._tried >= (1 if is_over else _AT_LEAST) and self._is_slow():
             # The next pass goes on at once. Other tasks have their turn in between.
-            self._core.hurry('failover')
+            self._hurry('failover')
             return Wait(row.owner, BEING_PLACED, UNDER_WAY, True)
         self._tried += 1
-        core, before = self._core, self._asked.get(row.name, _Asked())
-        request = request_for(core, row.name, row.owner, self._failures.hosts(row.name), why, cause)
+        before = self._asked.get(row.name, _Asked())
+        request = request_for(self._settings.host, row.name, row.owner, self._failures.hosts(row.name), why, cause)
         weights, views, reports = self._hosts(row.owner)
-        copies, refused = self.copies(row).usable(core.members.hosts(), reports.get(row.name)), self._refused(row)
-        now, trusted_at = core.clock.monotonic(), before.trusted_at if before.reason else None
+        copies, refused = self.copies(row).usable(self._members.hosts(), self.report(row)), self._refused(row)
+        now, trusted_at = self._clock.monotonic(), before.trusted_at if before.reason else None
         # The rehearsals may be out of date, for example if one of them hangs. So ask the hosts themselves from time to time.
         trusted = {} if trusted_at is not None and now - trusted_at >= _SELDOM_S else {host: '; '.join(each) for host, each in refused.items()}
         notes = {**trusted, **(self._declined(before) if copies else {})}
@@ -169,25 +197,25 @@ class Rescheduler:
             if choice.host:
                 break
         if not choice.host:
-            again_s = min(_SELDOM_S, max(_ROOM_S, _SHARE * len(self._asked) * (core.clock.monotonic() - now)))
+            again_s = min(_SELDOM_S, max(_ROOM_S, _SHARE * len(self._asked) * (self._clock.monotonic() - now)))
             self._asked[row.name] = _Asked(row.owner, '', now, choice.reason, again_s, refused, now if trusted_at is None else trusted_at)
-            core.decisions.refuse(request, choice.reason, Considered(choice, weights, need))
+            self._decisions.refuse(request, choice.reason, Considered(choice, weights, need))
             return Wait(row.owner, choice.reason, NO_PLACE)
-        early = core.early_plans.take(row.owner, row.name)
-        ident = early.move or core.new_id()
-        send(core.store, ident, replace(request, target=choice.host if copies else '', prepared_on=early.target), core.settings.host)
+        early = self._early_plans.take(row.owner, row.name)
+        ident = early.move or self._new_id()
+        send(self._store, ident, replace(request, target=choice.host if copies else '', prepared_on=early.target), self._settings.host)
         again_s = min(2 * before.again_s, _SELDOM_S) if before.ident else _AGAIN_S
         self._asked[row.name] = _Asked(row.owner, ident, now, again_s=again_s, refused=refused)
         self._sent += 1
-        self._core.hurry('moves')
+        self._hurry('moves')
         return Wait(row.owner, BEING_PLACED, UNDER_WAY, True)
 
     def _is_slow(self):
         """Whether this pass has taken so long that other tasks must have their turn."""
-        return self._in_loop and self._core.clock.monotonic() - self._began >= _LONGEST_S
+        return self._in_loop and self._clock.monotonic() - self._began >= _LONGEST_S
 
     def _lasts_s(self):
-        return self._core.clock.monotonic() - self._pass_began if self._in_loop else 0.0
+        return self._clock.monotonic() - self._pass_began if self._in_loop else 0.0
 
     def _declined(self, asked):
         """{target: why it declined} of the last try, empty if it did not. Without a named target the move itself goes on to the next host."""
@@ -196,9 +224,9 @@ class Rescheduler:
 
     def _refused(self, row):
         """{host: why it could not start a workload}, from the rehearsals."""
-        if self._refusals is None:
-            self._refusals = self._core.refusals.all(), self._core.detector.backups()
-        known, backups = self._refusals
+        if self._known_refusals is None:
+            self._known_refusals = self._refusals.all(), self._detector.backups()
+        known, backups = self._known_refusals
         return known.against(row.name, backups.get(row.owner, ()))
 
     def _hosts(self, lost):
@@ -206,17 +234,19 @@ class Rescheduler:
         loop's thread. What is requested in this pass is not counted here, but when its move is planned.
         """
         if lost not in self._seen:
-            scheduler = self._core.scheduler
+            scheduler = self._scheduler
             self._weights = self._weights or scheduler.weights()
             self._moving = self._moving or scheduler.moving(lost, FEW_REPORTS)
             self._seen[lost] = (self._weights, scheduler.views(lost, self._moving), scheduler.reports(lost))
         return self._seen[lost]
 
 
-def request_for(core, name, lost, failed=(), why='', cause=''):
-    """The MoveRequest for the failover of a workload of the failed host ``lost``. ``failed``: hosts on which it recently failed to start.
+def request_for(host, name, lost, failed=(), why='', cause=''):
+    """The MoveRequest for the failover of a workload of the failed host ``lost``. ``host`` asks.
+
+    ``failed``: hosts on which it recently failed to start.
 
     ``why``: '' if its host is down. Otherwise ``cause`` names in a few words what has failed there.
     """
-    return MoveRequest(name, lost, by='the failover of %s by %s' % (cause or lost, core.settings.host), trigger=TRIGGER, failed=failed,
+    return MoveRequest(name, lost, by='the failover of %s by %s' % (cause or lost, host), trigger=TRIGGER, failed=failed,
                        reasons=(why or 'host %s is down' % lost,))

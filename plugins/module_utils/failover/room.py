@@ -6,29 +6,39 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Any
 
+from ..cluster.config import ClusterConfig
+from ..cluster.detector.detector import FailureDetector
+from ..cluster.membership import Membership
+from ..cluster.scheduler.evacuate import Leaver
+from ..cluster.scheduler.rehearse import Rehearsal
 from ..cluster.standby_copies import StandbyCopies, all_copies
-from ..migration.cluster_snapshot import FEW_REPORTS
 from ..model import RUNNING, HostRow, WorkloadRow
+from ..moves.migration.cluster_snapshot import FEW_REPORTS, ClusterSnapshot
 from ..names import is_replica
-from ..scheduler.evacuate import Leaver
-from ..scheduler.rehearse import Rehearsal
+from ..store.interface import Store
 from .forecast import leaver_of
+from .rehearsal.refusals import FleetRefusals
 
 
 class Room:
-    """Its methods raise as the store does. :param core: watcher.core.Core."""
+    """Its methods raise as the store does."""
 
-    def __init__(self, core: Any) -> None:
-        self._core = core
+    def __init__(self, *, config: ClusterConfig, detector: FailureDetector, members: Membership,
+                 refusals: FleetRefusals, scheduler: ClusterSnapshot, store: Store) -> None:
+        self._config = config
+        self._detector = detector
+        self._members = members
+        self._refusals = refusals
+        self._scheduler = scheduler
+        self._store = store
         # {host: (which of its failures, the result of Rehearsal.held_back)}
         self._held: dict[str, tuple[tuple[int, int], frozenset[str]]] = {}
 
     def has_place_for_exclusive(self, host: str) -> bool:
         """Whether any exclusive workload of a host can start elsewhere."""
         rehearsal, leavers = self._rehearse(host)
-        departures, _load = rehearsal.of(self._core.scheduler.origin(host), leavers)
+        departures, _load = rehearsal.of(self._scheduler.origin(host), leavers)
         placed = {each.name for each in departures if each.target}
         return any(each.exclusive and each.need.name in placed for each in leavers)
 
@@ -44,7 +54,7 @@ class Room:
             is_decided = row.owner in self._held and self._held[row.owner][0] == failure
             if row.exclusive and row.priority > lowest[row.owner] and not is_decided:
                 rehearsal, leavers = self._rehearse(row.owner)
-                origin = self._core.scheduler.origin(row.owner)
+                origin = self._scheduler.origin(row.owner)
                 self._held[row.owner] = failure, rehearsal.held_back(origin, leavers)
 
     def holds_back(self, row: WorkloadRow) -> bool:
@@ -57,15 +67,15 @@ class Room:
             self._held[host] = self._held[host][0], frozenset()
 
     def _rehearse(self, host: str) -> tuple[Rehearsal, list[Leaver]]:
-        core = self._core
-        rows, hosts = core.store.scan(WorkloadRow), {row.host: row for row in core.members.hosts()}
-        copies, reports = all_copies(core.store), core.scheduler.reports(host)
-        refusals, backups = core.refusals.all(), core.detector.backups().get(host, ())
+        rows, hosts = self._store.scan(WorkloadRow), {row.host: row
+                                                      for row in self._members.hosts()}
+        copies, reports = all_copies(self._store), self._scheduler.reports(host)
+        refusals, backups = self._refusals.all(), self._detector.backups().get(host, ())
         leavers = [
             leaver_of(row, reports.get(row.name), hosts, copies.get(row.name, StandbyCopies()),
                       refusals.against(row.name, backups))
             for row in rows if row.owner == host and row.desired_state == RUNNING
             # The views count what is moving already.
             if row.exclusive or not (row.move_to or is_replica(row.name))]
-        views = core.scheduler.views('', core.scheduler.moving(host, FEW_REPORTS, rows))
-        return Rehearsal(views, core.config.weights()), leavers
+        views = self._scheduler.views('', self._scheduler.moving(host, FEW_REPORTS, rows))
+        return Rehearsal(views, self._config.weights()), leavers

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A second, short deadline for hosts with a fence agent. power/silence.py has the proof.
+"""A second, short deadline for hosts with a fence agent. failover/power/silence.py has the proof.
 
 The guard moves this deadline itself while it reaches the guards of a majority, so it needs neither
 the watcher nor the ring. All times are seconds of CLOCK_BOOTTIME.

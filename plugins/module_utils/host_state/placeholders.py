@@ -13,8 +13,8 @@ from typing import Any
 
 from .host import HostError, run
 
-# As in old_data/placeholders.py and files/moved_note.py. Ansible copies this folder to the hosts,
-# but not the watcher.
+# As in workloads/placeholders.py and lib/files/moved_note.py. Ansible copies this folder to the
+# hosts, but not the watcher.
 LABEL = 'ringfleet.placeholder'
 NOWHERE = '/var/lib/ringfleet/moved/'
 NOTE = 'This file is a placeholder of ringfleet, which removes it when the data returns.'

@@ -5,9 +5,23 @@
 from __future__ import annotations
 
 import time
+from typing import Protocol
 
 # A wall clock that moves this far against the monotonic one was set.
 STEP_MS = 1000
+
+
+class Clock(Protocol):
+    """The methods of SystemClock."""
+
+    def monotonic(self) -> float:
+        """Seconds; never goes back."""
+
+    def boottime(self) -> float:
+        """Seconds since the boot."""
+
+    def wall(self) -> int:
+        """Milliseconds since the epoch."""
 
 
 class SystemClock:

@@ -5,9 +5,28 @@
 from __future__ import annotations
 
 import threading
+from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from typing import ContextManager, Protocol, TypeVar
 
 _AFTER_BUG_S = 1.0
+_Item = TypeVar('_Item')
+# A threading.Lock, or what the simulator has in its place.
+Lock = ContextManager[object]
+
+
+class Hurry(Protocol):
+    """Runs tasks of the watcher's loop at once, by their names."""
+
+    def __call__(self, *tasks: str) -> None:
+        """Call it."""
+
+
+class ForEach(Protocol):
+    """The function ``for_each``."""
+
+    def __call__(self, call: Callable[[_Item], object], items: Sequence[_Item]) -> None:
+        """Call it."""
 
 
 def report_bug(log, exc):

@@ -5,19 +5,23 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
-from ..cluster.lookups import reasons_of, row_of
+from ..cluster.locks.lock import lock_of
+from ..cluster.lookups import Lookups
 from ..cluster.spec_store import kept
-from ..cluster.versions import all_have
+from ..cluster.versions import HostVersions
 from ..engine.labels import replicas_of
 from ..errors import ScaleRefused
-from ..locks.lock import lock_of
+from ..lib.clock import Clock
+from ..lib.workers import Hurry
 from ..model import RUNNING, WorkloadRow
 from ..names import application_of, check_workload_name, is_replica, replica_name
 from ..notation import MOST_REPLICAS, replica_count
 from ..rpc.registry import method, query
+from ..store.interface import Store
 from . import progress, rollout, versions
 from .controller import Replicas
 from .coordinator import Coordinator
@@ -26,10 +30,19 @@ from .replica_set import DEPLOYED, HELD, OUT_OF_SERVICE, RESTARTED, ReplicaSet
 
 
 class ReplicaApi:
-    """Any member answers. :param core: watcher.core.Core."""
+    """Any member answers."""
 
-    def __init__(self, core: Any, replicas: Replicas) -> None:
-        self._core = core
+    def __init__(self, replicas: Replicas, *, clock: Clock, host: str, host_versions: HostVersions,
+                 hurry: Hurry, key: bytes, lookups: Lookups,
+                 new_coordinator: Callable[[str], Coordinator], store: Store) -> None:
+        self._clock = clock
+        self._host = host
+        self._host_versions = host_versions
+        self._hurry = hurry
+        self._key = key
+        self._lookups = lookups
+        self._new_coordinator = new_coordinator
+        self._store = store
         self._replicas = replicas
         self._sets = replicas.sets
 
@@ -47,7 +60,7 @@ class ReplicaApi:
     def adopted(self, name: str) -> dict[str, Any]:
         """``adopted``: whether each replica has a row, so that commands know it by its name."""
         found = self._sets.read(check_workload_name(name))
-        rows = {row.name for row in self._core.store.scan(WorkloadRow) if row.owner}
+        rows = {row.name for row in self._store.scan(WorkloadRow) if row.owner}
         return {'adopted': all(replica_name(name, host) in rows
                                for host, each in found.replicas.items() if each.containers)}
 
@@ -65,7 +78,7 @@ class ReplicaApi:
         if is_replica(check_workload_name(name)):
             raise ScaleRefused('%s is one replica' % name, 'Name %s.' % application_of(name))
         found, hosts = self._sets.read(name), self._replicas.hosts()
-        row = self._core.store.read(WorkloadRow, name)
+        row = self._store.read(WorkloadRow, name)
         is_single = not found.replicas and (not found.version or row is not None and row.owner)
         label = self._checked_label(name, row, wanted) if is_single else found.label
 
@@ -76,29 +89,28 @@ class ReplicaApi:
                 now, wanted=wanted, is_placed=False, refused={}, shortage='', is_stopped=False)
 
         after = scaled(found) if check else self._sets.change(name, scaled)
-        self._core.hurry('replicas')
+        self._hurry('replicas')
         return dict(progress.describe(name, after, hosts), changed=not _has(found, wanted),
                     before=progress.describe(name, found, hosts)['wanted'])
 
     def _checked_label(self, name: str, row: Any, wanted: int) -> int:
         """ReplicaSet.label of an ordinary workload. :raises ScaleRefused: it stays one."""
-        core = self._core
-        row = row if row is not None and row.owner else row_of(core, name)
-        spec = kept(core.store, core.key, name, row.spec_hash) if row.spec_hash else None
+        row = row if row is not None and row.owner else self._lookups.row_of(name)
+        spec = kept(self._store, self._key, name, row.spec_hash) if row.spec_hash else None
         if wanted == 1 and row.owner:
             return replicas_of(spec.labels) if spec else 1
         try:
             if not row.owner or row.desired_state != RUNNING:
                 raise ScaleRefused('does not run', 'Start it first.')
-            lock = lock_of(row, core.clock.wall())
+            lock = lock_of(row, self._clock.wall())
             if lock is not None:
                 raise ScaleRefused('is %s' % lock, 'Wait until the lock ends, or release it.')
             if not wanted:
                 raise ScaleRefused('has no replicas', 'Stop or remove it with Docker.')
-            if not all_have(core, versions.SINCE):
+            if not self._host_versions.all_have(versions.SINCE):
                 raise ScaleRefused('cannot have replicas before all hosts have ringfleet %s'
                                    % versions.SINCE, 'Run the playbook upgrade.')
-            reasons = reasons_of(core, row)
+            reasons = self._lookups.reasons_of(row)
             if reasons or spec is None:
                 raise ScaleRefused('cannot run on other hosts: %s' % (
                     '; '.join(reasons) or '"ringfleet why %s" shows the reason' % name))
@@ -121,7 +133,7 @@ class ReplicaApi:
         def held(now: ReplicaSet) -> ReplicaSet:
             if now.held and now.held_by == by:
                 return replace(now, renewals=now.renewals + renew)
-            host = rollout.first_to_deploy(now, alive, self._core.host)
+            host = rollout.first_to_deploy(now, alive, self._host)
             if renew or not host or now.replicas[host].state in OUT_OF_SERVICE:
                 return now
             if not rollout.is_spare(now, host, alive):
@@ -132,7 +144,7 @@ class ReplicaApi:
             return replace(now, held=host, held_by=by, renewals=now.renewals + 1, ended_by='')
 
         found = self._sets.change(check_workload_name(name), held)
-        self._core.hurry('replicas')
+        self._hurry('replicas')
         host = found.held if found.held_by == by else ''
         return {'host': host, 'ready': bool(host) and found.replicas[host].state == HELD}
 
@@ -141,7 +153,7 @@ class ReplicaApi:
 
         :raises ScaleRefused: more replicas are wanted, but no host can take one.
         """
-        placed = Coordinator(self._core, self._sets, name).placed(found, hosts)
+        placed = self._new_coordinator(name).placed(found, hosts)
         if rollout.is_last_of_several(placed, hosts):
             raise ScaleRefused(
                 '%s has only one replica left, which an update might break' % name,
@@ -163,7 +175,7 @@ class ReplicaApi:
             return replace(now, held='', ended_by=by)
 
         found = self._sets.change(check_workload_name(name), ended)
-        self._core.hurry('replicas')
+        self._hurry('replicas')
         return {'held': found.ended_by == by}
 
 

@@ -11,11 +11,18 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
+from ..cluster.detector.detector import FailureDetector
+from ..cluster.detector.heartbeats import Heartbeats
+from ..cluster.detector.liveness import HEARTBEAT
 from ..cluster.host_states import DOWN, LEFT, NORMAL, PARTING
-from ..cluster.lookups import is_docker_silent
-from ..cluster.workload_status import OURS
-from ..detector.liveness import HEARTBEAT
+from ..cluster.last_pass import LastPass
+from ..cluster.load.engine_watch import EngineWatch
+from ..cluster.lookups import Lookups
+from ..cluster.membership import Membership
 from ..errors import EngineUnavailable, NoSuchContainer, RingfleetError, StoreError
+from ..lib.clock import Clock
+from ..lib.workers import Hurry, Lock, Workers
+from ..moves.migration.controller import MigrationController
 from ..names import (
     LABEL_HELPER,
     LABEL_REPLICAS,
@@ -25,6 +32,10 @@ from ..names import (
     replica_name,
     workload_of,
 )
+from ..network.mesh.controller import Mesh
+from ..network.shared.controller import SharedNetworks
+from ..settings import Settings
+from ..workloads.workloads import Workloads
 from . import progress
 from .coordinator import Coordinator
 from .local.agent import Agent
@@ -56,16 +67,36 @@ class _Application:
 
 
 class Replicas:
-    """The replicas as one host sees them. :param core: watcher.core.Core."""
+    """The replicas as one host sees them."""
 
-    def __init__(self, core: Any) -> None:
-        self._core = core
-        self.sets = Sets(core.store, core.clock, core.lock(), core.heartbeats.announce,
-                         lambda name: core.reconciler.view.statuses.get(name) == OURS)
-        self._jobs, self._readers = core.pool('replicas', 16), core.pool('replica sets', 2)
-        self._preparations = core.pool('preparations', 4)
+    def __init__(self, *, clock: Clock, detector: FailureDetector, engine_watch: EngineWatch,
+                 heartbeats: Heartbeats, host: str, hurry: Hurry, last_pass: LastPass,
+                 lookups: Lookups, members: Membership, mesh: Mesh, migrations: MigrationController,
+                 new_agent: Callable[[str, Workers, Callable[[], None], Callable[[], None]], Agent],
+                 new_coordinator: Callable[[str], Coordinator], new_lock: Callable[[], Lock],
+                 new_pool: Callable[[str, int], Workers], sets: Sets, settings: Settings,
+                 shared_networks: SharedNetworks, workloads: Workloads) -> None:
+        self._clock = clock
+        self._detector = detector
+        self._engine_watch = engine_watch
+        self._heartbeats = heartbeats
+        self._host = host
+        self._hurry = hurry
+        self._last_pass = last_pass
+        self._lookups = lookups
+        self._members = members
+        self._mesh = mesh
+        self._migrations = migrations
+        self._new_agent = new_agent
+        self._new_coordinator = new_coordinator
+        self._settings = settings
+        self._shared_networks = shared_networks
+        self._workloads = workloads
+        self.sets = sets
+        self._jobs, self._readers = new_pool('replicas', 16), new_pool('replica sets', 2)
+        self._preparations = new_pool('preparations', 4)
         self._applications: dict[str, _Application] = {}
-        self._routing = core.lock()
+        self._routing = new_lock()
         self._view: Any = None
         self._in_view: set[str] = set()
         self._busy_until = 0.0
@@ -77,17 +108,17 @@ class Replicas:
     def are_routed(self) -> bool:
         """Whether a new watcher may replace the routes of the former one. Without the sets, they
         would lead to one replica, healthy or not. Ask only after the workloads' rows were read."""
-        now = self._core.clock.monotonic()
+        now = self._clock.monotonic()
         self._awaited_until = min(self._awaited_until, now + _FIRST_READ_S)
         if now < self._awaited_until and self._routed.issuperset(
-                application_of(name) for name, row in self._core.reconciler.view.rows.items()
+                application_of(name) for name, row in self._last_pass.view.rows.items()
                 if is_replica(name) and row.owner):
             self._awaited_until = -math.inf
         return bool(now >= self._awaited_until)
 
     def period_s(self) -> float:
         """Seconds until the next run."""
-        return _BUSY_S if self._core.clock.monotonic() < self._busy_until else _IDLE_S
+        return _BUSY_S if self._clock.monotonic() < self._busy_until else _IDLE_S
 
     def are_starting(self) -> bool:
         """Whether reconciler and rehearsal should wait, so that one pass covers new replicas.
@@ -95,14 +126,13 @@ class Replicas:
         They never wait during a move or a failure, after an event of another workload, or for more
         than half of the time.
         """
-        core = self._core
-        return core.clock.monotonic() < self._starting_until and not (
-            core.migrations.open or self.hosts().silent)
+        return self._clock.monotonic() < self._starting_until and not (
+            self._migrations.open or self.hosts().silent)
 
     def note_plans(self) -> None:
         """Begin the time of ``are_starting`` if a known set has planned replicas."""
-        now = self._core.clock.monotonic()
-        if self._core.reconciler.last_run_at is None or now - self._planned_at < 2 * _START_S:
+        now = self._clock.monotonic()
+        if self._last_pass.last_run_at is None or now - self._planned_at < 2 * _START_S:
             return
         if any(one.state == PLANNED for found in self.sets.known.values()
                for one in found.replicas.values()):
@@ -113,46 +143,45 @@ class Replicas:
         found = self._applications.get(workload_of(event.name, event.labels))
         if found is not None:
             found.seen = None
-            self._core.loop.hurry('replicas')
+            self._hurry('replicas')
         elif LABEL_HELPER not in event.labels:
             self._starting_until = -math.inf
 
     def _wake(self, name: str) -> None:
         if (found := self._applications.get(name)) is not None:
             found.seen = None
-        self._core.hurry('replicas')
+        self._hurry('replicas')
 
     def hosts(self) -> Hosts:
         """The hosts, as this one sees them now."""
-        core = self._core
-        states = {row.host: row.state for row in core.members.hosts() if WITNESS not in row.facts}
+        states = {row.host: row.state for row in self._members.hosts() if WITNESS not in row.facts}
         lost = frozenset(host for host, state in states.items()
-                         if state in (DOWN, LEFT) or is_docker_silent(core, host))
+                         if state in (DOWN, LEFT) or self._lookups.is_docker_silent(host))
         silent = frozenset((
-            *core.detector.suspects(), *(row.host for row in core.members.in_maintenance()),
+            *self._detector.suspects(), *(row.host for row in self._members.in_maintenance()),
             *(host for host in lost if states[host] != LEFT)))
         return Hosts(
             frozenset(host for host in states if states[host] == NORMAL) - lost,
             frozenset(host for host in states if states[host] in PARTING) - lost, lost,
             frozenset(host for host in states.keys() - lost - silent
-                      if HEARTBEAT not in core.heartbeats.stalled(host)),
-            silent | core.detector.not_back())
+                      if HEARTBEAT not in self._heartbeats.stalled(host)),
+            silent | self._detector.not_back())
 
     def run(self) -> None:
         """Start the jobs that are due. Asks neither the ring nor Docker itself."""
-        core, now = self._core, self._core.clock.monotonic()
+        now = self._clock.monotonic()
         revisions = self._revisions()
         self.note_plans()
         self._applications = {name: self._applications.get(name) or _Application(
-            Agent(core, self.sets, name, self._preparations, self._route,
-                  partial(self._wake, name)),
-            Coordinator(core, self.sets, name), well_at=now) for name in sorted(revisions)}
+            self._new_agent(name, self._preparations, self._route,
+                            partial(self._wake, name)),
+            self._new_coordinator(name), well_at=now) for name in sorted(revisions)}
         hosts = self.hosts() if revisions else Hosts()
         for name, each in self._applications.items():
             found = self.sets.known.get(name)
             if found is None or found.revision < revisions[name] or now >= each.read_due:
                 self._readers.start('read ' + name, partial(self._try, each, self._read, name))
-            if found is None or core.reconciler.last_run_at is None:
+            if found is None or self._last_pass.last_run_at is None:
                 continue
             if not progress.needs_person(name, found, hosts) and not found.refused:
                 each.well_at = now
@@ -162,13 +191,12 @@ class Replicas:
                 one.state in (PLANNED, STARTING) for found in self.sets.known.values()
                 for one in found.replicas.values())):
             self._starting_until = -math.inf
-            core.hurry('workloads')
+            self._hurry('workloads')
 
     def _revisions(self) -> dict[str, int]:
         """{application that may have replicas: the newest revision that a host has announced}."""
-        core = self._core
-        if core.reconciler.view is not self._view:
-            view = self._view = core.reconciler.view
+        if self._last_pass.view is not self._view:
+            view = self._view = self._last_pass.view
             scaled = {name for name, each in self.sets.known.items() if each.revision}
             self._in_view = {
                 *(application_of(name) for name, row in view.rows.items() if is_replica(name)
@@ -176,9 +204,9 @@ class Replicas:
                 *(each.name for each in view.managed if each.name in view.rows
                   if not is_replica(each.name) and (
                       LABEL_REPLICAS in each.labels or each.name in scaled))}
-        found = dict.fromkeys((*self._in_view, *core.workloads.replicated, *self.active()), 0)
-        for row in core.members.hosts():
-            heartbeat = core.heartbeats.heartbeat_of(row.host)
+        found = dict.fromkeys((*self._in_view, *self._workloads.replicated, *self.active()), 0)
+        for row in self._members.hosts():
+            heartbeat = self._heartbeats.heartbeat_of(row.host)
             for name, revision in heartbeat.load.replicas.items() if heartbeat else ():
                 found[name] = max(revision, found.get(name, 0))
         return found
@@ -189,7 +217,7 @@ class Replicas:
             call(each, name)
         except (StoreError, EngineUnavailable):
             # Other tasks report this. Read the set again: a failed write may have been applied.
-            each.read_due = each.due = self._core.clock.monotonic() + _IDLE_S
+            each.read_due = each.due = self._clock.monotonic() + _IDLE_S
         except NoSuchContainer:
             # A user has removed it during this pass.
             each.seen = None
@@ -200,15 +228,16 @@ class Replicas:
         before = self.sets.known.get(name)
         if self.sets.read(name) != before:
             self._route()
-            self._core.hurry('replicas')
-        each.read_due = self._core.clock.monotonic() + self._core.settings.reread_s
+            self._hurry('replicas')
+        each.read_due = self._clock.monotonic() + self._settings.reread_s
 
     def _step(self, each: _Application, name: str) -> None:
-        core, hosts, before = self._core, self.hosts(), self.sets.known[name]
-        each.seen, each.due = (before.revision, hosts, self._view), core.clock.monotonic() + _CALM_S
+        hosts, before = self.hosts(), self.sets.known[name]
+        each.seen, each.due = (before.revision, hosts,
+                               self._view), self._clock.monotonic() + _CALM_S
         self._route()
         try:
-            is_busy = not core.engine_watch.silent_s() and each.agent.run(
+            is_busy = not self._engine_watch.silent_s() and each.agent.run(
                 hosts, lambda found, spec: each.coordinator.placed(found, hosts, spec))
         finally:
             each.coordinator.run(hosts)
@@ -218,32 +247,31 @@ class Replicas:
         if self.sets.known[name] is not before:
             self._route()
         if is_busy or self.sets.known[name] is not before:
-            self._busy_until = core.clock.monotonic() + _CALM_S
+            self._busy_until = self._clock.monotonic() + _CALM_S
         # An event or a preparation during this pass could not start the next one.
         if each.seen is None or self.sets.known[name] is not before:
-            core.hurry('replicas')
+            self._hurry('replicas')
 
     def _route(self) -> None:
         """Let ports and names lead to the replicas that serve now."""
-        core = self._core
         with self._routing:
             hosts, known = self.hosts(), frozenset(self.sets.known)
             traffic = {name: progress.traffic(self._as_seen_here(name, found), hosts)
                        for name, found in self.active().items() if found.version}
-            before = core.shared_networks.traffic
+            before = self._shared_networks.traffic
             if traffic != before:
-                core.mesh.spread(traffic)
+                self._mesh.spread(traffic)
                 kept = {name: each for name, each in traffic.items()
                         if name in before or not _is_scaled_from_one(self.sets.known[name])}
-                core.shared_networks.spread(
-                    traffic, bool(kept != before or hosts.silent or core.migrations.open))
+                self._shared_networks.spread(
+                    traffic, bool(kept != before or hosts.silent or self._migrations.open))
             self._routed = known
 
     def _as_seen_here(self, name: str, found: ReplicaSet) -> ReplicaSet:
-        own, each = found.replicas.get(self._core.host), self._applications.get(name)
+        own, each = found.replicas.get(self._host), self._applications.get(name)
         if own is None or each is None or own.state != HEALTHY or not each.agent.state:
             return found
-        return found.changed(self._core.host, state=each.agent.state)
+        return found.changed(self._host, state=each.agent.state)
 
     def is_spare(self, workload: str, leaving: Container[str] = ()) -> bool:
         """Whether a workload is a replica, and another one is healthy on a host that stays."""
@@ -257,7 +285,7 @@ class Replicas:
 
         :param for_update: whether that is the host on which the next update begins.
         """
-        here, alive = self._core.host, self.hosts().alive
+        here, alive = self._host, self.hosts().alive
         first = first_to_deploy(found, alive, here) if for_update else ''
         return [host for *_order, host in sorted(
             (host != first, host not in alive, each.state != HEALTHY, host != here, host)
@@ -266,7 +294,7 @@ class Replicas:
     def blocker(self, workload: str) -> tuple[str, str]:
         """(reason, remedy) while the replica of this host delays its drain."""
         name = application_of(workload)
-        own = self.sets.known.get(name, ReplicaSet()).replicas.get(self._core.host)
+        own = self.sets.known.get(name, ReplicaSet()).replicas.get(self._host)
         return ('it %s' % (own and own.reason or 'leaves when other replicas can serve'),
                 '"ringfleet why %s" shows them.' % name)
 
@@ -282,14 +310,13 @@ class Replicas:
 
     def problems(self) -> Iterator[str]:
         """What is wrong on this host, and with the applications that it coordinates."""
-        core = self._core
         for name, each in self._applications.items():
             found = self.sets.known.get(name)
             if each.error:
                 yield 'application %s%s %s' % (name, ':' * each.error[0].isupper(), each.error)
-            if found is not None and core.clock.monotonic() - each.well_at >= _GRACE_S:
+            if found is not None and self._clock.monotonic() - each.well_at >= _GRACE_S:
                 hosts = self.hosts()
-                if coordinator(found, hosts) == core.host and progress.needs_person(
+                if coordinator(found, hosts) == self._host and progress.needs_person(
                         name, found, hosts):
                     yield 'application %s: %s' % (
                         name, progress.describe(name, found, hosts)['message'])

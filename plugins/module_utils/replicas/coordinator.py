@@ -6,18 +6,23 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import Any
 
+from ..cluster.config import ClusterConfig
+from ..cluster.last_pass import LastPass
+from ..cluster.load.controller import LoadMonitor
+from ..cluster.locks.lock import released
+from ..cluster.scheduler import select_host
+from ..cluster.scheduler.constraints import parse_rules, unmet_requirements
+from ..cluster.scheduler.host_view import Need
+from ..cluster.scheduler.score import Weights
 from ..cluster.spec_store import Spec, kept
+from ..lib.clock import Clock
 from ..lib.fingerprint import without_figures
-from ..locks.lock import released
 from ..model import WorkloadRow
+from ..moves.migration.cluster_snapshot import ClusterSnapshot
 from ..names import application_of, replica_name
 from ..notation import ALL
-from ..scheduler import select_host
-from ..scheduler.constraints import parse_rules, unmet_requirements
-from ..scheduler.host_view import Need
-from ..scheduler.score import Weights
+from ..store.interface import Store
 from . import placement
 from .placement import Hosts
 from .replica_set import Replica, ReplicaSet
@@ -28,10 +33,19 @@ _AGAIN_S = 30.0
 
 
 class Coordinator:
-    """:param core: watcher.core.Core. :param name: that of the application."""
+    """:param name: that of the application."""
 
-    def __init__(self, core: Any, sets: Sets, name: str) -> None:
-        self._core = core
+    def __init__(self, sets: Sets, name: str, *, clock: Clock, config: ClusterConfig, host: str,
+                 key: bytes, last_pass: LastPass, load: LoadMonitor, scheduler: ClusterSnapshot,
+                 store: Store) -> None:
+        self._clock = clock
+        self._config = config
+        self._host = host
+        self._key = key
+        self._last_pass = last_pass
+        self._load = load
+        self._scheduler = scheduler
+        self._store = store
         self._sets = sets
         self._name = name
         # {host: since when this one knows of its refusal}
@@ -42,7 +56,7 @@ class Coordinator:
     def run(self, hosts: Hosts) -> None:
         """Does nothing unless this host coordinates. Raises as the store does."""
         found = self._sets.known[self._name]
-        if placement.coordinator(found, hosts) != self._core.host:
+        if placement.coordinator(found, hosts) != self._host:
             return
         self._release_lost(found, hosts)
         if not found.version:
@@ -60,23 +74,22 @@ class Coordinator:
         return placement.filled(pruned, hosts, self._candidates(pruned, hosts, spec, found))
 
     def _release_lost(self, found: ReplicaSet, hosts: Hosts) -> None:
-        core = self._core
-        for seen in list(core.reconciler.view.rows.values()):
+        for seen in list(self._last_pass.view.rows.values()):
             if seen.owner not in hosts.lost or application_of(seen.name) != self._name:
                 continue
             # The first replica may still have its former name.
             if seen.name == self._name and seen.instance[:12] not in found.replicas.get(
                     seen.owner, Replica()).containers:
                 continue
-            row = core.store.read(WorkloadRow, seen.name)
+            row = self._store.read(WorkloadRow, seen.name)
             if (row.owner, row.instance, row.move) == (seen.owner, seen.instance, ''):
-                core.store.swap(row, released(replace(row, owner='', instance='')))
-            core.look_again()
+                self._store.swap(row, released(replace(row, owner='', instance='')))
+            self._last_pass.look_again()
 
     def _candidates(self, found: ReplicaSet, hosts: Hosts, spec: Spec | None,
                     before: ReplicaSet) -> dict[str, str]:
         """As placement.filled expects them. :param before: the set with its lost replicas."""
-        core, now = self._core, self._core.clock.monotonic()
+        now = self._clock.monotonic()
         if hosts.lost - self._lost:
             # An old refusal must not delay a failover.
             self._refused = dict.fromkeys(found.refused, now - 2 * _AGAIN_S)
@@ -86,14 +99,14 @@ class Coordinator:
         missing, free = placement.missing(found, hosts), hosts.normal.difference(found.replicas)
         if not missing or not free:
             return {}
-        spec = spec or kept(core.store, core.key, self._name, found.proven or found.version)
+        spec = spec or kept(self._store, self._key, self._name, found.proven or found.version)
         need = Need(self._name, '', 0.0, self._memory_of(before), parse_rules(spec.labels))
-        views = core.scheduler.views('')
+        views = self._scheduler.views('')
         if found.wanted == ALL:
             views = [each for each in views
                      if not unmet_requirements(need.rules, each.facts or {}, each.workloads)]
         # If every free host gets a replica, their order is not worth a read.
-        weights = core.config.weights() if missing < len(free) else Weights()
+        weights = self._config.weights() if missing < len(free) else Weights()
         choice = select_host.plan(need, views, weights)
         waiting = {host: found.refused[host] for host, since in self._refused.items()
                    if now - since < _AGAIN_S}
@@ -103,14 +116,13 @@ class Coordinator:
 
     def _memory_of(self, found: ReplicaSet) -> int:
         """Bytes that a replica uses, 0 if no host has reported one."""
-        core = self._core
-        report = core.load.report(replica_name(self._name, core.host)) or core.load.report(
+        report = self._load.report(replica_name(self._name, self._host)) or self._load.report(
             self._name)
         # The value is kept: while a workload becomes a replica, neither name may have a report.
         if report:
             self._memory = report.memory_used
         elif not self._memory:
-            others = core.scheduler.reports_of(sorted(found.replicas.keys() - {core.host}))
+            others = self._scheduler.reports_of(sorted(found.replicas.keys() - {self._host}))
             self._memory = max((each.memory_used for one in others.values() for each in one.values()
                                 if application_of(each.name) == self._name), default=0)
         return self._memory

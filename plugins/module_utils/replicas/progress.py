@@ -9,7 +9,7 @@ from typing import Any
 
 from ..lib.texts import listed
 from ..names import replica_name
-from ..networking.traffic import Traffic
+from ..network.kernel.traffic import Traffic
 from ..notation import ALL
 from .placement import Hosts, missing
 from .replica_set import HEALTHY, HELD, SETTLED, STARTING, UNHEALTHY, ReplicaSet

@@ -7,15 +7,21 @@ from __future__ import annotations
 
 from typing import Any
 
+from ..cluster.last_pass import LastPass
 from ..cluster.spec_store import Spec, keep
 from ..engine.create_request import name_of
+from ..engine.interface import Engine
 from ..engine.labels import is_exclusive
 from ..errors import ScaleRefused
-from ..migration.planner import pinned
+from ..lib.workers import ForEach
+from ..moves.migration.planner import pinned
 from ..names import UP, application_of
+from ..network.surroundings.controller import Surroundings
 from ..store.encryption import spec_hash
+from ..store.interface import Store
 from ..workloads.data import data_in
 from ..workloads.mounts import needed_files
+from ..workloads.workloads import Workloads
 
 # The first version of ringfleet that knows replicas.
 SINCE = '1.3.0'
@@ -34,41 +40,54 @@ def check(spec: Spec) -> None:
                            'Remove the labels ringfleet.exclusive and ringfleet.standby.')
 
 
-def store(core: Any, workload: Any, revision: int) -> Spec:
-    """Store what a user has deployed on this host, without stopped services.
+class VersionStore:
+    """Stores the deployments on this host."""
 
-    The digest of the result is its version.
+    def __init__(self, *, engine: Engine, for_each: ForEach, key: bytes, last_pass: LastPass,
+                 store: Store, surroundings: Surroundings, workloads: Workloads) -> None:
+        self._engine = engine
+        self._for_each = for_each
+        self._key = key
+        self._last_pass = last_pass
+        self._store = store
+        self._surroundings = surroundings
+        self._workloads = workloads
 
-    :param revision: that of the set. With it, a new image of the same name is a new version.
-    :raises ScaleRefused: other hosts cannot run it. Also raises as store and engine do.
-    """
-    row = core.reconciler.view.rows.get(workload.name)
-    # The last inspection would not show a writable layer that has grown, or a new network.
-    containers = workload.inspected(core.engine)
-    spec = _spec_of(core, workload, containers)
-    check(spec)
-    stopped = {name_of(each) for each in containers
-               if row and name_of(each) in row.stopped and each['State']['Status'] not in UP}
-    wanted = [each for each in spec.request['containers'] if each['name'] not in stopped]
-    request = dict(spec.request, containers=wanted or spec.request['containers'], revision=revision,
-                   needed=needed_files(containers))
-    stored = Spec(request, spec_hash(core.key, request), spec.images)
-    keep(core.store, core.key, application_of(workload.name), stored)
-    core.workloads.files.share(request)
-    return stored
+    def keep_version(self, workload: Any, revision: int) -> Spec:
+        """Store what a user has deployed on this host, without stopped services.
 
+        The digest of the result is its version.
 
-def _spec_of(core: Any, workload: Any, containers: list[dict[str, Any]]) -> Spec:
-    """The specification without its digest. Docker's slow answers are awaited together."""
-    spec = Spec({}, '', {})
+        :param revision: that of the set. With it, a new image of the same name is a new version.
+        :raises ScaleRefused: other hosts cannot run it. Also raises as store and engine do.
+        """
+        row = self._last_pass.view.rows.get(workload.name)
+        # The last inspection would not show a writable layer that has grown, or a new network.
+        containers = workload.inspected(self._engine)
+        spec = self._spec_of(workload, containers)
+        check(spec)
+        stopped = {name_of(each) for each in containers
+                   if row and name_of(each) in row.stopped and each['State']['Status'] not in UP}
+        wanted = [each for each in spec.request['containers'] if each['name'] not in stopped]
+        request = dict(spec.request, containers=wanted or spec.request['containers'],
+                       revision=revision,
+                       needed=needed_files(containers))
+        stored = Spec(request, spec_hash(self._key, request), spec.images)
+        keep(self._store, self._key, application_of(workload.name), stored)
+        self._workloads.files.share(request)
+        return stored
 
-    def describe() -> None:
-        reasons = (*pinned(core.workloads, workload, containers),
-                   *core.surroundings.blocking_reasons(workload, containers))
-        if reasons:
-            raise ScaleRefused('cannot run on other hosts: %s' % '; '.join(reasons))
-        spec.request.update(core.workloads.request(workload, containers))
+    def _spec_of(self, workload: Any, containers: list[dict[str, Any]]) -> Spec:
+        """The specification without its digest. Docker's slow answers are awaited together."""
+        spec = Spec({}, '', {})
 
-    core.for_each(lambda call: call(),
-                  [describe, lambda: spec.images.update(core.workloads.images(containers))])
-    return spec
+        def describe() -> None:
+            reasons = (*pinned(self._workloads, workload, containers),
+                       *self._surroundings.blocking_reasons(workload, containers))
+            if reasons:
+                raise ScaleRefused('cannot run on other hosts: %s' % '; '.join(reasons))
+            spec.request.update(self._workloads.request(workload, containers))
+
+        self._for_each(lambda call: call(),
+                       [describe, lambda: spec.images.update(self._workloads.images(containers))])
+        return spec

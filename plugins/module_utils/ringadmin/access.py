@@ -5,7 +5,7 @@
 
 Each watcher has a role of its own. A ring node proves its membership with a certificate, which
 cannot be withdrawn but is valid for one address only. So the members block the addresses of hosts
-that have left, see exit/blocked_nodes.py.
+that have left, see moves/exit/blocked_nodes.py.
 
 The watchers of older versions share one role. It is dropped as soon as no host needs it: each host
 records in the table ``fleet`` that its watcher no longer uses it.

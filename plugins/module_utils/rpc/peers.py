@@ -12,7 +12,7 @@ from ..errors import EngineUnavailable, ProtocolError, RequestExpired, Ringfleet
 from . import envelope
 
 _SUFFIX = '-request'
-# Prefix of the ids of rows for copying images ahead (images/prefetch_protocol.py).
+# Prefix of the ids of rows for copying images ahead (moves/images/prefetch_protocol.py).
 PREFETCH = 'stage '
 ANSWERED = 'answered'
 

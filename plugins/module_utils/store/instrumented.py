@@ -13,7 +13,7 @@ _LOCAL = ('gossip', 'ring_work')
 class InstrumentedStore:
     """Wraps a Store; returns and raises what it does.
 
-    :param clock: ``monotonic()`` returns seconds. :param metrics: observability.prometheus.Metrics.
+    :param clock: ``monotonic()`` returns seconds. :param metrics: lib.observability.prometheus.Metrics.
     """
 
     def __init__(self, store, clock, metrics):

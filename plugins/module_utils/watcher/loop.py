@@ -44,7 +44,7 @@ class Loop:
 
     ``threads``: {name: call} of the calls that are repeated on threads of their own. Each returns the seconds until its next run.
 
-    :param metrics: observability.prometheus.Metrics.
+    :param metrics: lib.observability.prometheus.Metrics.
     """
 
     # Called between tasks, once a second. It resets systemd's watchdog, which would otherwise kill the watcher when many tasks are slow in one cycle.

@@ -19,39 +19,39 @@ import sys
 import threading
 
 from .. import settings as settings_module
-from ..detector.probes import probe
+from ..cluster.detector.probes import probe
+from ..cluster.hints.udp import Datagrams
+from ..cluster.load.cgroup import Cgroups, read_text
+from ..cluster.ring.node import SystemdNode
+from ..data.transfer.data_server import DataServer
+from ..data.transfer.ssh import SshTransfer
 from ..engine.docker import DockerEngine
 from ..engine.events import Events
 from ..errors import ConfigError, EngineError, RingfleetError
-from ..files.write_watch import WriteWatch
+from ..failover.power.agent import options_of
 from ..guard.freezer import Freezer
 from ..guard.orders import Post
 from ..guard.processes import Processes
-from ..hints.udp import Datagrams
 from ..lib.clock import SystemClock
 from ..lib.commands import execute
+from ..lib.files.write_watch import WriteWatch
+from ..lib.observability.hooks import run_command
 from ..lib.ssh import USER
-from ..lib.workers import Workers, Repeater, report_bug
-from ..mesh.netfilter import Netfilter
+from ..lib.workers import Repeater, Workers, report_bug
 from ..model import HostRow
-from ..monitoring.cgroup import Cgroups, read_text
-from ..networking.filter_cache import FilterCache
-from ..observability.hooks import run_command
-from ..power.agent import options_of
-from ..ring.node import SystemdNode
+from ..network.kernel.filter_cache import FilterCache
+from ..network.mesh.netfilter import Netfilter
+from ..network.shared.namespaces import Namespaces
+from ..network.surroundings.host import Host
+from ..network.tunnel.device import Device
 from ..rpc.client import deploy_socket
 from ..rpc.server import DEPLOYING, Server
-from ..shared_networks.namespaces import Namespaces
-from ..status.server import serve as serve_page
 from ..store.cassandra import CassandraStore
 from ..store.connection import cluster_of
-from ..surroundings.host import Host
-from ..transfer.data_server import DataServer
-from ..transfer.ssh import SshTransfer
-from ..tunnel.device import Device
 from ..workloads.host_files import HostFiles
-from .core import Outside
-from .features import build
+from .outside import Outside
+from .status.server import serve as serve_page
+from .wiring import Watcher
 from .witness import AbsentEngine
 
 _EXIT_CONFIG = 2
@@ -88,7 +88,7 @@ def _lock(state_dir):
     return stream
 
 
-def _build_core(settings, secrets, log, wake, make_store):
+def _build(settings, secrets, log, wake, make_store):
     clock = SystemClock()
     engine = DockerEngine(settings.docker_url) if settings.docker_url else AbsentEngine()
     me = HostRow(host=settings.host, address=settings.address, more_addresses=settings.more_addresses, ssh_port=settings.ssh_port,
@@ -111,11 +111,13 @@ def _build_core(settings, secrets, log, wake, make_store):
     events = Events(engine, clock, wake, log, os.path.join(settings.state_dir, 'events'))
     post = Post(settings.guard_orders_file, settings.guard_receipt_file)
     cache = FilterCache()
-    core = build(Outside(settings, secrets.seal_key, clock, store, engine, Cgroups(), transfer, lambda name, size: Workers(name, size, on_bug, wake),
-                         events, me, free_disk, probe, post, HostFiles(settings.state_dir, WriteWatch()), Netfilter(cache), log, run_command,
-                         Processes(), Namespaces(), Device(cache=cache), Datagrams(settings.address, settings.guard_port), execute, secrets.fence,
-                         SystemdNode(settings.repaired_file), Host(cache), Freezer(settings.guard_orders_file, me.boot_id, USER)), wake)
-    return core, on_bug
+    watcher = Watcher(Outside(settings, secrets.seal_key, clock, store, engine, Cgroups(), transfer,
+                              lambda name, size: Workers(name, size, on_bug, wake),
+                              events, me, free_disk, probe, post, HostFiles(settings.state_dir, WriteWatch()), Netfilter(cache), log, run_command,
+                              Processes(), Namespaces(), Device(cache=cache), Datagrams(settings.address, settings.guard_port), execute, secrets.fence,
+                              SystemdNode(settings.repaired_file),
+                              Host(cache), Freezer(settings.guard_orders_file, me.boot_id, USER)), wake)
+    return watcher, on_bug
 
 
 def _ring_store(settings, secrets):
@@ -132,20 +134,20 @@ def reader_group(settings, log, setting='reader_group'):
         return None
 
 
-def _servers(core, settings, log, on_bug):
+def _servers(watcher, settings, log, on_bug):
     """The watcher's socket, and that of the group that may deploy."""
-    yield Server(settings.socket, core.api, on_bug, reader_group(settings, log))
+    yield Server(settings.socket, watcher.api, on_bug, reader_group(settings, log))
     deployers = reader_group(settings, log, 'deploy_group')
     if deployers is not None:
-        yield Server(deploy_socket(settings.socket), core.api, on_bug, deployers, DEPLOYING)
+        yield Server(deploy_socket(settings.socket), watcher.api, on_bug, deployers, DEPLOYING)
     elif settings.deploy_group:
-        core.own_problems.watch(lambda: ['it has no group %s (setting deploy_group): create it, and restart ringfleet-watcher' % settings.deploy_group])
+        watcher.own_problems.watch(lambda: ['it has no group %s (setting deploy_group): create it, and restart ringfleet-watcher' % settings.deploy_group])
 
 
-def serve_http(core, settings, log):
+def serve_http(watcher, settings, log):
     """Serve the page and the metrics. If the port is in use, log that and go on without them."""
     try:
-        serve_page(core.page, core.metrics, settings.metrics_address, settings.metrics_port)
+        serve_page(watcher.page, watcher.metrics, settings.metrics_address, settings.metrics_port)
     except ConfigError as exc:
         log.error('%s', exc)
 
@@ -161,7 +163,7 @@ def serve(settings, secrets, make_store=_ring_store):
         log.error('another watcher runs on this host: %s/watcher.lock is locked', settings.state_dir)
         return _EXIT_LOCKED
     wake, ending = threading.Event(), threading.Event()
-    core, on_bug = _build_core(settings, secrets, log, wake.set, make_store)
+    watcher, on_bug = _build(settings, secrets, log, wake.set, make_store)
 
     def end(_signal, _frame):
         ending.set()
@@ -169,27 +171,27 @@ def serve(settings, secrets, make_store=_ring_store):
 
     signal.signal(signal.SIGTERM, end)
     signal.signal(signal.SIGINT, end)
-    servers = list(_servers(core, settings, log, on_bug))
+    servers = list(_servers(watcher, settings, log, on_bug))
     for each in servers:
         each.start()
-    data_server = DataServer(os.path.join(settings.state_dir, 'transfer'), core.migrations.path_of_data, core.logs.read,
-                             lambda text: core.peer_api.answer(text, on_bug), core.compose.connect, core.migrations.note_arrival)
+    data_server = DataServer(os.path.join(settings.state_dir, 'transfer'), watcher.migrations.path_of_data, watcher.logs.read,
+                             lambda text: watcher.peer_api.answer(text, on_bug), watcher.compose.connect, watcher.migrations.note_arrival)
     data_server.start()
-    core.engine_events.start()
-    repeaters = [Repeater(*each, on_bug) for each in core.loop.threads.items()]
+    watcher.engine_events.start()
+    repeaters = [Repeater(*each, on_bug) for each in watcher.loop.threads.items()]
     for each in repeaters:
         each.start()
     if settings.metrics_port:
         # On a worker thread: the HTTP server looks up the host name of its address, which blocks for long if DNS does not answer.
-        core.pool('page', 1).start('page', lambda: serve_http(core, settings, log))
-    core.loop.alive = lambda: notify('WATCHDOG=1')
+        watcher.new_pool('page', 1).start('page', lambda: serve_http(watcher, settings, log))
+    watcher.loop.alive = lambda: notify('WATCHDOG=1')
     notify('READY=1')
     status = None
     while not ending.is_set():
-        pause = core.loop.cycle()
+        pause = watcher.loop.cycle()
         # Each message wakes systemd. The loop resets the watchdog itself.
-        if status != core.loop.message:
-            status = core.loop.message
+        if status != watcher.loop.message:
+            status = watcher.loop.message
             notify('STATUS=%s' % status[:200])
         wake.wait(min(pause, 1.0))
         wake.clear()
@@ -197,9 +199,9 @@ def serve(settings, secrets, make_store=_ring_store):
     for each in (*repeaters, *servers):
         each.stop()
     data_server.stop()
-    core.standby.end()
-    core.engine_events.stop()
-    core.store.close()
+    watcher.standby.end()
+    watcher.engine_events.stop()
+    watcher.store.close()
     lock.close()
     return 0
 

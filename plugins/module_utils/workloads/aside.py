@@ -50,7 +50,7 @@ class Aside:
 
         ``volumes``: {original path: request that creates the volume}. ``pending``: original paths of the data that is not renamed yet. ``unused``: id of
         the failed move that copied the data here, if no container has ever used it. ``replaced``: whether it was decided if placeholders take its place.
-        ``layers``: {container: folder with what was in its writable layer}. ``sealed``: {move, at_ns} if the target of that move has all of the data.
+        ``layers``: {container: folder with what was in its writable layer}. ``sealed``: {move, at_ns, parts} if the target of that move has all of the data.
         """
         return self._files.read_record(_RECORD)
 
@@ -101,11 +101,12 @@ class Aside:
                 del found[ident]
             self._write(found)
 
-    def take_back(self, ident, placeholders, ancestry):
+    def take_back(self, ident, placeholders, forget_history):
         """Give the data of a copy its original names again. Returns the paths. Can be repeated after a crash.
 
-        :param ident: id of the copy, or its first characters. :param placeholders: old_data.placeholders.Placeholders, which give way.
-        :param ancestry: old_data.ancestry.Ancestry. :raises FilesError: there is no such copy, or its place is taken. Nothing has changed then.
+        :param ident: id of the copy, or its first characters. :param placeholders: workloads.placeholders.Placeholders, which give way.
+        :param forget_history: is called with the name of the workload.
+        :raises FilesError: there is no such copy, or its place is taken. Nothing has changed then.
         """
         with self._lock:
             found = self.listed()
@@ -132,8 +133,8 @@ class Aside:
                 self._files.rename(known['paths'][path], path)
             self._write(found)
             placeholders.forget(known['name'])
-            ancestry.forget(known['name'])
-            return sorted(known['paths'])
+        forget_history(known['name'])
+        return sorted(known['paths'])
 
     def mark_unused(self, ident, move):
         """Note that a move copied this data here, and that no container has ever used it."""
@@ -152,9 +153,9 @@ class Aside:
                 entry = known.get(ident) or {'name': name, 'at': self._clock.wall(), 'paths': {}, 'volumes': {}, 'pending': []}
                 self._write(dict(known, **{ident: dict(entry, layers=found)}))
 
-    def seal(self, ident, move, at_ns):
-        """Note that the target of a move has all of this data, which did not change after a time in nanoseconds since the epoch."""
-        self._note(ident, sealed={'move': move, 'at_ns': at_ns})
+    def seal(self, ident, move, at_ns, parts):
+        """Note that the target of a move has these parts of data, which did not change after a time in nanoseconds since the epoch."""
+        self._note(ident, sealed={'move': move, 'at_ns': at_ns, 'parts': list(parts)})
 
     def mark_replaced(self, ident):
         """Note that it was decided whether placeholders take the place of this data."""

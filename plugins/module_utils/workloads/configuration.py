@@ -23,8 +23,8 @@ from typing import Any
 from ..engine.create_request import labels_of, name_of
 from ..engine.layer import ns_of
 from ..errors import FilesError, NoSuchContainer
-from ..files.folders import parents
-from ..files.record import Record
+from ..lib.files.folders import parents
+from ..lib.files.record import Record
 from ..names import LABEL_PROJECT, workload_of
 from .data import VOLUME, data_in
 from .file_versions import PERSONAL, hidden, is_below, is_settings
@@ -62,7 +62,7 @@ class Configuration:
         # {project: its folder and files}. They remain after "docker compose down".
         self._projects = Record(host_files, 'project-paths')
         # {workload: {path that it mounts from outside its project: {file: the digest that other
-        # hosts have}}}. It remains when the workload leaves (compose/renewed.py).
+        # hosts have}}}. It remains when the workload leaves (watcher/compose/renewed.py).
         self.outside = Record(host_files, 'outside-files')
 
     def _spared(self, request: dict[str, Any]) -> list[str]:

@@ -17,15 +17,15 @@ from fnmatch import fnmatch
 
 from ..errors import FilesError
 from ..names import NOT_DATA
-from ..files import archive as archives, container_view, mount_table
-from ..files.archive import digest_of
-from ..files.changes import has_changes
-from ..files.databases import has_database
-from ..files.data_files import DataFiles
-from ..files.disk import room, sync
-from ..files.folders import create_folders, make_parents, permissions
-from ..files.identity import identity
-from ..files.text import text_of
+from ..lib.files import archive as archives, container_view, mount_table
+from ..lib.files.archive import digest_of
+from ..lib.files.changes import has_changes
+from ..lib.files.databases import has_database
+from ..lib.files.data_files import DataFiles
+from ..lib.files.disk import room, sync
+from ..lib.files.folders import create_folders, make_parents, permissions
+from ..lib.files.identity import identity
+from ..lib.files.text import text_of
 from .file_versions import PERSONAL, after_unpacking, counted, hidden, is_below, is_settings, repository_of
 from .snapshot import snapshot
 
@@ -44,7 +44,7 @@ class HostFiles(DataFiles):
 
     :param folder: folder for the records of this host. One of them names the configuration files that it wrote, and those that left with their
         workload. Only such files are overwritten.
-    :param writes: files.write_watch.WriteWatch, or None to watch nothing.
+    :param writes: lib.files.write_watch.WriteWatch, or None to watch nothing.
     """
 
     def __init__(self, folder, writes=None):
@@ -95,7 +95,7 @@ class HostFiles(DataFiles):
                             if not (os.path.islink(each) and self.network_storage(each)) and os.path.isfile(each))
 
     def watch_writes(self, pid, mounted_at, path, owner):
-        """Watch a mount of a container. Arguments and result as files.write_watch.WriteWatch.add."""
+        """Watch a mount of a container. Arguments and result as lib.files.write_watch.WriteWatch.add."""
         return self._writes is not None and self._writes.add(pid, mounted_at, path, owner)
 
     def written(self):

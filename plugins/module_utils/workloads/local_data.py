@@ -4,25 +4,20 @@
 """The data of workloads on this host: whether it can be copied, where it is, and what is left when a workload has moved away."""
 from __future__ import annotations
 
-import contextlib
 import posixpath
 import threading
 
 from ..engine.layer import NEVER, ns_of
-from ..errors import EngineError, FilesError, NoSuchVolume
-from ..files.record import Record
-from ..names import UP, is_one_off, workload_of
-from ..old_data.ancestry import Ancestry
-from ..old_data.placeholders import Placeholders, is_placeholder
-from ..old_data.restores import Restores
+from ..errors import EngineError, NoSuchVolume
+from ..lib.files.record import Record
+from ..names import UP, is_one_off
 from .aside import Aside
-from .tracking.contents import Contents
 from .data import LOG, VOLUME
 from .file_versions import is_below
 from .host_files import FILE, FOLDER, MISSING
 from .mounts import WIDE, real_path, sort_mounts
+from .placeholders import Placeholders, is_placeholder
 from .tracking.network_storage import NetworkStorage
-from .tracking.places import Places
 from .tracking.written import Written
 
 # Name of the record of moves whose data arrives here.
@@ -35,11 +30,9 @@ _PROJECTS = 'projects'
 
 
 class LocalData:
-    """The data on one host. ``aside``: data that workloads left behind, workloads.aside.Aside. ``places``: where the data of workloads is,
-    workloads.tracking.places.Places. ``written``: where containers write, workloads.tracking.written.Written.
-    ``contents``: workloads.tracking.contents.Contents. ``storage``: workloads.tracking.network_storage.NetworkStorage.
-    ``placeholders``: what stands in the place of data that has left, old_data.placeholders.Placeholders. ``ancestry``: old_data.ancestry.Ancestry.
-    ``restores``: old_data.restores.Restores.
+    """The data on one host. ``aside``: data that workloads left behind, workloads.aside.Aside. ``written``: where containers write,
+    workloads.tracking.written.Written. ``storage``: workloads.tracking.network_storage.NetworkStorage. ``placeholders``: what stands in the place of
+    data that has left, workloads.placeholders.Placeholders. Whether it is the right data is a question for data/ledger.py.
 
     :param engine: engine.interface.Engine. :param host_files: workloads.host_files.HostFiles. :param clock: ``wall()`` milliseconds.
     """
@@ -50,20 +43,10 @@ class LocalData:
         self._clock = clock
         self._host = host
         self.aside = Aside(host_files, clock, lock)
-        self.places = Places(host_files)
         self.storage = NetworkStorage(host_files)
         self.written = Written(host_files, clock)
-        self.contents = Contents(host_files)
         self.placeholders = Placeholders(engine, host_files)
-        self.ancestry = Ancestry(host_files)
-        self.restores = Restores(host_files, clock)
         self.projects = Record(host_files, _PROJECTS)
-
-    def event(self, event):
-        """Take note of an engine's event."""
-        name = workload_of(event.name, event.labels)
-        if event.action == 'die' and self.places.paths_of(name):
-            self.restores.note_end(name, event.at)
 
     def sort(self, containers):
         """The workloads.mounts.Mounts of inspected containers."""
@@ -104,7 +87,7 @@ class LocalData:
             is_there = each.kind != VOLUME and (self._files.children(each.path) or self._files.kind(each.path) == FILE)
             if is_there and not self.placeholders.is_file(each.path) and not self._may_be_replaced(each):
                 yield '%s exists on %s already: %s' % (each, self._host, self._remedy(each.path, 'rename it there'))
-            elif each.volume and self._exists(each) and not self._is_empty(each.volume):
+            elif each.volume and self.exists(each) and not self._is_empty(each.volume):
                 yield '%s exists on %s already: %s' % (each, self._host, self._remedy(self.folder_of(each.volume), 'remove it there'))
             elif each.volume and not all(map(self.placeholders.is_file, self._files.children(self.folder_of(each.volume)))):
                 # Their disk was mounted after Docker had started. Docker would give them to a new volume of that name.
@@ -122,7 +105,7 @@ class LocalData:
     def _is_empty(self, volume):
         """Whether a volume has no files, and no container has it. It can be replaced."""
         path = self.folder_of(volume)
-        return self._is_plain(volume) and not self._files.children(path) and not any(path in each.mounts for each in self._engine.containers())
+        return self.is_plain(volume) and not self._files.children(path) and not any(path in each.mounts for each in self._engine.containers())
 
     def _may_be_replaced(self, data):
         """Whether a folder or file of this host is certainly an older version of Data, and nobody uses it."""
@@ -144,95 +127,17 @@ class LocalData:
             raise EngineError('; '.join(reasons))
         for each in data:
             # "docker compose up" asks questions about a volume with other labels.
-            if each.volume and self._exists(each):
+            if each.volume and self.exists(each):
                 self._engine.remove_volume(each.volume)
         self._files.write_record(_EXPECTED, {'moves': [*known.get('moves', ()), move][-_REMEMBERED:]})
 
-    def record_places(self, name, instance, data, containers, lineage):
-        """Record where the Data of a new copy is. :param lineage: that of the original data; '' if it is not known."""
-        if data:
-            self.written.record([each.path for each in data if each.kind != VOLUME and not each.read_only])
-            self.places.record(name, instance, self._places_of(data, containers), lineage or instance)
-            self.restores.accept(name)
-
-    def settle_places(self, name, instance, containers, copied, is_moved):
-        """Compare where the data of a workload of this host is with where it was. Returns what is wrong, or ''. Arguments as for Places.settle."""
-        data = self.sort(containers).data
-        wrong = self.places.settle(name, instance, self._places_of(data, containers), copied, is_moved) if data else ''
-        # A folder that is gone is no data any more.
-        wrong = wrong or '; '.join(self.places.damaged(name, instance))
-        is_sealed = self.ancestry.of(name, self.places.lineage_of(name, instance))
-        restored = self.restored(name, containers) if not wrong and (copied is not None or is_sealed) else ''
-        if copied is None and self.restores.found(name):
-            self.restores.accept(name)
-        return wrong or (restored if copied is not None else '')
-
-    def restored(self, name, containers):
-        """What was restored into the data of a workload, or ''. Old data on former hosts is kept from then on. Slow with many files."""
-        def starts(path):
-            data = [each for each in self.sort(containers).data if each.on_host(containers) == path]
-            return [started for is_up, started in self.runs(data, containers, with_readers=False).values() if is_up]
-
-        paths = self.places.paths_of(name).values()
-        found = self.restores.check(name, paths, containers, starts) if paths else ''
-        if found:
-            self.ancestry.forget(name)
-        return found
-
-    def accept(self, name, instance, containers, copied):
-        """Take the present data of a workload of this host as the right one. :param containers: () if it has none. :param copied: as for Places.settle."""
-        self.storage.forget(name)
-        data = self.sort(containers).data
-        self.places.record(name, instance, self._places_of(data, containers), copied or instance)
-        self.contents.accept(name)
-        self.restores.accept(name)
-        self.ancestry.forget(name)
-
-    def forget(self, name):
-        """Forget all about the data of a workload that will not return. Deletes none of it."""
-        for each in (self.placeholders, self.places, self.contents, self.restores, self.ancestry, self.storage):
-            each.forget(name)
-
-    def lineage(self, name, data, containers):
-        """Which data a move of a workload copies; '' if it is not known."""
-        return self.places.lineage(name, self._places_of(data, containers)) if data else ''
-
-    def emptied(self, name):
-        """Why the data of a workload may have been emptied, or ''."""
-        return self.contents.emptied(name, self.places.paths_of(name).values())
-
-    def seals(self, name, lineage):
-        """From which sealed states the data of a workload descends (old_data/ancestry.py). From none, if somebody has emptied it."""
-        found = self.ancestry.of(name, lineage)
-        return () if found and self.emptied(name) else found
-
-    def note_arrival(self, name):
-        """Note what the data of a workload has after its move."""
-        # A full or failing disk must not keep the move from ending. The old host still compares the sizes.
-        with contextlib.suppress(FilesError, OSError):
-            self.contents.record(name, self.places.paths_of(name).values())
-
-    def _places_of(self, data, containers):
-        """The places of Data, without volumes that are mounted only while a container uses them: those have another folder in between."""
-        return self.places.of([each for each in data if not each.volume or self._is_plain(each.volume)], containers)
-
-    def _is_plain(self, volume):
-        found = self._engine.volume(volume)
+    def is_plain(self, volume):
+        """Whether a volume is only a folder of Docker. So is a missing one, which Docker would create."""
+        try:
+            found = self._engine.volume(volume)
+        except NoSuchVolume:
+            return True
         return found['Driver'] == 'local' and not found['DriverOpts']
-
-    def refusal(self, name, instance, to_move=False, unused=()):
-        """Why the containers of a workload must not start by themselves, or move; or ''. Docker would create an empty folder in place of a missing one.
-
-        :param unused: as for NetworkStorage.unmounted.
-        """
-        found = '; '.join(self.places.damaged(name, instance) + ([] if to_move else self.storage.unmounted(name, unused)))
-        return found and '%s. Bring the data back. If what is there is right: ringfleet accept-data %s' % (found, name)
-
-    def check_places(self, name, instance, to_move=False):
-        """:raises EngineError: there is a ``refusal``."""
-        reason = self.refusal(name, instance, to_move)
-        if reason:
-            raise EngineError(reason)
 
     def runs(self, data, containers, with_readers=True):
         """{container: (whether it is up, when it was last started)} of all containers of this host that may change the Data of a workload.
@@ -249,11 +154,8 @@ class LocalData:
                     found[each.name] = (state['Status'] in UP, state.get('StartedAt', ''))
         return found
 
-    def lost(self, name, data):
-        """Texts about Data of a workload that a new copy on this host would not get, because it is gone or replaced."""
-        return self.places.lost(name, data, self._exists)
-
-    def _exists(self, data):
+    def exists(self, data):
+        """Whether there is a volume, folder or file of the name of Data. A placeholder does not count."""
         if data.kind != VOLUME:
             return self._files.kind(data.path) != MISSING and not self.placeholders.is_file(data.path)
         try:
@@ -308,13 +210,17 @@ class LocalData:
         others = self._engine.containers()
         self.aside.finish(ident, lambda path: any(self._mounts(each, self._real(path)) for each in others), self._engine.remove_volume)
 
-    def take_back(self, ident):
-        """Give data that was put aside its original names again. Returns the paths. Raises as Aside.take_back does."""
-        return self.aside.take_back(ident, self.placeholders, self.ancestry)
+    def take_back(self, ident, forget_history):
+        """Give data that was put aside its original names again. Arguments, result and errors as for Aside.take_back."""
+        return self.aside.take_back(ident, self.placeholders, forget_history)
 
     def is_used(self, path):
         """Whether a container mounts a path, or something above or below it."""
         return any(self._mounts(each, self._real(path)) for each in self._engine.containers())
+
+    def mounts(self, summary, path):
+        """The same for one container."""
+        return self._mounts(summary, self._real(path))
 
     def _mounts(self, summary, path):
         """Whether a container mounts a real path, or something above or below it, under whatever name. A monitoring tool mounts the whole disk."""

@@ -11,12 +11,12 @@ from functools import lru_cache
 
 from ..engine.create_request import labels_of, name_of
 from ..errors import FilesError, NoSuchVolume
-from ..notation import ALL, replica_count, word
 from ..names import LABEL_DOCKER, LABEL_REPLICAS, LABEL_VOLUMES
-from ..old_data.placeholders import is_placeholder
+from ..notation import ALL, replica_count, word
 from .data import VOLUME, Data
 from .file_versions import is_below
 from .host_files import FILE, FOLDER, LIMIT, MISSING, SPECIAL
+from .placeholders import is_placeholder
 
 # Compared before symbolic links are resolved: /etc/localtime leads into /usr/share.
 _OF_THE_HOST = ('/etc/localtime', '/etc/timezone', '/proc', '/sys', '/dev', '/run', '/var/run', '/lib/modules')
@@ -292,3 +292,9 @@ def project_files(containers, host_files, data, is_wanted=bool, is_stored=False)
             small = [each for each in small if each in named]
         return small, found
     return [path for path in named if is_wanted(path) and host_files.kind(path) != MISSING], []
+
+
+def is_temporary(path, files):
+    """Whether a path is meant to be empty after a boot. :param files: workloads.host_files.HostFiles."""
+    real = files.real(path)
+    return bool(is_below(real, ('/tmp', '/var/tmp')) or files.is_in_memory(real))

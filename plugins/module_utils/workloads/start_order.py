@@ -53,7 +53,7 @@ def waits_for(inspected, containers):
 
     It waits only as long as a condition can still come true. After that it starts anyway, like all containers when a host boots.
 
-    :param containers: the inspected containers of the project that run or are to start.
+    :param containers: the inspected containers of the project that run.
     """
     wanted = conditions(inspected)
     for other in containers:
@@ -61,8 +61,6 @@ def waits_for(inspected, containers):
         if service not in wanted or other is inspected:
             continue
         name = name_of(other)
-        if health.status == 'created':
-            return 'container %s to start' % name
         if wanted[service] == _HEALTHY and health.status in UP and health.check == STARTING:
             return 'container %s to become healthy' % name
         if wanted[service] == _COMPLETED and health.status in UP:
@@ -70,17 +68,17 @@ def waits_for(inspected, containers):
     return ''
 
 
-def in_turn(inspect, idents, crashed=()):
-    """Yield (inspected container, what it waits for or '') for stopped containers of a project, in their order.
+def in_turn(containers, inspect, idents, crashed=()):
+    """Yield, level by level, [(inspected container, what it waits for or '')] for stopped containers of a project.
 
-    The caller starts each one that does not wait before it takes the next. A container whose start has failed keeps no other down.
+    The caller starts those that do not wait before it takes the next level. A container whose start has failed keeps no other down.
 
-    :param inspect: returns all inspected containers of the project. :param idents: ids of those that are to start.
+    :param containers: all inspected containers of the project. :param inspect: returns them again. :param idents: ids of those that are to start.
     :param crashed: ids of those that ended by themselves. They do not wait, and none waits for them: a crash loop would never end the wait.
     """
     waiting = {}
-    for level in levels(inspect()):
-        due = [each for each in level if each['Id'] in idents]
+    for level in levels(containers):
+        due, found = [each for each in level if each['Id'] in idents], []
         # Inspect again: containers that were started just now may have to become healthy first.
         running = [each for each in inspect() if each['State']['Status'] in UP and each['Id'] not in crashed] if any(map(conditions, due)) else []
         for each in due:
@@ -89,4 +87,5 @@ def in_turn(inspect, idents, crashed=()):
                 waits = ''
             if waits:
                 waiting[labels_of(each).get(LABEL_SERVICE)] = waits
-            yield each, waits
+            found.append((each, waits))
+        yield found

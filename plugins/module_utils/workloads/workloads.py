@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The workloads of this host. Each operation acts on all containers of a workload, in the order of their dependencies.
 
-Creating, starting, stopping and removing can be repeated after a crash: containers that already are in the wanted state are left alone.
+Creating, stopping and removing can be repeated after a crash: containers that already are in the wanted state are left alone.
+runner/starter.py starts them.
 """
 from __future__ import annotations
 
@@ -11,19 +12,19 @@ import base64
 import contextlib
 import threading
 
-from ..devices.names import in_words
-from ..devices.shared import missing, needed
 from ..engine.compose_label import manifest_digest, uses_manifest
 from ..engine.create_request import differences, labels_of, name_of, request_of, shared_with, unsupported_options, with_ids, with_image
+from ..engine.devices.names import in_words
+from ..engine.devices.shared import missing, needed
 from ..engine.images import for_creation, full_name, identity_of
 from ..engine.interface import architecture_of
 from ..engine.layer import copied_in, paths_of
 from ..engine.used_images import UsedImages
-from ..errors import EngineError
-from ..files.record import NameRecord
+from ..errors import EngineError, NoSuchContainer
+from ..lib.files.record import NameRecord
 from ..lib.notes import Notes
 from ..names import ALIAS, LABEL_IMAGE, LABEL_MOVE, LABEL_PROJECT, UP, is_one_off, is_replica, leftover_name
-from . import networks, start_order
+from . import layers, networks, start_order
 from .configuration import Configuration
 from .data import data_in, loses_layer, mode_of
 from .host_files import MISSING
@@ -60,18 +61,18 @@ class Workloads:
     :param lock: () to a new lock.
     """
 
-    def __init__(self, engine, host_files, for_each, clock, host, lock=threading.Lock):
+    def __init__(self, engine, host_files, for_each, clock, host, lock=threading.Lock, connects_hosts=lambda: True):
         self._engine = engine
         self._host_files = host_files
         self._for_each, self._clock = for_each, clock
         self.used_images = UsedImages(engine)
         # () to whether containers on the same network find each other on all hosts (shared_networks/).
-        self.connects_hosts = lambda: True
+        self.connects_hosts = connects_hosts
         self._host = host
         # Applications whose containers on this host are one of several replicas (replicas/).
         self.replicated = NameRecord(host_files, 'replicas', lock())
         self.listing = Listing(engine, self.replicated, host)
-        # The second is held while a helper may have the fixed address of another container (shared_networks/arrangement.py).
+        # The second is held while a helper may have the fixed address of another container (network/shared/arrangement.py).
         self._network_lock, self.address_lock = lock(), lock()
         # {(move, workload): the names of its images} of those that are being created. The lock is held while the names are decided.
         self._arriving, self._image_lock = Notes(), lock()
@@ -283,30 +284,6 @@ class Workloads:
         is_other = image is not None and used and identity_of(used).layers != tuple(image.layers)
         return differences(request, request_of(made, used, names), _MAY_DIFFER) + ('Image',) * bool(is_other)
 
-    def start(self, ref, idle=()):
-        """Start all containers that do not run, in order, except those named in ``idle``."""
-        for level in start_order.levels(self.inspect(ref)):
-            self._for_each(lambda each: self._engine.start(each['Id']),
-                           [each for each in level if each['State']['Status'] not in UP and name_of(each) not in idle])
-
-    def start_new(self, ref, idle=(), allowed=lambda: True):
-        """Start the containers of a new copy whose dependencies are ready, except those named in ``idle``. Returns what the others wait for, or ''.
-
-        :param allowed: asked before each start whether this host may still start containers. If not, the others stay as they are.
-        """
-        containers, waits = [each for each in self.inspect(ref) if name_of(each) not in idle], ''
-        for level in start_order.levels(containers):
-            new = [each for each in level if each['State']['Status'] == 'created']
-            waits = next(filter(None, (start_order.waits_for(each, containers) for each in new)), '')
-            if waits:
-                break
-            with self.address_lock if any(map(networks.has_fixed_address, new)) else contextlib.nullcontext():
-                self._for_each(lambda each: allowed() and self._engine.start(each['Id']), new)
-            if new:
-                # Their state has changed.
-                containers = [each for each in self.inspect(ref) if name_of(each) not in idle]
-        return waits
-
     def stop(self, ref):
         """Stop all containers, those that others depend on last."""
         for level in reversed(start_order.levels(self.inspect(ref))):
@@ -316,8 +293,11 @@ class Workloads:
         """Remove the stopped containers of a workload, and the networks of its project if no other container is attached to them. Put its data aside."""
         workload = self.find(ref)
         containers = workload.inspected(self._engine)
-        self.data.plan_aside(workload.name, ref, self.mounts(containers).data, containers)
+        data = self.mounts(containers).data
+        self.data.plan_aside(workload.name, ref, data, containers)
         project, mine = workload.labels.get(LABEL_PROJECT, ''), {each.id for each in workload.containers}
+        if project and data:
+            self._remove_one_offs(project, [each.on_host(containers) for each in data if not each.read_only])
         if project:
             # Before the containers: after a crash in between, nothing would name the networks. Stopped containers do not keep Docker from removing them.
             used, known = {name for each in self._engine.containers() if each.id not in mine for name in each.networks}, self._engine.networks()
@@ -331,6 +311,15 @@ class Workloads:
         for alias in sorted({each.image for each in workload.containers if each.image.startswith(ALIAS + ':')}):
             if not any(each.image == alias for each in self._engine.containers()):
                 self._engine.remove_image(alias)
+
+    def _remove_one_offs(self, project, paths):
+        """Remove what "docker compose run" has left of a project, if it would keep old data in these paths usable. Its files are put aside."""
+        for each in self._engine.containers():
+            has_ended = is_one_off(each.labels) and each.labels.get(LABEL_PROJECT) == project and each.state in ('created', 'exited')
+            if has_ended and any(self.data.mounts(each, path) for path in paths):
+                with contextlib.suppress(NoSuchContainer):
+                    if not layers.keep(self, each.id):
+                        self._engine.remove(each.id)
 
     def rename_leftover(self, ref):
         """Give the containers of a leftover copy other names, so that a new copy can be created."""
@@ -354,11 +343,3 @@ class Workloads:
         """{container: its restart policy} of the containers of a request that Docker restarts, as their user chose."""
         policies = {each['name']: each['config']['HostConfig'].get('RestartPolicy') or NO_RESTART for each in request['containers']}
         return {name: policy for name, policy in policies.items() if _restarts(policy)}
-
-    def hand_to_docker(self, ref, request):
-        """Let Docker restart the containers of a new copy, as their user chose. It restarts only those that end after that, so start the others."""
-        self.set_restart(ref, self.restart_policies(request))
-        for each in self.inspect(ref):
-            policy, state = each['HostConfig'].get('RestartPolicy') or {}, each['State']
-            if _restarts(policy) and state['Status'] == 'exited' and (state['ExitCode'] or policy['Name'] != 'on-failure'):
-                self._engine.start(each['Id'])

@@ -14,8 +14,8 @@ import time
 from pathlib import Path
 
 from ringfleet.engine.docker import DockerEngine
-from ringfleet.monitoring.cgroup import Cgroups
-from ringfleet.monitoring.sampler import Sampler
+from ringfleet.cluster.load.cgroup import Cgroups
+from ringfleet.cluster.load.sampler import Sampler
 
 ROUNDS, STATS = 100, 5
 DAEMONS = ("dockerd", "containerd")

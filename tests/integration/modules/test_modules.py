@@ -9,9 +9,9 @@ import pathlib
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.score import NEARLY
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.score import NEARLY
 import yaml
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.score import NEARLY
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.score import NEARLY
 from lab import hosts
 
 from integration.fleet import unique_name

@@ -124,7 +124,7 @@ def test_the_ssh_key_of_the_fleet_allows_only_one_command(fleet):
 
 
 def test_the_guard_answers_probes_and_every_host_knows_the_route_times(fleet):
-    code = 'from ringfleet.detector.probes import probe; p = probe("%s", 9043); print(p.host, p.error)' % host_info(fleet, 1, 2)['address']
+    code = 'from ringfleet.cluster.detector.probes import probe; p = probe("%s", 9043); print(p.host, p.error)' % host_info(fleet, 1, 2)['address']
     assert fleet[1].sh('/opt/ringfleet/venv/bin/python', '-c', code).split() == [fleet[2].name]
     assert fleet[2].sh('systemctl', 'show', '-p', 'User', '--value', 'ringfleet-guard').strip() == 'ringfleet'
 

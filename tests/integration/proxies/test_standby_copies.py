@@ -18,7 +18,7 @@ from integration.fleet import IMAGE
 FREEZE = """
 import sys
 from ringfleet.guard.freezer import Freezer
-from ringfleet.monitoring.cgroup import Cgroups
+from ringfleet.cluster.load.cgroup import Cgroups
 freezer, ident = Freezer("/var/lib/ringfleet/guard/orders.json", open("/proc/sys/kernel/random/boot_id").read().strip(), "ringfleet"), sys.argv[1]
 freezer.freeze({ident: freezer.control_of(ident, Cgroups().of_process(int(sys.argv[2])))}, 3)
 print(freezer.has_held())

@@ -12,7 +12,7 @@ CONFIG = "/etc/ssh/sshd_config"
 PYTHON = "/opt/ringfleet/venv/bin/python"
 COPY_BACK = """
 from types import SimpleNamespace
-from ringfleet.transfer.ssh import SshTransfer
+from ringfleet.data.transfer.ssh import SshTransfer
 SshTransfer(SimpleNamespace(state_dir='/srv')).copy_back('/srv/links/copy', '/srv/links/link/data')
 """
 

@@ -5,11 +5,11 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.request import MoveRequest, send
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.request import MoveRequest, send
 from ansible_collections.ringfleet.core.plugins.module_utils.model import Decision
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.cooldown import one_of_best_two
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.host_view import Need
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.score import Score, ranked
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.cooldown import one_of_best_two
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.host_view import Need
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.score import Score, ranked
 from simulator.fake_images import image_of
 from simulator.fleet import Fleet
 

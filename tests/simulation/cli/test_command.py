@@ -10,7 +10,7 @@ import json
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cli.main import main, seconds
-from ansible_collections.ringfleet.core.plugins.module_utils.detector.probes import Probe
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector.probes import Probe
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc.server import Server
 from ansible_collections.ringfleet.core.plugins.module_utils.version import VERSION
@@ -204,7 +204,7 @@ def test_a_silent_host_and_a_missing_container_are_problems(fleet, ask):
     fleet['h3'].up = False
     # Without an event: a removal by a person is no problem.
     fleet['h1'].engine.boxes.clear()
-    fleet['h1'].watcher.look_again()
+    fleet['h1'].watcher.last_pass.look_again()
     fleet.run(10)
     code, text = ask('status')
     assert code == 1

@@ -20,8 +20,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cli import main as command
-from ansible_collections.ringfleet.core.plugins.module_utils.transfer import forced_command
-from ansible_collections.ringfleet.core.plugins.module_utils.transfer.data_server import DataServer
+from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer import forced_command
+from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.data_server import DataServer
 from simulator.fixtures.project import FOLDER, fleet_with_project, states, up
 from simulator.fixtures.replicas import settle
 from simulator.fixtures.variants import variants

@@ -10,7 +10,7 @@ import re
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cli.move_progress import MoveProgress
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.copy_data import progress_text
+from ansible_collections.ringfleet.core.plugins.module_utils.data.sender import progress_text
 from simulator.fixtures.surroundings import command, new_fleet, run
 
 

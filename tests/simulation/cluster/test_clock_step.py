@@ -18,4 +18,4 @@ def test_new_workloads_are_seen_soon_without_hints():
     for name in "abc":
         fleet["h1"].engine.run(name, "web:1", {"ringfleet.managed": "true"})
         fleet.run(15)
-        assert name in host.watcher.reconciler.view.rows
+        assert name in host.watcher.last_pass.view.rows

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.cluster import feature
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.host_attributes import HostAttributes
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import ConfigError, UnknownHost
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
@@ -110,8 +109,9 @@ def test_a_host_is_not_marked_down_if_it_announced_maintenance_in_the_meantime(f
     assert host_row(fleet).state == 'normal'
 
 
-def test_members_learn_of_maintenance_before_their_next_periodic_read(fleet, monkeypatch):
-    monkeypatch.setattr(feature, '_MEMBERS_S', 3600.0)
+def test_members_learn_of_maintenance_before_their_next_periodic_read(fleet):
+    for host in fleet.hosts.values():
+        next(task for task in host.watcher.loop._tasks if task.name == 'members').period = lambda: 3600.0
     fleet.run(10)
     fleet['h1'].call('maintenance.start')
     fleet.run(6)

@@ -118,7 +118,7 @@ def test_files_stay_if_their_whole_folder_is_missing(fleet: Any) -> None:
 def test_large_files_and_folders_are_named(fleet: Any, monkeypatch: pytest.MonkeyPatch) -> None:
     fleet["h1"].host_files.edit(NGINX, "x" * (5 << 20))
     assert send(fleet) == {"large": [NGINX]}
-    monkeypatch.setattr("ansible_collections.ringfleet.core.plugins.module_utils.compose.files._LARGEST", 4 << 20)
+    monkeypatch.setattr("ansible_collections.ringfleet.core.plugins.module_utils.watcher.compose.files._LARGEST", 4 << 20)
     assert send(fleet) == {"large": [NGINX]}
 
 

@@ -5,9 +5,9 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.status.problems import host_problems
+from ansible_collections.ringfleet.core.plugins.module_utils.watcher.status.problems import host_problems
 from ansible_collections.ringfleet.core.plugins.module_utils.cli.tables import hosts
-from ansible_collections.ringfleet.core.plugins.module_utils.detector import clock_skew
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector import clock_skew
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import StoreUnavailable
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
 from simulator.fixtures.host_down import fleet_of

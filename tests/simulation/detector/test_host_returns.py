@@ -50,7 +50,7 @@ def test_a_host_that_thaws_registers_again_and_stops_its_leftover_copy(fleet):
 @pytest.mark.parametrize('declared', [True, False])
 def test_a_host_that_just_returned_gets_the_full_time_before_it_is_suspected(fleet, declared):
     for host in fleet.hosts.values():
-        host.watcher.failover.not_armed_reason = lambda: '' if declared else 'not now'
+        host.watcher.arming.not_armed_reason = lambda: '' if declared else 'not now'
     die(fleet, 'h1')
     fleet.run(12)
     before = fleet.tables.rows[HostRow]['h1']
@@ -58,7 +58,7 @@ def test_a_host_that_just_returned_gets_the_full_time_before_it_is_suspected(fle
     # It registers and sends no other signal.
     fleet.tables.rows[HostRow]['h1'] = replace(before, state='normal', generation=before.generation + declared, boot_id='another', nonce='its own')
     for host in fleet.hosts.values():
-        host.watcher.failover.not_armed_reason = lambda: ''
+        host.watcher.arming.not_armed_reason = lambda: ''
         host.watcher.members.refresh()
     fleet.run(4)
     assert fleet.tables.rows[HostRow]['h1'].state == 'normal'
@@ -176,7 +176,7 @@ def owner_dies_with_its_disks(fleet):
     recover(fleet, 'h1')
     fleet.run_until(lambda: [each for each in fleet.copies('web') if each[0] == 'h1'][0][1] == 'exited')
     for host in fleet.hosts.values():
-        host.watcher.failover.not_armed_reason = lambda: 'not now'
+        host.watcher.arming.not_armed_reason = lambda: 'not now'
     owner = fleet.row('web').owner
     die(fleet, owner)
     fleet[owner].engine.boxes.clear()
@@ -243,7 +243,7 @@ def test_a_copy_is_kept_if_its_commit_was_applied_but_not_recorded(monkeypatch):
     fleet[last].engine.boxes.clear()
     recover(fleet, 'h2')
     for host in fleet.hosts.values():
-        host.watcher.failover.not_armed_reason = lambda: 'not now'
+        host.watcher.arming.not_armed_reason = lambda: 'not now'
     fleet.run(200)
     assert ('h2', 'exited', kept) in fleet.copies('web')
     assert fleet['h2'].call('workload.info', name='web')['workloads'][0]['local_status'] == 'leftover copy'
@@ -271,7 +271,7 @@ def test_a_leftover_copy_that_was_renamed_for_a_failed_move_is_kept(fleet):
     for host in fleet.hosts.values():
         if host.name != 'h1':
             host.engine.images.clear()
-        host.watcher.failover.not_armed_reason = lambda: ''
+        host.watcher.arming.not_armed_reason = lambda: ''
 
     def refuse(*_arguments):
         raise EngineError('no space left on device')

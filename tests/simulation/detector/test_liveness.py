@@ -10,7 +10,7 @@ from dataclasses import replace
 
 import pytest
 import yaml
-from ansible_collections.ringfleet.core.plugins.module_utils.detector.probes import Probe
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector.probes import Probe
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import StoreUnavailable
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc.client import iso_times

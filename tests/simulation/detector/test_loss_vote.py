@@ -7,7 +7,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.detector.detector import SWEEP_S
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector.detector import SWEEP_S
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import StoreUnavailable
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
 from simulator.fixtures.host_down import die, fleet_of, recover, runs

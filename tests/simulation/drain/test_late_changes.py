@@ -9,7 +9,7 @@ from unittest.mock import Mock
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.source import ITS_TURN
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.source import ITS_TURN
 from simulator.fixtures.drain import MANAGED, drain, filled, wait_until_drained
 from simulator.fixtures.host_down import ALWAYS, die, fleet_of, recover
 from simulator.fixtures.migration import fleet_with

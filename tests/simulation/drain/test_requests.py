@@ -75,7 +75,7 @@ def test_the_reconciler_sees_other_containers_at_once_during_a_drain(host):
     fleet.run(1)
     fleet[host].engine.run("new", "web:1", MANAGED)
     fleet.run(1.5)
-    assert "new" in [each.name for each in fleet[host].watcher.reconciler.view.managed]
+    assert "new" in [each.name for each in fleet[host].watcher.last_pass.view.managed]
 
 
 def test_a_step_is_found_if_its_mark_was_visible_first(monkeypatch):

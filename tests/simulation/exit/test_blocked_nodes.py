@@ -10,7 +10,7 @@ from simulator.fixtures.host_down import fleet_of
 from simulator.fleet import Fleet
 
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import StoreUnavailable
-from ansible_collections.ringfleet.core.plugins.module_utils.mesh.node_filter import REMOVE
+from ansible_collections.ringfleet.core.plugins.module_utils.network.mesh.node_filter import REMOVE
 from ansible_collections.ringfleet.core.plugins.module_utils.model import FleetRow
 
 GONE = "10.0.0.99"

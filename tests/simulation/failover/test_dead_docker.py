@@ -9,7 +9,7 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.migration import state_machine
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration import state_machine
 from simulator.engine_socket import crash_docker, start_docker, stop_docker
 from simulator.fixtures.dead_docker import MANAGED, WAIT_S, impatient, problems, run_to_step, running
 from simulator.fixtures.exclusive import CheckedFleet, adopted, cut_off, power_off, power_on

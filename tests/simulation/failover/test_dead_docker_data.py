@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cli import tables
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import MoveRefused
-from ansible_collections.ringfleet.core.plugins.module_utils.migration import state_machine
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration import state_machine
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
 from simulator.engine_socket import start_docker, stop_docker
 from simulator.fixtures.dead_docker import MANAGED, WAIT_S, impatient, problems, run_to_step, running

@@ -15,8 +15,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.failover import dead_docker
-from ansible_collections.ringfleet.core.plugins.module_utils.leases.giving_away import GivingAway
-from ansible_collections.ringfleet.core.plugins.module_utils.reconcile import feature
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.giving_away import GivingAway
+from ansible_collections.ringfleet.core.plugins.module_utils.runner import passes
 from simulator.seeded import random_scenario
 from simulator.seeded.host import SeededHost
 from simulator.seeded.run import simulate
@@ -47,7 +47,7 @@ def given_away(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     monkeypatch.setattr(SeededHost, "outside", hasty)
     monkeypatch.setattr(GivingAway, "prepare", noted)
     monkeypatch.setattr(dead_docker, "GRACE_S", 1.0)
-    monkeypatch.setattr(feature, "GRACE_S", 1.0)
+    monkeypatch.setattr(passes, "GRACE_S", 1.0)
     monkeypatch.setattr(random_scenario, "MAKERS", tuple(
         (_engine if make.__name__ == "_engine" else make, weight)
         for make, weight in random_scenario.MAKERS))

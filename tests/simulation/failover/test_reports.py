@@ -8,6 +8,7 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_copies import change_copies
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector.fault_tolerance import Tolerance
 from ansible_collections.ringfleet.core.plugins.module_utils.failover import forecast
 from simulator.fixtures.exclusive import LABELS, power_off
 from simulator.fixtures.host_down import coordinator_of, fleet_of
@@ -53,7 +54,7 @@ def test_a_small_fleet_shows_that_it_has_no_failover():
 def test_a_host_with_a_suspended_failure_detector_tolerates_no_loss():
     core = fleet_of(3)['h2'].watcher
     core.detector.detector_suspended = lambda: 'its clock has jumped'
-    assert forecast.tolerance_of(core) == forecast.Tolerance(0, ('the failure detector of h2 is suspended: its clock has jumped',))
+    assert core.arming.tolerance() == Tolerance(0, ('the failure detector of h2 is suspended: its clock has jumped',))
 
 
 @pytest.mark.parametrize(('most', 'shown'), [(9, 2), (8, 1)])

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import StoreUnavailable
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.request import MoveRequest, send
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.request import next_id
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.request import MoveRequest, send
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.request import next_id
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc.peers import is_move
 from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore
 from simulator.fake_images import image_of

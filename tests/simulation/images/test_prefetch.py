@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import StoreUnavailable, UnknownMove
-from ansible_collections.ringfleet.core.plugins.module_utils.images import prefetch_protocol
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.images import prefetch_protocol
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc.peers import is_move
 from simulator.fake_images import image_of
 from simulator.fixtures.host_down import die, runs

@@ -277,7 +277,7 @@ def test_a_missing_container_is_recreated_under_the_lease(fleet):
 def test_a_container_that_an_older_version_adopted_becomes_exclusive(fleet):
     row = fleet.row('db')
     fleet.tables.rows[WorkloadRow]['db'] = replace(row, exclusive=False)
-    fleet['h1'].watcher.reconciler.dirty = True
+    fleet['h1'].watcher.last_pass.dirty = True
     fleet.run(5)
     assert fleet.row('db').exclusive and fleet.settled('h1')
 

@@ -78,6 +78,6 @@ def test_a_pass_between_sigterm_and_sigkill_does_not_run_the_hook_twice(fleet):
     fleet.run_until(lambda: host.guard.files.receipt().fenced)
     host.up = True
     fleet.run(1)
-    host.watcher.look_again()
+    host.watcher.last_pass.look_again()
     fleet.run(10)
     assert hook_runs(fleet) == [FENCED]

@@ -8,8 +8,8 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import Conflict
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.planner import RECEIVE
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.request import MoveRequest, plan_of, send
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.planner import RECEIVE
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.request import MoveRequest, plan_of, send
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc import envelope
 from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore
 from simulator.fake_images import image_of

@@ -92,7 +92,7 @@ def test_a_copy_is_not_adopted_if_its_user_removed_the_container_before_the_comm
             swap(aborted, replace(aborted, owner='', instance=''))
             fleet['h1'].store.put_move(ident, source_step='aborted', source_note='overdue')
             target.reconciler.run()
-            seen.append(target.reconciler.view.statuses['web'])
+            seen.append(target.last_pass.view.statuses['web'])
         return swap(before, after)
 
     seen = []

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineUnavailable
-from ansible_collections.ringfleet.core.plugins.module_utils.files.databases import SQLITE
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.databases import SQLITE
 from simulator.fake_images import image_of
 from simulator.fixtures import standby
 from simulator.fixtures.exclusive import power_off

@@ -9,7 +9,7 @@ from unittest.mock import Mock
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import MoveRefused, UnknownHost
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.request import move_request
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.request import move_request
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow, MovePlan, WorkloadRow
 from ansible_collections.ringfleet.core.plugins.module_utils.names import WITNESS
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc import envelope
@@ -112,7 +112,7 @@ def test_a_move_begins_at_once_and_shows_in_the_status_and_the_metrics_until_it_
     assert (fleet.tables.moves[ident].target_step, gauges()) == ('started', (1, 0))
     fleet.run(1.5)
     assert gauges() == (1, 1.5) and 'moves open: %s' % ident in host.watcher.loop.message
-    assert 'a move' in [text for busy in host.watcher.busy for text in busy()]
+    assert 'a move' in host.watcher._work()
     fleet.run_until(settled(fleet, ident), 3)
     fleet.run(1)
     assert (gauges(), number(fleet, 'h1', 'moves_total', trigger='asked', outcome='done')) == ((0, 0), 1)
@@ -136,9 +136,9 @@ def test_the_end_of_a_move_lets_a_drain_and_the_reconciler_continue_at_once(flee
     host.watcher.load.note_work.assert_called_once()
     host.store.unindex_move('h1', ident)
     host.watcher.migrations.list_changed()
-    host.watcher.reconciler.dirty = False
+    host.watcher.last_pass.dirty = False
     poll()
-    assert host.watcher.reconciler.dirty
+    assert host.watcher.last_pass.dirty
     host.cycle()
     drain.assert_called_once()
 

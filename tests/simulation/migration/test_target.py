@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import ConfigError, MoveRefused
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.request import next_id
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.request import next_id
 from simulator.fake_images import image_of
 from simulator.fleet import Fleet
 

@@ -11,7 +11,7 @@ import re
 import promql_parser
 import pytest
 import yaml
-from ansible_collections.ringfleet.core.plugins.module_utils.detector.probes import Probe
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector.probes import Probe
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import StoreUnavailable
 from prometheus_client.parser import text_string_to_metric_families
 from simulator.fixtures.host_down import add_pinned_and_stopped, coordinator_of, die, fleet_of

@@ -11,7 +11,7 @@ import sys
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import ConfigError
-from ansible_collections.ringfleet.core.plugins.module_utils.observability.hooks import Hooks, run_command
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.observability.hooks import Hooks, run_command
 from ansible_collections.ringfleet.core.plugins.module_utils.settings import from_dict
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher import main
 from simulator.fixtures.host_down import coordinator_of, die, fleet_of, recover, runs

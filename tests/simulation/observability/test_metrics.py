@@ -11,7 +11,7 @@ from dataclasses import replace
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import ConfigError, StoreUnavailable
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
-from ansible_collections.ringfleet.core.plugins.module_utils.status.server import serve
+from ansible_collections.ringfleet.core.plugins.module_utils.watcher.status.server import serve
 from ansible_collections.ringfleet.core.plugins.module_utils.version import VERSION
 from simulator.fixtures.host_down import add_pinned_and_stopped, coordinator_of, die, fleet_of, recover, runs
 from simulator.fixtures.metrics import number, scraped

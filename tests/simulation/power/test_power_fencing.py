@@ -9,7 +9,7 @@ from itertools import product
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import OutcomeUnknown, StoreUnavailable
-from ansible_collections.ringfleet.core.plugins.module_utils.power.controller import PowerFencing
+from ansible_collections.ringfleet.core.plugins.module_utils.failover.power.controller import PowerFencing
 from simulator.fake_power import FAILS, IGNORES, LIES, PASSWORD, PowerSwitch
 from simulator.fixtures import standby
 from simulator.fixtures.exclusive import CheckedFleet, cut_off, power_off, power_on, reconnect
@@ -169,7 +169,7 @@ def test_one_timeout_of_the_ring_cancels_nothing(monkeypatch, method, number, ap
     step, calls = PowerFencing._step, []
 
     def step_with_timeout(self, host):
-        store = fleet[self._core.host].store
+        store = fleet[self._host].store
         real = getattr(store, method)
 
         def call(*args):

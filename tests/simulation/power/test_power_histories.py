@@ -6,10 +6,10 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.leases.fencing import Fencing
-from ansible_collections.ringfleet.core.plugins.module_utils.power import silence
-from ansible_collections.ringfleet.core.plugins.module_utils.power.agent import Agent
-from ansible_collections.ringfleet.core.plugins.module_utils.power.ledger import Ledger
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.leases.fencing import Fencing
+from ansible_collections.ringfleet.core.plugins.module_utils.failover.power import silence
+from ansible_collections.ringfleet.core.plugins.module_utils.failover.power.agent import Agent
+from ansible_collections.ringfleet.core.plugins.module_utils.failover.power.ledger import Ledger
 from simulator.seeded.run import simulate
 
 

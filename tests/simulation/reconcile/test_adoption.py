@@ -196,7 +196,7 @@ def test_a_stop_by_an_engine_that_shuts_down_does_not_change_the_desired_state(f
     run(fleet, 'h1')
     fleet['h1'].engine.stop('web', 1)
     fleet.run(1)
-    fleet['h1'].watcher.reconciler.stream_broke()
+    fleet['h1'].watcher.engine_events.interrupt()
     fleet.run(15)
     assert fleet.row('web').desired_state == 'running'
 

@@ -140,7 +140,7 @@ def test_it_is_left_alone_during_a_move():
     fleet.run(60)
     assert state(fleet) == 'exited'
     rows['app'] = replace(rows['app'], move='', move_to='')
-    fleet['h1'].watcher.look_again()
+    fleet['h1'].watcher.last_pass.look_again()
     fleet.run(40)
     assert state(fleet) == 'running'
 

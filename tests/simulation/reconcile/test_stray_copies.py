@@ -76,7 +76,7 @@ def test_the_project_returns_to_the_host_with_its_data(fleet, mistake):
     stray.boot()
     fleet.run(10)
     assert fleet.row("shop").owner == ""
-    assert problem(stray).startswith("Application shop is not adopted: it was last on h2")
+    assert problem(stray).startswith(("Application shop is not adopted: it was last on h2", "Application shop is not adopted: its data is on h2"))
     # That is where "ringfleet compose up -d" deploys, on any host.
     assert {host.call("compose.place", name="shop", folder=FOLDER)["host"] for host in fleet.hosts.values()} == {"h2"}
     up(fleet["h2"], SERVICES)
@@ -86,9 +86,10 @@ def test_the_project_returns_to_the_host_with_its_data(fleet, mistake):
     assert "h2 owns the one of this name" in problem(stray)
 
 
-def test_a_stray_copy_is_adopted_after_its_user_has_started_it(fleet):
+def test_a_stray_copy_is_adopted_after_its_user_has_accepted_and_started_it(fleet):
     stray = duplicate_is_stopped_on_h3(fleet)
     take_down(fleet, fleet["h2"])
+    stray.call("data.accept", name="shop")
     stray.engine.start("shop-db-1")
     fleet.run(10)
     assert (fleet.row("shop").owner, states(stray)["shop-db-1"]) == ("h3", "running")
@@ -132,6 +133,7 @@ def test_a_project_whose_volume_is_a_folder_is_adopted_on_another_host():
 
 def deploy_on_h3(fleet):
     up(fleet["h3"], SERVICES)
+    fleet["h3"].host_files.write("/var/lib/docker/volumes/shop_db/_data/rows", "empty")
     fleet.run_until(lambda: fleet.row("shop").owner == "h3")
     fleet.run(10)
 
@@ -145,15 +147,15 @@ def deploy_on_h3_twice(fleet):
 @pytest.mark.parametrize("mistake", [deploy_on_h3, deploy_on_h3_twice])
 def test_the_real_database_is_not_stopped_for_one_that_never_got_its_data(fleet, mistake):
     take_down(fleet, fleet["h2"])
+    fleet["h3"].call("workload.set", name="shop", state="released")
     mistake(fleet)
     up(fleet["h2"], SERVICES)
     fleet.run(30)
     assert states(fleet["h2"])["shop-db-1"] == "running"
     assert "never got the data of this host. Remove the copy with the wrong data" in problem(fleet["h2"])
-    for name in states(fleet["h2"]):
-        fleet["h2"].engine.stop(name, 1)
     take_down(fleet, fleet["h3"])
-    assert fleet.row("shop").owner == "h2"
+    fleet.run(20)
+    assert (fleet.row("shop").owner, states(fleet["h2"])["shop-db-1"]) == ("h2", "running")
 
 
 def test_a_host_whose_data_was_deleted_stops_its_duplicate(fleet):

@@ -42,18 +42,18 @@ def test_a_replica_gets_its_row_back_if_its_host_returns_just_after_the_release(
     fleet = fleet_with_replicas()
     row = fleet["h1"].store.read(WorkloadRow, "shop@h2")
     fleet["h1"].store.swap(row, replace(row, owner="", instance=""))
-    fleet["h2"].watcher.look_again()
+    fleet["h2"].watcher.last_pass.look_again()
     fleet.run_until(lambda: len(rows(fleet)) == 3, 10)
 
 
 def test_a_scale_that_is_taken_back_during_the_inspection_makes_no_replica(monkeypatch):
-    fleet, store = fleet_with_replicas(label=""), versions.store
+    fleet, store = fleet_with_replicas(label=""), versions.VersionStore.keep_version
 
     def slowly(*arguments):
         fleet["h2"].call("replicas.scale", name="shop", replicas="1")
         return store(*arguments)
 
-    monkeypatch.setattr(versions, "store", slowly)
+    monkeypatch.setattr(versions.VersionStore, "keep_version", slowly)
     fleet["h1"].call("replicas.scale", name="shop", replicas="3")
     settle(fleet)
     assert set_of(fleet).revision == 2 and list(healthy(fleet)) == ["h1"]

@@ -25,7 +25,7 @@ def test_the_rules_hold(seeds):
 def update_beside_the_old_replica(patch):
     remove = Containers.remove
     patch.setattr(Containers, "remove", lambda self, workload, for_good: (
-        self._core.engine.rename(workload.id, "shop-old") if workload and not for_good else remove(self, workload, for_good)))
+        self._engine.rename(workload.id, "shop-old") if workload and not for_good else remove(self, workload, for_good)))
 
 
 def lost_replicas_count(patch):

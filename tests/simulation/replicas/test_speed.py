@@ -40,7 +40,7 @@ def test_a_preparation_that_ends_during_a_pass_starts_the_next_one(
 
     def on_a_thread(agent: Agent, *arguments: Any) -> bool:
         is_busy = run(agent, *arguments)
-        if agent._core is core and is_busy:
+        if agent._host == core.host and is_busy:
             # The loop has found this job running, and could not start another one.
             core.loop._hurried.discard("replicas")
             ended.append(True)
@@ -64,7 +64,7 @@ def test_the_start_of_a_further_replica_is_not_announced_but_its_health_is() -> 
 def test_the_owner_postpones_other_work_as_soon_as_it_has_planned_replicas(monkeypatch: pytest.MonkeyPatch) -> None:
     fleet, postponed = fleet_with_replicas(label=""), []
     core, copies = fleet["h1"].watcher, Mock(return_value=set())
-    monkeypatch.setattr(core, "look_again", lambda: postponed.append(core.replicas.are_starting()))
+    monkeypatch.setattr(core.last_pass, "look_again", lambda: postponed.append(core.replicas.are_starting()))
     fleet["h1"].call("replicas.scale", name="shop", replicas="3")
     fleet.run_until(lambda: postponed)
     monkeypatch.setattr(core.rehearsal, "_copies", copies)

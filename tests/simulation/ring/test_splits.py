@@ -9,7 +9,7 @@ import itertools
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import StoreUnavailable
-from ansible_collections.ringfleet.core.plugins.module_utils.status.problems import examine
+from ansible_collections.ringfleet.core.plugins.module_utils.watcher.status.problems import examine
 from simulator.fake_ring_node import START_S
 from simulator.fixtures.exclusive import power_off
 from simulator.fleet import Fleet

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import MoveRefused
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.request import MoveRequest, send
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.request import MoveRequest, send
 from simulator.fixtures.host_down import add_pinned_and_stopped, coordinator_of, die, fleet_of, runs
 
 

@@ -9,7 +9,7 @@ import errno
 from collections.abc import Callable
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.files.databases import SQLITE
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.databases import SQLITE
 from simulator.engine_socket import stop_docker
 from simulator.fixtures.standby import LABELS, copies, fail_over, fleet_with, new_fleet, read, write
 from simulator.fleet import Fleet, SimulatedHost
@@ -163,7 +163,7 @@ def test_a_failing_disk_does_not_keep_a_move_from_ending(monkeypatch: pytest.Mon
     for name in ("h1", "h2"):
         fleet[name].replace_task("standby copies", lambda: None)
     fleet["h2"].engine.refuses_start.add("db")
-    after_first_copy(fleet["h1"], lambda: monkeypatch.setattr(fleet["h1"].watcher.workloads.data.contents, "_volume", fail))
+    after_first_copy(fleet["h1"], lambda: monkeypatch.setattr(fleet["h1"].watcher.ledger.observer.contents, "_volume", fail))
     move(fleet, "h2")
     assert fleet.row("db").owner == "h1"
 

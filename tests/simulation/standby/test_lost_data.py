@@ -93,8 +93,8 @@ def test_the_copies_of_lost_data_survive_an_empty_database():
         write(fleet['h1'], 'empty %d' % number)
         fleet.run(330)
     assert kept(fleet) == {'row 1'}
-    assert 'other data than before is in volume rows' in problems(fleet)
-    assert 'other data than before is in volume rows' in problems(fleet, 'h3')
+    assert 'volume rows has other data than before' in problems(fleet)
+    assert 'volume rows has other data than before' in problems(fleet, 'h3')
     fleet['h1'].call('data.accept', name='db')
     fleet.run(700)
     assert 'empty 2' in kept(fleet)

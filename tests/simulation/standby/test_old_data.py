@@ -11,9 +11,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError, MoveRefused
-from ansible_collections.ringfleet.core.plugins.module_utils.files.disk import Room
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.disk import Room
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow, WorkloadRow
-from ansible_collections.ringfleet.core.plugins.module_utils.standby.proven_deletion import ProvenDeletion, delete_at
+from ansible_collections.ringfleet.core.plugins.module_utils.data.old.proven_deletion import delete_at
 from simulator.fixtures.standby import copies, fleet_with, new_fleet, write
 from simulator.fleet import Fleet, SimulatedHost
 
@@ -135,7 +135,7 @@ def with_state(**changes: Any) -> Callable[[Fleet], None]:
     (with_state(Health={"Status": "starting"}), "does not run well"),
 ])
 def test_only_the_host_on_which_a_workload_runs_well_confirms_its_data(fleet: Fleet, change: Callable[[Fleet], None], reason: str) -> None:
-    deletion, move = ProvenDeletion(fleet["h2"].watcher), sealed(fleet)["sealed"]["move"]
+    deletion, move = fleet["h2"].watcher.deletion, sealed(fleet)["sealed"]["move"]
     assert deletion.confirm("db", move) == 10
     change(fleet)
     with pytest.raises(MoveRefused, match=reason):
@@ -160,7 +160,8 @@ def test_a_placeholder_that_a_person_has_given_up_does_not_return(fleet: Fleet) 
 def test_the_placeholders_go_at_once_when_the_fleet_gives_the_name_up(fleet: Fleet) -> None:
     with_row(owner="", instance="")(fleet)
     fleet["h2"].up = False
-    fleet["h1"].watcher.look_again()
+    fleet["h1"].watcher.ledger.end("db")
+    fleet["h1"].watcher.last_pass.look_again()
     fleet.run_until(lambda: "rows" not in fleet["h1"].engine.volumes, 5)
 
 

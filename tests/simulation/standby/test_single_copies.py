@@ -192,7 +192,7 @@ def test_problems_end_with_their_workload(host: SimulatedHost) -> None:
 
 def test_a_host_counts_as_busy_only_during_a_copy(host: SimulatedHost) -> None:
     def reasons() -> list[str]:
-        return [reason for each in host.watcher.busy for reason in each()]
+        return list(host.watcher._work())
 
     during: list[str] = []
     write(host, "row 2")
@@ -243,6 +243,6 @@ def test_a_changed_variable_is_a_new_deployment() -> None:
     before = on_h2(fleet["h1"]).deployment
     fleet["h1"].engine.boxes[fleet.row("db").instance]["Config"]["Env"] = ["SCHEMA=2"]
     fleet["h1"].watcher.inspector.forget(fleet.row("db").instance)
-    fleet["h1"].watcher.look_again()
+    fleet["h1"].watcher.last_pass.look_again()
     fleet.run(10)
     assert (on_h2(fleet["h1"]).deployment != before, fleet["h1"].host_files.content[VOLUME]) == (True, "row 1")

@@ -10,8 +10,8 @@ import re
 import subprocess
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.observability.prometheus import Metrics
-from ansible_collections.ringfleet.core.plugins.module_utils.status.server import serve
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.observability.prometheus import Metrics
+from ansible_collections.ringfleet.core.plugins.module_utils.watcher.status.server import serve
 from gates.part import ROOT
 from simulator.fake_images import image_of
 from simulator.fixtures.everything import fleet_with_everything

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.model import Heartbeat, HostLoad
-from ansible_collections.ringfleet.core.plugins.module_utils.observability.own_problems import (
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.observability.own_problems import (
     MOST_CHARACTERS,
     MOST_TEXTS,
     OwnProblems,

@@ -8,7 +8,7 @@ import json
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc.registry import Registry
-from ansible_collections.ringfleet.core.plugins.module_utils.status.server import application
+from ansible_collections.ringfleet.core.plugins.module_utils.watcher.status.server import application
 from simulator.fake_images import image_of
 from simulator.fixtures.exclusive import cut_off
 from simulator.fixtures.everything import fleet_with_everything

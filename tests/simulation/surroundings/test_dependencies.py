@@ -6,8 +6,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.surroundings.check import Check
-from ansible_collections.ringfleet.core.plugins.module_utils.surroundings.starters import Starter
+from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.check import Check
+from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.starters import Starter
 from simulator.fixtures import project, standby
 from simulator.fixtures.exclusive import power_off
 from simulator.fixtures.surroundings import command, new_fleet, run

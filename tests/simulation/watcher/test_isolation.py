@@ -39,7 +39,7 @@ def test_a_bug_in_one_feature_stops_no_other(fleet, task, caplog):
         raise ValueError('year is out of range')
 
     before = host.replace_task(task, bug)
-    host.watcher.reconciler.dirty = True
+    host.watcher.last_pass.dirty = True
     counter = host.watcher.heartbeats.heartbeat_of('h1').counter
     fleet.run(15)
     assert [each for each in host.watcher.loop.failures().values() if 'a bug' in each]

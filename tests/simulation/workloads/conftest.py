@@ -6,12 +6,14 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore, Tables
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.workloads import Workloads
 from simulator.clock import VirtualClock, VirtualTime
 from simulator.fake_engine import FakeEngine
 from simulator.fake_host_files import FakeHostFiles
 from simulator.fake_images import image_of
 from simulator.fake_transfer import one_after_the_other
+from simulator.wiring import ledger_of, starter_of, stops_of
 
 
 class BareHost:
@@ -23,6 +25,10 @@ class BareHost:
         self.engine, self.host_files = FakeEngine(name, self.clock), FakeHostFiles(self.clock)
         self.workloads = Workloads(self.engine, self.host_files, one_after_the_other, self.clock, name)
         self.data = self.workloads.data
+        self.tables = Tables()
+        self.store = MemoryStore(self.tables)
+        self.ledger = ledger_of(name, self.store, self.host_files, self.workloads, self.clock)
+        self.starter = starter_of(name, self.store, self.engine, self.workloads, self.host_files, self.ledger, stops_of(self.host_files, self.clock))
         for image in ('web:1', 'db:1'):
             self.engine.add_image(image_of(image))
 

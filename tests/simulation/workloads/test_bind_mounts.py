@@ -8,7 +8,7 @@ from __future__ import annotations
 import datetime
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.files.databases import SQLITE
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.databases import SQLITE
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import MoveRefused
 from simulator.fixtures.exclusive import power_off
 from simulator.fixtures.images import fleet_with_image
@@ -77,7 +77,7 @@ def test_the_first_write_of_a_container_makes_its_folder_data(fleet: Fleet) -> N
     ident = run(h1, "/srv/vault")
     fleet.run_until(lambda: fleet.row("vault") is not None)
     fleet.run(10)
-    assert h1.watcher.reconciler.view.data.get("vault", ()) == ()
+    assert h1.watcher.last_pass.view.data.get("vault", ()) == ()
     h1.host_files.write(NOTES, "a note")
     fleet.run(5)
     h1.engine.remove_running(ident)

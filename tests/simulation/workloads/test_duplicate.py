@@ -57,6 +57,7 @@ def test_a_database_that_its_user_moves_by_hand_is_not_stopped():
         fleet['h1'].engine.remove_running('shop-%s-1' % service)
     fleet.run(6)
     up(fleet['h2'])
+    fleet['h2'].engine.create_volume({'Name': 'data', 'Driver': 'local', 'DriverOpts': {}, 'Labels': {}})
     fleet['h2'].engine._box('shop-db-1')['Mounts'] = [VOLUME]
     fleet.run_until(lambda: fleet.row('shop').owner == 'h2')
     fleet.run(10)

@@ -8,7 +8,11 @@ from __future__ import annotations
 from unittest.mock import Mock
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.files.moved_note import note
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_copies import StandbyCopies, StandbyCopy, change_copies
+from ansible_collections.ringfleet.core.plugins.module_utils.data import texts
+from ansible_collections.ringfleet.core.plugins.module_utils.data.entries import Holding
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.moved_note import note
+from ansible_collections.ringfleet.core.plugins.module_utils.model import WorkloadRow
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.data import LOG, VOLUME, Data
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import FILE, FOLDER
 
@@ -25,18 +29,32 @@ class Web:
         for path in (ROWS + '/PG_VERSION', ROWS + '/stays', UPLOADS.path + '/a.png'):
             self.files.edit(path, '1')
         self.run()
-        host.data.record_places('web', self.id, [DB, UPLOADS], self.containers, 'first')
+        self.arrive()
+
+    def arrive(self):
+        """Record the data as the move m1 does."""
+        ledger = self.host.ledger
+        self.host.data.written.record([UPLOADS.path])
+        ledger.arrive('web', Holding('first', self.id, ledger.observer.places([DB, UPLOADS], self.containers), 'm1', history=('m1',)))
 
     def run(self):
         self.id = self.host.run('web', 'db:/data', UPLOADS.path + ':/uploads')
+        self.host.tables.rows[WorkloadRow]['web'] = WorkloadRow('web', 'h1', 1, self.id)
 
     @property
     def containers(self):
         return self.host.find('web')[1]
 
     def settle(self, copied='first'):
-        """:param copied: the lineage of the copies on other hosts, None if there are none."""
-        return self.host.data.settle_places('web', self.id, self.containers, copied, False)
+        """What is wrong with the data, or ''. :param copied: the lineage of the copies on other hosts, None if there are none."""
+        change_copies(self.host.store, 'web', lambda _before: StandbyCopies({'h2': StandbyCopy(lineage=copied)} if copied else {}))
+        return texts.reason(self.host.ledger.settle('web', self.id, self.containers))
+
+    def verdict(self):
+        return self.host.ledger.check_content('web', self.id, self.containers)
+
+    def lost(self, data, name='web'):
+        return texts.reason(self.host.ledger.check_remains(name, data))
 
     def replace_uploads(self):
         self.files.delete(UPLOADS.path)
@@ -48,7 +66,7 @@ class Web:
             self.host.time.pass_(5)
             step()
         for event in self.host.engine.events(0):
-            self.host.data.event(event)
+            self.host.ledger.observer.event(event)
 
 
 @pytest.fixture
@@ -56,58 +74,50 @@ def web(here):
     return Web(here)
 
 
-def test_only_writable_folders_of_a_new_copy_count_as_written(here, web):
-    here.data.record_places('web', web.id, [DB, UPLOADS, FILMS], web.containers, '')
-    assert here.data.written.by_containers() == [UPLOADS.path]
-    assert [here.data.places.lineage_of('web', each) for each in (web.id, 'another copy')] == [web.id, '']
-
-
-def test_other_data_has_no_lineage_until_a_person_accepts_it(here, web):
-    assert (here.data.lineage('web', [DB, UPLOADS], web.containers), here.data.places.replaced('web')) == ('first', [])
+def test_other_data_has_no_identity_until_a_person_accepts_it(here, web):
+    assert (web.verdict().identity, here.ledger.observer.is_replaced(UPLOADS.path)) == ('first', False)
     web.replace_uploads()
-    assert (here.data.lineage('web', [DB, UPLOADS], web.containers), here.data.places.replaced('web')) == ('', [UPLOADS.path])
-    assert web.settle() == 'other data than before is in folder /srv/uploads'
-    here.data.accept('web', web.id, web.containers, 'first')
-    assert (here.data.lineage('web', [DB, UPLOADS], web.containers), web.settle()) == ('first', '')
+    assert (web.verdict().identity, here.ledger.observer.is_replaced(UPLOADS.path)) == ('', True)
+    assert web.settle() == 'folder /srv/uploads has other data than before'
+    here.ledger.accept('web', web.id, web.containers)
+    assert (web.verdict().identity, web.settle()) == ('first', '')
 
 
-def test_a_folder_that_is_gone_is_reported_although_it_is_no_data_any_more(here, web):
+def test_a_folder_that_is_gone_is_reported_although_it_is_no_data_any_more(web):
     web.files.delete(UPLOADS.path)
-    assert (web.settle(), here.data.places.replaced('web')) == ('folder /srv/uploads is gone', [])
+    assert (web.settle(), web.verdict().replaced) == ('folder /srv/uploads is gone', ())
 
 
-def test_a_new_copy_would_miss_data_that_is_replaced_or_gone_or_a_placeholder(here, web):
-    assert here.data.lost('web', [DB, UPLOADS]) == []
+def test_a_new_copy_would_miss_data_that_is_replaced_or_gone_or_a_placeholder(web):
+    assert web.lost([DB, UPLOADS]) == ''
     web.replace_uploads()
-    assert (here.data.lost('web', [DB, UPLOADS]), here.data.lost('web', [DB])) == (['folder /srv/uploads has other data than before'], [])
+    assert (web.lost([DB, UPLOADS]), web.lost([DB])) == ('folder /srv/uploads has other data than before', '')
     web.files.delete(UPLOADS.path)
-    assert here.data.lost('never recorded', [DB, UPLOADS]) == ['folder /srv/uploads is gone']
+    assert web.lost([DB, UPLOADS], 'never recorded') == 'folder /srv/uploads is gone'
     web.files.edit(UPLOADS.path, note('web has moved'))
-    assert here.data.lost('web', [DB, UPLOADS]) == ['folder /srv/uploads is gone']
+    assert web.lost([DB, UPLOADS]) == 'folder /srv/uploads is gone'
 
 
 def test_emptied_data_descends_from_nothing_and_accepting_it_does_not_change_that(here, web):
-    here.data.ancestry.record('web', 'first', ['m1'])
-    here.data.note_arrival('web')
-    assert here.data.seals('web', 'first') == ('m1',)
+    here.ledger.observer.note_content('web')
+    assert (web.verdict().is_suspect, web.verdict().history) == (False, ('m1',))
     web.files.delete(ROWS + '/PG_VERSION')
-    assert (here.data.emptied('web'), here.data.seals('web', 'first')) == (ROWS + '/PG_VERSION is gone', ())
-    here.data.accept('web', web.id, web.containers, 'first')
-    assert (here.data.emptied('web'), here.data.seals('web', 'first')) == ('', ())
+    assert (web.verdict().is_suspect, web.verdict().history) == (True, ())
+    here.ledger.accept('web', web.id, web.containers)
+    assert (web.verdict().is_suspect, web.verdict().history) == (False, ())
 
 
-def test_a_restore_is_reported_until_a_move_brings_other_data(here, web):
+def test_a_restore_is_reported_until_a_move_brings_other_data(web):
     web.restore()
     assert [web.settle(), web.settle()] == [RESTORED, RESTORED]
-    here.data.record_places('web', web.id, [DB, UPLOADS], web.containers, 'first')
+    web.arrive()
     assert web.settle() == ''
 
 
-def test_without_copies_a_restore_only_keeps_the_old_data_of_former_hosts(here, web):
-    here.data.ancestry.record('web', 'first', ['m1'])
-    assert (web.settle(copied=None), here.data.seals('web', 'first')) == ('', ('m1',))
+def test_without_copies_a_restore_only_keeps_the_old_data_of_former_hosts(web):
+    assert (web.settle(copied=None), web.verdict().history) == ('', ('m1',))
     web.restore()
-    assert (web.settle(copied=None), here.data.seals('web', 'first')) == ('', ())
+    assert (web.settle(copied=None), web.verdict().history) == ('', ())
     assert web.settle() == ''
 
 

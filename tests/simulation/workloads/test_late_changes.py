@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.data import texts
 from simulator.fake_images import image_of
 from simulator.fixtures.exclusive import power_off
 from simulator.fixtures.project import SHOP, states, up
@@ -230,7 +231,7 @@ def test_a_folder_that_another_application_uses_under_another_name_is_not_taken_
     h1.host_files.write('/srv/files/invoice.pdf', 'only copy')
     fleet.run_until(lambda: fleet.row('uploader') is not None)
     fleet.run(20)
-    assert 'is shared with container shop' in ' '.join(h1.watcher.reconciler.view.pinned['uploader'])
+    assert 'is shared with container shop' in ' '.join(h1.watcher.last_pass.view.pinned['uploader'])
 
 
 @pytest.mark.parametrize('during_the_move', [False, True])
@@ -276,7 +277,7 @@ def test_a_folder_that_is_gone_is_noticed_beside_a_volume_that_is_there():
     fleet['h1'].host_files.rename(UPLOADS, '/unmounted')
     fleet['h1'].boot()
     fleet.run(20)
-    assert f'folder {UPLOADS} is gone' in fleet['h1'].watcher.workloads.data.refusal('shop', fleet.row('shop').instance)
+    assert f'folder {UPLOADS} is gone' in texts.reason(fleet['h1'].watcher.ledger.check_folders('shop', fleet.row('shop').instance))
 
 
 @pytest.mark.parametrize('starts_again', [True, False])

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
-from ansible_collections.ringfleet.core.plugins.module_utils.files.moved_note import note
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.moved_note import note
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads import check, layers
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.data import VOLUME, Data
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import FILE, FOLDER
@@ -98,8 +98,8 @@ def test_a_volume_that_mounts_something_else_stays_and_has_no_recorded_place(her
     here.engine.create_volume({'Name': 'db', 'Driver': 'local', 'DriverOpts': options})
     web = here.run('web', 'db:/data')
     assert reasons(here) == ['volume db is a mount of %s, which only its host has' % what]
-    here.data.accept('web', web, here.find('web')[1], None)
-    assert here.data.places.paths() == []
+    here.ledger.accept('web', web, here.find('web')[1])
+    assert here.ledger.holdings.of('web').places == {}
 
 
 @pytest.mark.parametrize('labels, end', [({}, 'ringfleet.exclusive=true, it starts elsewhere'), ({'ringfleet.exclusive': 'true'}, 'on another one')])

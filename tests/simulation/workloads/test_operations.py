@@ -7,7 +7,8 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, NoSuchContainer
-from ansible_collections.ringfleet.core.plugins.module_utils.files.moved_note import note
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.moved_note import note
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.outcome import GO, Outcome, Step
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.workloads import stop_timeout_s
 from simulator.fixtures.project import states, up
 
@@ -76,9 +77,9 @@ def test_a_half_created_container_is_created_again_unless_it_has_started(shop, t
 
 def test_a_new_copy_starts_as_its_dependencies_allow_and_without_its_idle_containers(shop, there):
     ident = there.workloads.create(shop, 'm1')
-    assert there.workloads.start_new(ident, idle=[WEB]) == 'container shop-db-1 to become healthy'
+    assert there.starter.start_new('shop', ident, idle=[WEB]) == Outcome(Step.WAIT, 'container shop-db-1 to become healthy')
     there.time.pass_(2)
-    assert there.workloads.start_new(ident, idle=[WEB]) == ''
+    assert there.starter.start_new('shop', ident, idle=[WEB]) == GO
     assert states(there) == {DB: 'running', API: 'running', WEB: 'created'}
 
 
@@ -86,7 +87,7 @@ def test_a_start_leaves_paused_and_idle_containers_alone(shop, here):
     for name in (API, WEB):
         here.engine.stop(name, 0)
     here.engine.pause(DB)
-    here.workloads.start(here.find('shop')[0].id, idle=[WEB])
+    here.starter.start_at_once('shop', here.find('shop')[0].id, idle=[WEB])
     assert states(here) == {DB: 'paused', API: 'running', WEB: 'exited'}
 
 
@@ -115,7 +116,7 @@ def test_a_container_that_ended_before_it_got_its_restart_policy_is_started_as_d
     request = here.request('web')
     ident = there.workloads.create(request, 'm1')
     there.engine.boxes[ident]['State'].update(Status=status, ExitCode=code)
-    there.workloads.hand_to_docker(ident, request)
+    there.starter.hand_to_docker('web', ident, there.workloads.restart_policies(request))
     assert states(there) == {'web': after}
 
 

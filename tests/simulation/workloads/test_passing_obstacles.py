@@ -39,7 +39,7 @@ def start_backup(fleet, inspect):
     fleet["h1"].engine.run("backup", "web:1", {}, Binds=[DATA + ":/data:ro"])
     inspect(fleet["h1"])
     fleet.run(40)
-    assert "shop" in fleet["h1"].watcher.reconciler.view.pinned
+    assert "shop" in fleet["h1"].watcher.last_pass.view.pinned
 
 
 def rows_elsewhere(fleet):

@@ -111,6 +111,11 @@ def test_when_the_fleet_gives_the_name_up_it_can_be_deployed_anywhere(fleet, way
     else:
         for name in states(fleet['h2']):
             fleet['h2'].engine.remove_running(name)
+        fleet.run(100)
+        with pytest.raises(EngineError):
+            up(fleet['h1'], DATA)
+        fleet['h2'].engine.remove_volume('shop_db')
+        fleet['h2'].host_files.delete(UPLOADS)
     fleet.run_until(lambda: fleet.row('shop').owner == '')
     fleet.run(65)
     assert (states(fleet['h1']), fleet['h1'].engine.volumes) == ({}, {})

@@ -9,9 +9,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
-from ansible_collections.ringfleet.core.plugins.module_utils.files.databases import SQLITE
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.data import project_folder
-from ansible_collections.ringfleet.core.plugins.module_utils.standby import controller as standby
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.databases import SQLITE
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.data import project_folder
+from ansible_collections.ringfleet.core.plugins.module_utils.data.standby import controller as standby
 from simulator.fixtures.exclusive import power_off
 from simulator.fixtures.images import fleet_with_image
 from simulator.fixtures.project import FOLDER, up

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.data import arriving
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.state_machine import STOPPED
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.data import arriving
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.state_machine import STOPPED
 from simulator.fake_images import image_of
 from simulator.fixtures.standby import read, state, write
 from simulator.fleet import Fleet

@@ -9,8 +9,8 @@ container cannot leave it.
 from __future__ import annotations
 
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.host_states import DRAINED, LEAVING, LEFT, DOWN, NORMAL
-from ansible_collections.ringfleet.core.plugins.module_utils.detector.loss_vote import LEAST_HOSTS
-from ansible_collections.ringfleet.core.plugins.module_utils.leases.lease_rules import has_lease
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector.loss_vote import LEAST_HOSTS
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.leases.lease_rules import has_lease
 from ansible_collections.ringfleet.core.plugins.module_utils.model import RUNNING, WorkloadRow, HostRow
 from ansible_collections.ringfleet.core.plugins.module_utils.names import UP
 

@@ -4,11 +4,11 @@
 """The rules that hold at every step. Each conditional write and each call to an engine is checked as it happens."""
 from __future__ import annotations
 
-from ansible_collections.ringfleet.core.plugins.module_utils.locks.lock import lock_of
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.locks.lock import lock_of
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.host_states import LEFT, DOWN, MEMBERS
-from ansible_collections.ringfleet.core.plugins.module_utils.detector.loss_vote import TOGETHER_S
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.request import plan_of
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.state_machine import CLAIMED, COPIED, COPYING, DONE, HEALTHY, STOPPED, UNHEALTHY
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector.loss_vote import TOGETHER_S
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.request import plan_of
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.state_machine import CLAIMED, COPIED, COPYING, DONE, HEALTHY, STOPPED, UNHEALTHY
 from ansible_collections.ringfleet.core.plugins.module_utils.model import FAILOVER, WorkloadRow, HostRow
 from ansible_collections.ringfleet.core.plugins.module_utils.names import UP, container_of, workload_of
 from ansible_collections.ringfleet.core.plugins.module_utils.store.interface import Store
@@ -279,8 +279,11 @@ def _is_duplicate(host, box, row):
     """Whether a container has data that may differ from that of the workload on another host. Such a duplicate is stopped, but not a project of the same name
     in another folder.
     """
-    if row is None or row.owner in ('', host.name):
+    if row is None or (row.owner or row.previous) in ('', host.name):
         return False
+    if not row.owner:
+        # Its data is still on its last host.
+        return any(each['Mounts'] for each in host.fleet.together(host, box))
     folders = {each['Config']['Labels'].get(LABEL_FOLDER) for each in (box, host.fleet[row.owner].engine.boxes.get(row.instance, box))}
     return len(folders) == 1 and any(each['Mounts'] for each in host.fleet.together(host, box))
 

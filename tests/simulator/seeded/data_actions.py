@@ -10,8 +10,8 @@ import itertools
 from unittest.mock import patch
 
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.request import plan_of
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.state_machine import ADMITTED, CREATED, HEALTHY, STOPPED
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.request import plan_of
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.state_machine import ADMITTED, CREATED, HEALTHY, STOPPED
 from ansible_collections.ringfleet.core.plugins.module_utils.model import FAILOVER
 from ansible_collections.ringfleet.core.plugins.module_utils.names import LABEL_PROJECT, LABEL_SERVICE, UP
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ansible_collections.ringfleet.core.plugins.module_utils.detector.probes import TIMEOUT_S, Probe
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector.probes import TIMEOUT_S, Probe
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import RingfleetError
 
 from simulator.crash_injection import Crash

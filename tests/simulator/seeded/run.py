@@ -9,8 +9,9 @@ from dataclasses import dataclass
 from unittest import mock
 
 from ansible_collections.ringfleet.core.plugins.module_utils.failover import reschedule
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.aborts import deadlines
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.aborts import deadlines
 
+from simulator.data_history import DataHistory
 from simulator.seeded import power_history
 from simulator.seeded.faults import Faults
 from simulator.invariants.data import DataRule
@@ -44,8 +45,13 @@ class Outcome:
 def simulate(seed, verbose=False, about=()):
     """Run a seed. Returns its Outcome, which is the same on every machine.
 
-    :param about: see random_scenario.scenario_of; with 'replicas' or 'power', see replica_history.py and power_history.py.
+    :param about: see random_scenario.scenario_of; with 'replicas' or 'power', see replica_history.py and power_history.py; with 'ledger', see
+        simulator/data_history.py.
     """
+    if 'ledger' in about:
+        history = DataHistory(seed)
+        problem = history.problem()
+        return Outcome(seed, problem, '', history.seconds, (('steps', len(history.told)),), tuple(history.told))
     with mock.patch.multiple(deadlines, **_SOURCE_WAITS), mock.patch.multiple(reschedule, _AGAIN_S=8.0):
         if 'replicas' in about:
             return _simulated(Scenario(seed, 3 + seed % 2, (), {}, (), 0.0), verbose, lambda fleet, faults, _scenario: ReplicaHistory(fleet, faults).run())

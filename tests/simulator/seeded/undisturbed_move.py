@@ -9,7 +9,7 @@ An aborted move violates no other rule, so a product that aborted every move wou
 from __future__ import annotations
 
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import RingfleetError
-from ansible_collections.ringfleet.core.plugins.module_utils.migration import state_machine
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration import state_machine
 from ansible_collections.ringfleet.core.plugins.module_utils.names import UP
 
 from simulator.invariants.data import DataRule

@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
-from ansible_collections.ringfleet.core.plugins.module_utils.locks.lock import lock_of
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.locks.lock import lock_of
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.host_states import DOWN, NORMAL, PARTING
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
 from ansible_collections.ringfleet.core.plugins.module_utils.names import LABEL_DEPENDS_ON, LABEL_PROJECT, LABEL_SERVICE, UP

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.migration import state_machine
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration import state_machine
 from chaos import moves
 from chaos.faults import FAULTS
 from chaos.invariants import Copy, History, moved, unsettled

@@ -14,7 +14,7 @@ from simulator.fixtures.host_down import fleet_of
 from simulator.live_fleet import CARE, FLEET, LiveFleet, playbook_text
 
 from ansible_collections.ringfleet.core.plugins.module_utils.version import VERSION
-from ansible_collections.ringfleet.core.plugins.module_utils.watcher import core
+from ansible_collections.ringfleet.core.plugins.module_utils.watcher import wiring
 
 PLAYBOOK = CARE.format(playbook="upgrade").replace("tasks_from: upgrade", "tasks_from: versions")
 
@@ -25,7 +25,7 @@ PLAYBOOK = CARE.format(playbook="upgrade").replace("tasks_from: upgrade", "tasks
 def test_a_downgrade_is_refused(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch, version: str, message: str) -> None:
     fleet = fleet_of_three()
     with monkeypatch.context() as other:
-        other.setattr(core, "VERSION", version)
+        other.setattr(wiring, "VERSION", version)
         fleet["h2"].boot()
     fleet.run(10)
     live_fleet = LiveFleet(fleet, tmp_path)

@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Protocol
 
-from ...files.record import Record, RecordFiles
+from ...lib.files.record import Record, RecordFiles
 
 _RECORD = 'network-storage'
 

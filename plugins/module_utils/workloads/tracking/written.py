@@ -26,10 +26,10 @@ class Files(Protocol):
     """What this file needs from workloads.host_files.HostFiles."""
 
     def watch_writes(self, pid: int, mounted_at: str, path: str, owner: str) -> bool:
-        """As files.write_watch.WriteWatch.add."""
+        """As lib.files.write_watch.WriteWatch.add."""
 
     def written(self) -> set[str]:
-        """As files.write_watch.WriteWatch.written."""
+        """As lib.files.write_watch.WriteWatch.written."""
 
     def has_database(self, path: str) -> bool:
         """Whether a file is a database, or a folder contains one."""

@@ -7,13 +7,13 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.balance.offload import Tenant, relieve
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.balance.offload import Tenant, relieve
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.fingerprint import without_figures
 from ansible_collections.ringfleet.core.plugins.module_utils.model import WorkloadRow, HostLoad
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler import cooldown, host_view
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.constraints import parse_rules
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.score import Score, Weights
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.select_host import plan
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler import cooldown, host_view
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.constraints import parse_rules
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.score import Score, Weights
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.select_host import plan
 from hypothesis import given, settings
 from hypothesis import strategies as st
 

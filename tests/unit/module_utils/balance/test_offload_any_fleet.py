@@ -10,11 +10,11 @@ import random
 from dataclasses import dataclass, replace
 from statistics import pstdev
 
-from ansible_collections.ringfleet.core.plugins.module_utils.balance.offload import Tenant, relieve
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.admission import Capacity, reasons_to_decline
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.balance.offload import Tenant, relieve
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.admission import Capacity, reasons_to_decline
 from ansible_collections.ringfleet.core.plugins.module_utils.model import START_FIRST, STOP_FIRST, WorkloadRow, HostLoad, MovePlan
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler import cooldown, host_view
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.score import Weights
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler import cooldown, host_view
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.score import Weights
 from hypothesis import given, settings
 from hypothesis import strategies as st
 

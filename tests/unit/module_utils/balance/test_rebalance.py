@@ -7,12 +7,12 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.balance.offload import Tenant
-from ansible_collections.ringfleet.core.plugins.module_utils.balance.rebalance import load_of, plan_rebalance
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.balance.offload import Tenant
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.balance.rebalance import load_of, plan_rebalance
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostLoad
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.constraints import parse_rules
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.cooldown import LEAST_GAIN
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.host_view import CALM_BELOW, HostView, Need
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.constraints import parse_rules
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.cooldown import LEAST_GAIN
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.host_view import CALM_BELOW, HostView, Need
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -9,7 +9,7 @@ from dataclasses import replace
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster import takeover
 from ansible_collections.ringfleet.core.plugins.module_utils.model import WorkloadRow, HostRow, Placement
-from ansible_collections.ringfleet.core.plugins.module_utils.reconcile import adoption
+from ansible_collections.ringfleet.core.plugins.module_utils.runner.reconcile import adoption
 
 NEW = adoption.LocalWorkload('web', 'new', True, '', 'web:2', 5, replaces=True)
 ROW = WorkloadRow('web', 'h2', 3, 'old', 'its spec', 'web:1', locked_by='ada', locked_until=9, nonce='n')

@@ -7,7 +7,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.detector.backup_hosts import Place, all_backups, backups, observes
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector.backup_hosts import Place, all_backups, backups, observes
 from ansible_collections.ringfleet.core.plugins.module_utils.store.partitioner import token_of
 from hypothesis import given
 from hypothesis import strategies as st

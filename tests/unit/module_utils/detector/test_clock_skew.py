@@ -7,7 +7,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.detector.clock_skew import HEARTBEATS, LIMIT_S, WRITTEN_S, Reading, Skews, is_off
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector.clock_skew import HEARTBEATS, LIMIT_S, WRITTEN_S, Reading, Skews, is_off
 from ansible_collections.ringfleet.core.plugins.module_utils.model import Heartbeat
 from hypothesis import given
 from hypothesis import strategies as st

@@ -7,17 +7,17 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.detector import loss_vote
-from ansible_collections.ringfleet.core.plugins.module_utils.detector.fault_tolerance import Node, tolerance
-from ansible_collections.ringfleet.core.plugins.module_utils.detector.liveness import DOWN, Judgement
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector import loss_vote
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector.fault_tolerance import Node, tolerance
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector.liveness import DOWN, Judgement
 from ansible_collections.ringfleet.core.plugins.module_utils.model import WorkloadRow, HostLoad, LoadReport
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.constraints import parse_rules
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.constraints import parse_rules
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_copies import StandbyCopies
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.evacuate import Leaver
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.host_view import HostView, Need, Origin
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.evacuate import pinned
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.rehearse import Rehearsal
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.score import Weights
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.evacuate import Leaver
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.host_view import HostView, Need, Origin
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.evacuate import pinned
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.rehearse import Rehearsal
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.score import Weights
 
 
 def fleet(healthy, watcher_only=0, silent=0, marked_down=0, forgotten=0):

@@ -9,8 +9,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.detector import liveness, loss_vote
-from ansible_collections.ringfleet.core.plugins.module_utils.detector.liveness import (
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector import liveness, loss_vote
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector.liveness import (
     JITTER_S,
     Judgement,
     Probed,
@@ -20,7 +20,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.detector.liveness i
     in_doubt,
     judge,
 )
-from ansible_collections.ringfleet.core.plugins.module_utils.detector.loss_vote import Member, may_mark_down
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector.loss_vote import Member, may_mark_down
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -8,9 +8,9 @@ import itertools
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.detector.backup_hosts import Place
-from ansible_collections.ringfleet.core.plugins.module_utils.detector.fault_tolerance import no_quorum
-from ansible_collections.ringfleet.core.plugins.module_utils.detector.range_quorum import Quorums, range_of, ranges
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector.backup_hosts import Place
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector.fault_tolerance import no_quorum
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector.range_quorum import Quorums, range_of, ranges
 from ansible_collections.ringfleet.core.plugins.module_utils.store.partitioner import token_of
 from cassandra.metadata import Murmur3Token, NetworkTopologyStrategy
 from hypothesis import given

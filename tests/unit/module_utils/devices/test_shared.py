@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.devices.shared import (
+from ansible_collections.ringfleet.core.plugins.module_utils.engine.devices.shared import (
     pinning,
     present,
     wanted,

@@ -9,8 +9,8 @@ import os
 import shutil
 import subprocess
 
-from ansible_collections.ringfleet.core.plugins.module_utils.drill import busybox
-from ansible_collections.ringfleet.core.plugins.module_utils.drill.application import APPLETS
+from ansible_collections.ringfleet.core.plugins.module_utils.failover.drill import busybox
+from ansible_collections.ringfleet.core.plugins.module_utils.failover.drill.application import APPLETS
 
 
 def test_a_program_that_is_not_static_runs_with_the_libraries_that_are_found(tmp_path, monkeypatch):

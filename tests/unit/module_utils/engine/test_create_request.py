@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.engine import create_request, labels
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import LabelError
 from ansible_collections.ringfleet.core.plugins.module_utils.model import LoadReport
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler import placement_labels
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler import placement_labels
 
 ID = 'abcdef012345' + '0' * 52
 # Docker 20.10's answer for "docker run -d --name web busybox".

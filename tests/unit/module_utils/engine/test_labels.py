@@ -7,7 +7,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils import names
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.interface import Summary
-from ansible_collections.ringfleet.core.plugins.module_utils.reconcile.snapshot import with_unknown
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.snapshot import with_unknown
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.workload import group
 
 ID = 'abcdef012345' + '0' * 52

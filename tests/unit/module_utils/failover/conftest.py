@@ -10,20 +10,27 @@ from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.arming import Arming
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.config import ClusterConfig
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_copies import StandbyCopies, StandbyCopy, change_copies
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.versions import HostVersions
 from ansible_collections.ringfleet.core.plugins.module_utils.failover.controller import FailoverController
+from ansible_collections.ringfleet.core.plugins.module_utils.failover.copy_delay import CopyDelay
 from ansible_collections.ringfleet.core.plugins.module_utils.failover.early_plans import EarlyPlans
 from ansible_collections.ringfleet.core.plugins.module_utils.failover.pending import PendingWorkloads
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.planner import RECEIVE
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.request import move_request
+from ansible_collections.ringfleet.core.plugins.module_utils.failover.reschedule import Rescheduler
+from ansible_collections.ringfleet.core.plugins.module_utils.failover.room import Room
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.planner import RECEIVE
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.request import move_request
 from ansible_collections.ringfleet.core.plugins.module_utils.model import FAILOVER, HostLoad, HostRow, MovePlan, WorkloadRow
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc import envelope
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.host_view import HostView
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.score import Weights
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.host_view import HostView
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.score import Weights
 from ansible_collections.ringfleet.core.plugins.module_utils.store.interface import new_nonce
 from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore, Tables
 from simulator.clock import VirtualClock, VirtualTime
+
+from simulator.wiring import wired
 
 
 class Ring(MemoryStore):
@@ -45,7 +52,7 @@ class Ring(MemoryStore):
 
 
 class Core:
-    """Stands for watcher.core.Core in a fleet of four hosts.
+    """The parts of a watcher in a fleet of four hosts.
 
     A test sets ``losses``: {host: why it may be marked down}, ``silent``: {host: (what is silent, for how many seconds)}, ``suspects``,
     ``targets``: the hosts with room, ``refused``: {host: reasons from its rehearsals}, ``reports``: {workload: LoadReport}, and ``versions``.
@@ -71,12 +78,19 @@ class Core:
         self.decisions = SimpleNamespace(refuse=lambda request, reason, *_more: self.decided.append((request.name, reason)))
         self.events = SimpleNamespace(send=lambda kind, detail: self.sent.append((kind, detail)))
         self.hooks = SimpleNamespace(tell=lambda kind, host, reason: self.told.append((kind, host, reason)))
-        self.loop, self.migrations = SimpleNamespace(hurry=self.hurry), SimpleNamespace(open=[])
-        self.reconciler = SimpleNamespace(view=SimpleNamespace(rows={}), missing=tuple)
+        self.migrations = SimpleNamespace(open=[])
+        self.last_pass, self.reconciler = SimpleNamespace(view=SimpleNamespace(rows={})), SimpleNamespace(missing=tuple)
         self.lease_watch = SimpleNamespace(runs_out_s=lambda _row: 25.0)
         for name in ('h1', 'h2', 'h3', 'h4'):
             self.store.change(HostRow, name, state='normal')
-        self.pending, self.failover, self.early_plans = PendingWorkloads(self), FailoverController(self), EarlyPlans(self)
+        self.arming, self.host_versions = Arming(self.host, self.store, self.members, self.config, self.detector), wired(HostVersions, self)
+        self.pending = wired(PendingWorkloads, self, own_reasons=lambda: self.failover.reasons)
+        self.early_plans = wired(EarlyPlans, self, new_forecast=None)
+        self.failover = wired(FailoverController, self, placing=self.rescheduler(), copy_delay=wired(CopyDelay, self), pending_workloads=self.pending,
+                              room=wired(Room, self))
+
+    def rescheduler(self, in_loop=True):
+        return wired(Rescheduler, self, in_loop)
 
     def _judgement(self, row):
         silent, since_s = self.silent.get(row.host, ((), None))
@@ -91,7 +105,7 @@ class Core:
     def new_id(self):
         return '%03d-id' % next(self._ids)
 
-    def pool(self, _name, _size):
+    def new_pool(self, _name, _size):
         return SimpleNamespace(start=lambda name, call: (self.jobs.append(name), call()))
 
     # -- for tests --------------------------------------------------------------------------------------------------

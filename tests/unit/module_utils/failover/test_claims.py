@@ -92,7 +92,7 @@ def test_a_host_never_coordinates_its_own_failover(core, coordinator):
 def test_a_host_cannot_coordinate_after_half_a_minute_without_a_heartbeat(core, state, silent, is_gone):
     core.store.change(HostRow, 'h3', state=state)
     core.silent, core.losses = {'h3': silent}, {'h1': SILENT}
-    assert core.failover.gone() == ({'h1', 'h3'} if is_gone else {'h1'})
+    assert core.arming.gone() == ({'h1', 'h3'} if is_gone else {'h1'})
 
 
 @pytest.mark.parametrize(('write_s', 'claimed', 'is_placed'), [(0.1, 2, True), (0.15, 2, False), (0.3, 1, False)])
@@ -151,14 +151,14 @@ def test_a_paused_fleet_still_follows_a_failover_that_is_under_way(core):
 def test_open_failovers_of_this_host_and_of_those_that_it_coordinates_are_found_again(core, row, plan, is_indexed):
     core.store.change(HostRow, 'h1', coordinator='h2')
     core.plan('1-a', **plan)
-    core.reconciler.view.rows['web'] = core.workload(move='1-a', **row)
+    core.last_pass.view.rows['web'] = core.workload(move='1-a', **row)
     core.failover.run()
     assert (list(core.store.open_moves('h2')), core.hurried) == ((['1-a'], ['moves']) if is_indexed else ([], []))
 
 
 def test_only_unknown_moves_of_this_host_are_read_and_only_once_for_each_pass_of_the_reconciler(core):
     moves = {'known': 'h2', 'foreign': 'h3', 'replace-2': 'h2', '': 'h2', 'unknown': 'h2'}
-    core.reconciler.view = SimpleNamespace(rows={move: core.workload('web ' + move, owner=owner, move=move) for move, owner in moves.items()})
+    core.last_pass.view = SimpleNamespace(rows={move: core.workload('web ' + move, owner=owner, move=move) for move, owner in moves.items()})
     core.migrations.open = ['known']
     core.failover.run()
     core.failover.run()

@@ -9,11 +9,12 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.config import Pause
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
-from ansible_collections.ringfleet.core.plugins.module_utils.failover import lost_data
+from ansible_collections.ringfleet.core.plugins.module_utils.failover.lost_data import LostData
 from ansible_collections.ringfleet.core.plugins.module_utils.failover.dead_docker import DeadDocker
-from ansible_collections.ringfleet.core.plugins.module_utils.leases.without_docker import RUNS
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.leases.without_docker import RUNS
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow, LoadReport, WorkloadRow
 
+from simulator.wiring import wired
 FOR_EVER = 4_000_000_000_000
 DATA = ('only its host has the data',)
 
@@ -32,7 +33,7 @@ class Docker:
                                               running_reason=lambda name, _instance: self.running.get(name, ''))
         core.giving_away = SimpleNamespace(why_data_stays=lambda _row: 'its data cannot be found')
         core.workload(owner='h2')
-        self._watch = DeadDocker(core)
+        self._watch = wired(DeadDocker, core, placing=core.rescheduler(in_loop=False))
 
     def problems_at(self, silent_s):
         self.silent_s = silent_s
@@ -114,14 +115,14 @@ class Disk:
 
     def __init__(self, core):
         self._core, self.gone, self.up = core, {}, []
-        self._watch = lost_data.LostData(core)
+        self._watch = wired(LostData, core, placing=core.rescheduler(in_loop=False), giving_away=self, stops=None)
 
     def lose(self, name='db'):
         self._core.workload(name, owner='h2', exclusive=True)
         self._core.add_copies(name, 'h3')
         self.gone[name] = 'volume rows is gone'
 
-    def vanished(self, _core, row):
+    def lost_data(self, row):
         if isinstance(self.gone.get(row.name), Exception):
             raise self.gone[row.name]
         return self.gone.get(row.name, '')
@@ -130,16 +131,15 @@ class Disk:
         core = self._core
         for seconds in pauses_s:
             core.time.pass_(seconds)
-            core.reconciler.view = SimpleNamespace(rows={row.name: row for row in core.store.scan(WorkloadRow)},
-                                                   managed=[SimpleNamespace(id=ident, state='running', containers=()) for ident in self.up], missing=())
+            core.last_pass.view = SimpleNamespace(rows={row.name: row for row in core.store.scan(WorkloadRow)},
+                                                  managed=[SimpleNamespace(id=ident, state='running', containers=()) for ident in self.up], missing=())
             self._watch.run()
         return requested(core)
 
 
 @pytest.fixture
-def disk(core, monkeypatch):
+def disk(core):
     made = Disk(core)
-    monkeypatch.setattr(lost_data, 'vanished', made.vanished)
     made.lose()
     return made
 

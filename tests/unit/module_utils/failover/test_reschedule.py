@@ -6,14 +6,13 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.failover.pending import BEING_PLACED, NO_PLACE, UNDER_WAY, Wait
-from ansible_collections.ringfleet.core.plugins.module_utils.failover.reschedule import Rescheduler
 
 PLACING = Wait('h1', BEING_PLACED, UNDER_WAY, True)
 
 
 @pytest.fixture
 def placing(core):
-    return Rescheduler(core)
+    return core.rescheduler()
 
 
 @pytest.fixture
@@ -145,7 +144,7 @@ def test_only_an_exclusive_workload_has_copies(core, placing, web):
 @pytest.mark.parametrize(('in_loop', 'before_s', 'took_s', 'requests'), [
     (True, 0.0, 0.0, 20), (True, 0.0, 0.5, 4), (True, 0.37, 0.5, 1), (True, 5.0, 0.25, 20), (False, 5.0, 5.0, 22)])
 def test_a_pass_in_the_loop_leaves_time_for_other_tasks(core, in_loop, before_s, took_s, requests):
-    placing, core.time.now = Rescheduler(core, in_loop), 0.0
+    placing, core.time.now = core.rescheduler(in_loop), 0.0
     placing.begin(-before_s)
     core.time.pass_(took_s)
     assert {placing.ask(core.workload('web%d' % number)) for number in range(22)} == {PLACING}
@@ -154,7 +153,7 @@ def test_a_pass_in_the_loop_leaves_time_for_other_tasks(core, in_loop, before_s,
 
 @pytest.mark.parametrize(('in_loop', 'took_s', 'read'), [(True, 0.25, 4), (True, 0.4, 2), (False, 5.0, 4)])
 def test_a_slow_pass_reads_only_two_moves_of_a_predecessor(core, in_loop, took_s, read):
-    placing, core.time.now = Rescheduler(core, in_loop), 0.0
+    placing, core.time.now = core.rescheduler(in_loop), 0.0
     core.store.index_move('h2', 'known')
     placing.moves.failover('known', 'h1')
     placing.begin(-took_s)

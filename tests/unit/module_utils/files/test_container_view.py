@@ -8,7 +8,7 @@ from __future__ import annotations
 import subprocess
 from pathlib import Path
 
-from ansible_collections.ringfleet.core.plugins.module_utils.files.container_view import has_other_folder
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.container_view import has_other_folder
 
 
 def test_a_folder_that_was_replaced_on_the_host_is_noticed(tmp_path: Path) -> None:

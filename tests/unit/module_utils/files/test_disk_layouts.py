@@ -10,7 +10,7 @@ import subprocess
 from unittest.mock import Mock
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.files import mount_table
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files import mount_table
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.data import Data
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import FOLDER, HostFiles
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.local_data import LocalData

@@ -13,11 +13,11 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
-from ansible_collections.ringfleet.core.plugins.module_utils.files import mount_table
-from ansible_collections.ringfleet.core.plugins.module_utils.files.container_view import has_other_folder
-from ansible_collections.ringfleet.core.plugins.module_utils.files.data_files import DataFiles
-from ansible_collections.ringfleet.core.plugins.module_utils.files.deletion import delete
-from ansible_collections.ringfleet.core.plugins.module_utils.files.disk import Room, room
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files import mount_table
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.container_view import has_other_folder
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.data_files import DataFiles
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.deletion import delete
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.disk import Room, room
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.snapshot import snapshot
 
 MOUNTINFO = r"""21 1 8:1 / / rw shared:1 - ext4 /dev/sda1 rw

@@ -9,9 +9,9 @@ import os
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
-from ansible_collections.ringfleet.core.plugins.module_utils.files.changes import has_changes, search
-from ansible_collections.ringfleet.core.plugins.module_utils.files.creation import created_ns, restored_file
-from ansible_collections.ringfleet.core.plugins.module_utils.files.identity import identity
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.changes import has_changes, search
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.creation import created_ns, restored_file
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.identity import identity
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import HostFiles
 
 # Later than every time that the kernel sets during a test.

@@ -9,7 +9,7 @@ import os
 import shutil
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.files import archive
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files import archive
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.configuration import Configuration
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.data import Data
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import HostFiles

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.files.mount_table import (
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.mount_table import (
     Mount,
     mounts,
     network_storage,

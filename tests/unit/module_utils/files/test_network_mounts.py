@@ -10,8 +10,8 @@ import subprocess
 from unittest.mock import Mock
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.files.container_view import has_local_folder
-from ansible_collections.ringfleet.core.plugins.module_utils.files.mount_table import network_storage, storage_below
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.container_view import has_local_folder
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.mount_table import network_storage, storage_below
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import HostFiles
 
 NAS = "ramfs, nas:/db"

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
-from ansible_collections.ringfleet.core.plugins.module_utils.files.record import NameRecord, Record
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.record import NameRecord, Record
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import HostFiles
 
 

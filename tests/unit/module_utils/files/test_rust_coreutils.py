@@ -12,8 +12,8 @@ import time
 
 import pytest
 
-from ansible_collections.ringfleet.core.plugins.module_utils.files.creation import created_ns, restored_file
-from ansible_collections.ringfleet.core.plugins.module_utils.files.identity import identity
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.creation import created_ns, restored_file
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.identity import identity
 
 
 @pytest.fixture(name="gnu_identity", autouse=True)

@@ -10,10 +10,10 @@ import os
 import stat
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.files import archive
-from ansible_collections.ringfleet.core.plugins.module_utils.files.data_files import DataFiles
-from ansible_collections.ringfleet.core.plugins.module_utils.files.databases import SQLITE, has_database
-from ansible_collections.ringfleet.core.plugins.module_utils.files.moved_note import LONGEST, digest, note
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files import archive
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.data_files import DataFiles
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.databases import SQLITE, has_database
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.moved_note import LONGEST, digest, note
 
 
 def test_an_archive_has_only_the_named_paths_and_no_pipes(tmp_path):

@@ -14,7 +14,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.files.write_watch import WriteWatch
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.write_watch import WriteWatch
 
 
 class Container:

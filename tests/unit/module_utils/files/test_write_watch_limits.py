@@ -14,8 +14,8 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
-from ansible_collections.ringfleet.core.plugins.module_utils.files.mount_table import mounts
-from ansible_collections.ringfleet.core.plugins.module_utils.files.write_watch import WriteWatch
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.mount_table import mounts
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.write_watch import WriteWatch
 
 # The event with which the kernel reports that it has dropped others. It has no file.
 OVERFLOW = struct.pack('=IBxHQii', 24, 3, 24, 0x4000, -1, 0)

@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.guard.freezer import Freezer
 from ansible_collections.ringfleet.core.plugins.module_utils.guard.processes import Processes
-from ansible_collections.ringfleet.core.plugins.module_utils.monitoring.cgroup import Cgroups
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.load.cgroup import Cgroups
 
 IDENT = f"{os.getpid():064x}"
 

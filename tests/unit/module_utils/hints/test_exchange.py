@@ -11,9 +11,9 @@ from functools import partial
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import NetworkError
-from ansible_collections.ringfleet.core.plugins.module_utils.hints.exchange import Hints, Peer
-from ansible_collections.ringfleet.core.plugins.module_utils.hints.message import ALL, HOSTS, MOVES, decode, encode
-from ansible_collections.ringfleet.core.plugins.module_utils.hints.udp import Datagrams
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.hints.exchange import Hints, Peer
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.hints.message import ALL, HOSTS, MOVES, decode, encode
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.hints.udp import Datagrams
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.clock import SystemClock
 
 KEY, ROUTE, HERE, THERE = b"k" * 32, ("h2", 7, "h1"), "127.0.0.1", "127.0.0.2"

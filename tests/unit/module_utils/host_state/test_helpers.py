@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.host_state import helpers
 from ansible_collections.ringfleet.core.plugins.module_utils.host_state.host import Host, HostError
 from ansible_collections.ringfleet.core.plugins.module_utils.names import ALIAS, LABEL_HELPER
-from ansible_collections.ringfleet.core.plugins.module_utils.shared_networks import image
+from ansible_collections.ringfleet.core.plugins.module_utils.network.shared import image
 
 ANSWERS = {
     "docker image ls --format {{.Repository}}:{{.Tag}} ringfleet-image": "ringfleet-image:free\nringfleet-image:used\n",

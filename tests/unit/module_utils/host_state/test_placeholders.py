@@ -9,11 +9,11 @@ import json
 import pathlib
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.files import moved_note
-from ansible_collections.ringfleet.core.plugins.module_utils.files.moved_note import note
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files import moved_note
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.moved_note import note
 from ansible_collections.ringfleet.core.plugins.module_utils.host_state import placeholders
 from ansible_collections.ringfleet.core.plugins.module_utils.host_state.host import Host, HostError
-from ansible_collections.ringfleet.core.plugins.module_utils.old_data import placeholders as watcher
+from ansible_collections.ringfleet.core.plugins.module_utils.workloads import placeholders as watcher
 
 VOLUMES = [
     {"Name": "shop_db", "Options": {"device": "/var/lib/ringfleet/moved/shop has moved to h2"}},

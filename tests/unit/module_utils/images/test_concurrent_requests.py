@@ -9,7 +9,7 @@ import contextlib
 import itertools
 import types
 
-from ansible_collections.ringfleet.core.plugins.module_utils.images import peer_pull
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.images import peer_pull
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
 
 

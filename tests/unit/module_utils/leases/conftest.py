@@ -9,13 +9,15 @@ from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.last_pass import LastPass
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.workload_status import LEFTOVER, OURS
-from ansible_collections.ringfleet.core.plugins.module_utils.leases.controller import LeaseController
-from ansible_collections.ringfleet.core.plugins.module_utils.leases.fencing import Fencing
-from ansible_collections.ringfleet.core.plugins.module_utils.leases.lease import Lease
-from ansible_collections.ringfleet.core.plugins.module_utils.leases.own_stops import OwnStops
-from ansible_collections.ringfleet.core.plugins.module_utils.leases.start_gate import StartGate
+from ansible_collections.ringfleet.core.plugins.module_utils.runner.controller import Runner
+from ansible_collections.ringfleet.core.plugins.module_utils.runner.exclusive import LeaseController
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.leases.fencing import Fencing
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.leases.lease import Lease
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.leases.start_gate import StartGate
 from ansible_collections.ringfleet.core.plugins.module_utils.model import RELEASED, HostRow, WorkloadRow
+from ansible_collections.ringfleet.core.plugins.module_utils.runner.reconcile.adoption import Adoption, DesiredState
 from ansible_collections.ringfleet.core.plugins.module_utils.store.interface import new_nonce
 from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore, Tables
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.workloads import Workloads
@@ -27,6 +29,7 @@ from simulator.fake_images import image_of
 from simulator.fake_transfer import one_after_the_other
 from simulator.fleet import InlineJobs
 
+from simulator.wiring import ledger_of, starter_of, stops_of, wired
 TICK_S = 0.5
 
 
@@ -67,7 +70,7 @@ class Ring(MemoryStore):
 
 
 class Host:
-    """The host h1. It also stands for watcher.core.Core. ``too_few``: as for Lease. ``passes``: how often a pass of the reconciler was requested."""
+    """The host h1. Its attributes are the parts of its watcher. ``too_few``: as for Lease. ``passes``: how often a pass of the reconciler was requested."""
 
     host, boot_id, alive, key = 'h1', 'boot', True, b'k' * 32
 
@@ -87,8 +90,11 @@ class Host:
     def restart_watcher(self):
         self.fencing = Fencing(self.files, self.boot_id, self.clock)
         self.lease = Lease(self.store, self.clock, self.settings, self.fencing, lambda: self.too_few, self.look_again, self.log)
-        self.start_gate = StartGate('h1', self.store, self.workloads, self.lease, self.fencing, OwnStops(self.records, self.clock, self.log), self.log)
-        self.reconciler = SimpleNamespace(last_run_at=None, view=None, dirty=False, stopping=lambda _name: False)
+        self.start_gate = StartGate('h1', self.store, self.workloads, self.lease, self.fencing, self.log)
+        self.last_pass = LastPass(self.look_again)
+        self.ledger = ledger_of('h1', self.store, self.records, self.workloads, self.clock)
+        self.stops = stops_of(self.records, self.clock, self.fencing.fenced)
+        self.starter = starter_of('h1', self.store, self.engine, self.workloads, self.records, self.ledger, self.stops, self.start_gate)
 
     def look_again(self):
         self.passes += 1
@@ -129,12 +135,12 @@ class Host:
         """Compare containers and rows, like a pass of the reconciler."""
         rows, managed = {row.name: row for row in self.store.scan(WorkloadRow)}, self.workloads.list()
         owners = {name: {'h1': OURS, '': RELEASED}.get(row.owner, LEFTOVER) for name, row in rows.items()}
-        self.reconciler.view = SimpleNamespace(rows=rows, managed=managed, statuses=owners)
-        self.reconciler.last_run_at = self.clock.monotonic()
+        self.last_pass.view = SimpleNamespace(rows=rows, managed=managed, statuses=owners)
+        self.last_pass.last_run_at, self.last_pass.dirty = self.clock.monotonic(), False
 
 
 class Watcher:
-    """Runs a LeaseController. ``fenced``: the workloads that the hook was run for. ``ended``: the containers whose stop was recorded."""
+    """Runs a LeaseController and a Runner. ``fenced``: the workloads that the hook was run for. ``ended``: the containers whose stop was recorded."""
 
     def __init__(self, host):
         self.host = host
@@ -147,17 +153,34 @@ class Watcher:
     def _start(self):
         host, self.fenced, self.ended = self.host, [], []
         host.hooks = SimpleNamespace(tell=lambda _kind, _host, name, reason: self.fenced.append(name))
-        host.reconciler.record_stop = lambda _workload, name: self.ended.append(name)
-        self.controller = LeaseController(host, host.fencing, InlineJobs())
+        self.runner = Runner('h1', host.last_pass, host.workloads, host.starter, host.stops, self._record_stop,
+                             lambda: True, host.clock, InlineJobs(), host.log)
+        self.controller = wired(LeaseController, host, host.fencing, runner=self.runner)
+
+    def _record_stop(self, workload, name):
+        """As Reconciler.record_stop."""
+        store = self.host.store
+        before = store.read(WorkloadRow, workload.name)
+        DesiredState(store, Adoption(store, None, 'h1'), 'h1').write(self.host.last_pass.view.rows, workload, (name,))
+        if store.read(WorkloadRow, workload.name) != before:
+            self.ended.append(name)
 
     def take_events(self):
         while self.host.engine.queue:
-            self.controller.event(self.host.engine.queue.pop(0))
+            event = self.host.engine.queue.pop(0)
+            self.host.stops.event(event, True)
+            self.controller.event(event)
+
+    def act(self):
+        """Run the tasks that follow a pass, in the order of the loop."""
+        self.controller.run()
+        self.runner.run()
+        self.runner.note_running()
 
     def look(self):
         self.take_events()
         self.host.reconcile()
-        self.controller.run()
+        self.act()
         self.controller.report_fenced()
         self.take_events()
 

@@ -8,8 +8,10 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import Conflict
-from ansible_collections.ringfleet.core.plugins.module_utils.leases.expiry_watch import ExpiryWatch
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.leases.expiry_watch import ExpiryWatch
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
+
+from simulator.wiring import wired
 
 
 class Observer:
@@ -21,10 +23,9 @@ class Observer:
         host.members = SimpleNamespace(hosts=lambda: self.rows, refresh=self.change, maintenance_left_s=lambda _row: 0.0)
         host.events = SimpleNamespace(send=lambda kind, detail: self.done.append((kind, detail)))
         host.detector = SimpleNamespace(detector_suspended=lambda: self.suspended, backups=lambda: {'h2': self.backups})
-        host.failover = SimpleNamespace(not_armed_reason=lambda: self.not_armed, gone=lambda: self.gone,
-                                        take_over_moves=lambda *hosts: self.done.append(hosts))
+        host.arming = SimpleNamespace(not_armed_reason=lambda: self.not_armed, gone=lambda: self.gone)
         self.change(state='normal', renewals=7, lease_ttl_s=30.0)
-        self.watch = ExpiryWatch(host)
+        self.watch = wired(ExpiryWatch, host, take_over_moves=lambda *hosts: self.done.append(hosts))
 
     def change(self, **fields):
         self.row = self.host.store.change(HostRow, 'h2', **fields)

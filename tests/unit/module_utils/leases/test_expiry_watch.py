@@ -8,7 +8,7 @@ from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.leases.expiry_watch import ExpiryWatch
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.leases.expiry_watch import ExpiryWatch
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
 
 TTL_S, MARGIN_S = 30.0, 5.0
@@ -23,13 +23,13 @@ class Observer:
         self.renewed = renewed
         self.slow_s = 0.0
         self.marked = None
-        self.watch = ExpiryWatch(SimpleNamespace(
-            clock=SimpleNamespace(monotonic=lambda: self.now), store=self,
+        self.watch = ExpiryWatch(
+            host='h3', lease=None, clock=SimpleNamespace(monotonic=lambda: self.now), store=self,
             settings=SimpleNamespace(host='h3', lease_ttl_s=TTL_S, lease_margin_s=MARGIN_S),
             members=SimpleNamespace(hosts=lambda: [LEASED], refresh=list, maintenance_left_s=lambda _row: 0.0),
             events=SimpleNamespace(send=lambda *_args, **_more: None),
             detector=SimpleNamespace(detector_suspended=lambda: '', backups=lambda: {'h1': ('h2', 'h3')}),
-            failover=SimpleNamespace(not_armed_reason=lambda: '', gone=set, take_over_moves=lambda *_args: None)))
+            arming=SimpleNamespace(not_armed_reason=lambda: '', gone=set), take_over_moves=lambda *_args: None)
 
     def read(self, _kind, _host):
         self.now += self.slow_s

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.guard.orders import NEVER, Receipt
-from ansible_collections.ringfleet.core.plugins.module_utils.leases.fencing import Fencing
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.leases.fencing import Fencing
 from simulator.clock import VirtualClock, VirtualTime
 from simulator.fake_guard import GuardFiles
 

@@ -10,12 +10,15 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.spec_store import Spec, keep
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_copies import StandbyCopies, StandbyCopy, change_copies
+from ansible_collections.ringfleet.core.plugins.module_utils.data.entries import Holding, Place
+from ansible_collections.ringfleet.core.plugins.module_utils.data.sender import Sender
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineUnavailable, MoveRefused
-from ansible_collections.ringfleet.core.plugins.module_utils.leases.giving_away import GivingAway
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.giving_away import GivingAway
 from ansible_collections.ringfleet.core.plugins.module_utils.model import MovePlan, WorkloadRow
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.data import LAYER, LOG, Data
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import FOLDER
 
+from simulator.wiring import wired
 DATA = Data(FOLDER, '/srv/db')
 ROW = WorkloadRow('db', 'h1', instance='first', spec_hash='spec', exclusive=True)
 TO_A_COPY = MovePlan('7-1', 'db', 'h1', 'h2', instance='first', spec_hash='spec', data=(str(DATA),), data_size=900)
@@ -30,16 +33,16 @@ class Source:
         self.host, self.sent, self.steps = host, [], []
         self.silent_s, self.runs, self.waits, self.layers = 300.0, '', '', {}
         host.engine_watch = SimpleNamespace(is_dead=lambda wait_s: self.silent_s >= wait_s, silent_s=lambda: self.silent_s)
-        host.move_context, host.transfer = SimpleNamespace(host_row=str), self
+        host.members, host.sender = SimpleNamespace(row=str), Sender(self, host.workloads.data, host.store, host.clock)
         host.engine.containers, host.records.sync = self.containers, lambda: self.steps.append('flush')
         host.records.write('/srv/db/rows', 'x' * 600)
         self.record()
         self.keep_spec()
-        self.giving = GivingAway(host, self)
+        self.giving = wired(GivingAway, host, self)
 
-    def record(self):
-        places = self.host.workloads.data.places
-        places.record('db', 'first', places.of([DATA], []), 'first')
+    def record(self, folder=None):
+        place = Place(DATA.path, self.host.records.identity(DATA.path) if folder is None else folder)
+        self.host.ledger.holdings.put('db', Holding('first', 'first', {str(DATA): place}))
 
     def keep_spec(self, *data, shared=()):
         request = {'data': [each.to_dict() for each in (DATA, *data)], 'containers': [{'name': 'db', 'config': {}}], 'shared': shared}
@@ -63,10 +66,11 @@ class Source:
         self.steps.append('block')
         return self.waits
 
-    def copy(self, _target, _move, number, path, since_ns, check):
+    def copy(self, _target, _move, number, path, since_ns, progress, **_options):
         self.steps.append('copy')
         self.sent.append((number, path, since_ns))
-        self.meanwhile(check)
+        self.meanwhile(progress)
+        return 0
 
     def meanwhile(self, check):
         check(0)
@@ -133,15 +137,17 @@ def test_layers_and_logs_go_with_the_data_if_they_can_be_found(host, source, lay
 
 def test_the_progress_of_a_copy_is_noted_every_five_seconds(host, source):
     def meanwhile(check):
-        for sent in (100, 200, 300):
+        size = host.records.disk_usage(source.sent[-1][1])
+        for third in (1, 2, 3):
             host.time.pass_(2.5)
-            check(sent)
+            check(size * third // 3)
 
     notes, host.store.put_move = [], lambda _ident, source_note: notes.append(source_note)
     host.records.write('/docker/log', 'x' * 300)
     source.layers, source.meanwhile, source.waits = {LOG: '/docker/log'}, meanwhile, 'the guard'
     source.prepare()
-    assert notes == ['copying data: %d bytes of 900 bytes' % done for done in (200, 700, 900)]
+    assert notes == ['copying data: 400 bytes of 900 bytes, 80 bytes/s, 6 s left', 'copying data: 700 bytes of 900 bytes, 70 bytes/s, 2 s left',
+                     'copying data: 900 bytes of 900 bytes, 60 bytes/s']
 
 
 @pytest.mark.parametrize('plan', [WITH_ALL_DATA, replace(TO_A_COPY, data=())], ids=['during the copy', 'after the block'])
@@ -155,7 +161,7 @@ def test_a_workload_stays_if_docker_returns(source, plan):
 @pytest.mark.parametrize(('act', 'row', 'reason'), [
     (delete_data, ROW, 'folder /srv/db is gone'), (lambda _source: None, replace(ROW, instance='newer'), UNKNOWN),
     (lambda source: source.keep_spec(Data(FOLDER, '/srv/unrecorded')), ROW, UNKNOWN),
-    (lambda source: (delete_data(source), source.host.workloads.data.places.record('db', 'first', {str(DATA): ['/srv/db', '']}, 'first')), ROW, UNKNOWN),
+    (lambda source: (delete_data(source), source.record(folder='')), ROW, UNKNOWN),
     (lambda source: source.keep_spec(shared=['/mnt/nfs']), replace(ROW, exclusive=False), 'its host may still write to /mnt/nfs')])
 def test_data_that_is_not_complete_stays(source, act, row, reason):
     assert source.giving.can_send_data(ROW)

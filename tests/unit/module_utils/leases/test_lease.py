@@ -8,10 +8,10 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils import settings
-from ansible_collections.ringfleet.core.plugins.module_utils.detector import loss_vote
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector import loss_vote
 from ansible_collections.ringfleet.core.plugins.module_utils.engine import labels
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import ConfigError, LabelError
-from ansible_collections.ringfleet.core.plugins.module_utils.leases import lease_rules
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.leases import lease_rules
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
 from hypothesis import given
 from hypothesis import strategies as st

@@ -59,7 +59,7 @@ def test_a_running_container_is_armed_even_if_its_row_cannot_be_written(host, wa
 def test_a_blocked_container_is_not_armed_by_an_outdated_pass(host, watcher, db):
     host.fencing.block(db)
     host.store.change(WorkloadRow, 'db', move='7-1', move_to='h2')
-    watcher.controller.run()
+    watcher.act()
     assert host.fencing.is_blocked(db)
 
 
@@ -68,13 +68,13 @@ def test_the_present_row_decides_whether_an_armed_copy_is_blocked(host, watcher,
     host.store.change(WorkloadRow, 'db', owner='h2')
     host.reconcile()
     host.store.change(WorkloadRow, 'db', **change)
-    watcher.controller.run()
+    watcher.act()
     assert host.fencing.is_blocked(db) == is_blocked
 
 
 def test_orders_end_only_when_docker_confirms_that_the_container_is_gone(host, watcher, db):
-    host.reconciler.view.managed.clear()
-    watcher.controller.run()
+    host.last_pass.view.managed.clear()
+    watcher.act()
     assert list(host.deadlines) == [db]
     host.engine.remove_running('db')
     watcher.look()

@@ -9,13 +9,15 @@ from collections import defaultdict
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.detector.probes import Answers
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector.probes import Answers
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
-from ansible_collections.ringfleet.core.plugins.module_utils.hints.notice import Notice
-from ansible_collections.ringfleet.core.plugins.module_utils.leases.expiry_watch import ExpiryWatch
-from ansible_collections.ringfleet.core.plugins.module_utils.leases.failsafe import Failsafe, signed, verified
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.hints.notice import Notice
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.leases.expiry_watch import ExpiryWatch
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.leases.failsafe import Failsafe, signed, verified
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
 from simulator.fleet import KEY, InlineJobs
+
+from simulator.wiring import wired
 
 
 class Member:
@@ -27,7 +29,7 @@ class Member:
         host.store.change(HostRow, 'h3', state='normal')
         host.store.change(HostRow, 'h4', state='left')
         host.members = SimpleNamespace(maintenance_left_s=lambda _row: 0.0, hosts=lambda: host.store.scan(HostRow))
-        self.watch = ExpiryWatch(host)
+        self.watch = wired(ExpiryWatch, host, arming=None, detector=None, events=None, take_over_moves=None)
         self.watch.run()
         routes = SimpleNamespace(ask=lambda row: self.asked.append(row.host), answers_of=self.answers.__getitem__)
         self.failsafe = Failsafe(host.settings, host.clock, KEY, host.members, host.lease, self.watch, routes,

@@ -5,7 +5,18 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.data.verdict import Kind, Verdict
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
 from ansible_collections.ringfleet.core.plugins.module_utils.model import STOPPED, WorkloadRow
+
+from simulator.fake_guard import exit_process
+
+
+def stop_for_a_move(host, ident):
+    """The steps of moves.migration.source.Source."""
+    host.stops.announce([ident])
+    host.workloads.stop(ident)
+    host.start_gate.block(ident)
 
 
 @pytest.mark.usefixtures('db')
@@ -16,7 +27,7 @@ def test_the_pause_before_a_restart_doubles_up_to_a_minute_and_begins_again_afte
         watcher.exit()
         pauses.append(watcher.seconds_until_restart())
     assert pauses == [1, 2, 4, 8, 16, 32, 60, 60, 1]
-    assert host.reconciler.dirty
+    assert host.last_pass.dirty
 
 
 @pytest.mark.parametrize(('label', 'code', 'restarts'), [
@@ -47,7 +58,7 @@ def test_an_end_is_not_recorded_if_the_row_has_changed_since_the_last_pass(host,
     watcher.exit()
     host.run(10)
     host.store.change(WorkloadRow, 'db', **change)
-    watcher.controller.run()
+    watcher.act()
     assert watcher.ended == []
 
 
@@ -56,7 +67,7 @@ def test_a_container_that_ends_shortly_before_docker_was_interrupted_by_it(host,
     host.deploy(labels={'ringfleet.restart': 'no'})
     watcher.exit()
     host.run(after_s)
-    watcher.controller.stream_broke()
+    host.stops.stream_broke(0.0)
     watcher.look()
     assert host.state() == state
 
@@ -66,13 +77,13 @@ def test_a_container_that_was_stopped_for_an_aborted_move_is_restarted_whatever_
     watcher.exit()
     host.engine.start(ident)
     host.engine.queue.clear()
-    host.start_gate.stop(ident)
+    stop_for_a_move(host, ident)
     watcher.run(1)
     assert host.state() == 'running'
 
 
 def test_a_stop_for_a_move_does_not_lengthen_the_pause_before_a_restart(host, watcher, db):
-    host.start_gate.stop(db)
+    stop_for_a_move(host, db)
     watcher.run(1)
     watcher.exit()
     assert watcher.seconds_until_restart() == 1
@@ -122,12 +133,13 @@ def test_a_failed_restart_is_reported_as_long_as_the_container_should_run_here(h
 
 @pytest.mark.usefixtures('db')
 def test_a_container_waits_for_its_data(host, watcher):
-    host.workloads.data.refusal = lambda _name, _ident, unused: 'its data is gone'
+    host.ledger.check_folders = lambda _name, _instance: Verdict(Kind.MISSING, gone=('its data',))
     watcher.exit()
     watcher.run(1)
-    assert (host.state(), watcher.controller.problems()) == ('exited', ['db does not run: its data is gone'])
-    del host.workloads.data.refusal
-    watcher.look()
+    assert (host.state(), watcher.controller.problems()) == (
+        'exited', ['db does not run: its data is gone. Bring the data back. If what is there is right: ringfleet accept-data db'])
+    del host.ledger.check_folders
+    assert watcher.seconds_until_restart() == 10
     assert (host.state(), watcher.controller.problems()) == ('running', [])
 
 
@@ -137,3 +149,24 @@ def test_a_move_starts_its_new_containers_itself(host, watcher, move, state, aft
     host.store.change(WorkloadRow, 'db', move=move, move_to='h1' if move else '')
     watcher.run(1)
     assert host.state() == after
+
+
+@pytest.mark.usefixtures('db')
+def test_a_container_that_stays_down_because_it_cannot_be_inspected_is_reported(host, watcher):
+    def refuse(_ident):
+        raise EngineError('Docker refused')
+
+    watcher.exit()
+    host.workloads.inspect = refuse
+    watcher.run(2)
+    assert (host.state(), watcher.controller.problems()) == ('exited', ['db does not run: Docker refused'])
+
+
+def test_the_label_counts_even_if_docker_lists_a_container_as_running_after_the_event_of_its_end(host, watcher):
+    ident = host.deploy(labels={'ringfleet.restart': 'no'})
+    watcher.run(1)
+    exit_process(host.engine, ident, 1)
+    watcher.take_events()
+    watcher.act()
+    watcher.run(2)
+    assert host.state() == 'exited'

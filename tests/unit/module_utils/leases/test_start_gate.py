@@ -5,10 +5,12 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.engine.interface import Event
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import Conflict
-from ansible_collections.ringfleet.core.plugins.module_utils.leases.start_gate import GUARD
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.leases.start_gate import GUARD
 from ansible_collections.ringfleet.core.plugins.module_utils.model import WorkloadRow
 
+from ansible_collections.ringfleet.core.plugins.module_utils.runner.decision import Stopper
 CONFIRMATION = 'the guard to confirm that the container has stopped'
 
 
@@ -26,6 +28,10 @@ def armed(host, db):
 
 def policy(host):
     return host.engine.inspect('db')['HostConfig']['RestartPolicy']
+
+
+def is_own_stop(host, ident):
+    return host.stops.stopper(host.engine.inspect(ident)) is Stopper.FLEET
 
 
 def start(host, ident, then=lambda _allowed: 'started'):
@@ -95,13 +101,17 @@ def test_nothing_starts_if_the_host_freezes_while_it_reads_the_receipt_of_the_gu
 
 def test_a_stop_for_a_move_is_remembered_until_the_next_start(host, db):
     host.acquire()
-    assert (host.start_gate.stop(db), host.state(), host.start_gate.stopped(db), host.start_gate.is_blocked(db)) == (CONFIRMATION, 'exited', True, True)
-    start(host, db)
+    host.stops.announce([db])
+    host.workloads.stop(db)
+    assert (host.start_gate.block(db), host.state(), is_own_stop(host, db), host.start_gate.is_blocked(db)) == (CONFIRMATION, 'exited', True, True)
+    row = host.store.read(WorkloadRow, 'db')
+    assert (host.starter.resume(row, [db], ())[0].reason, is_own_stop(host, db)) == (GUARD, True)
     host.guard.step()
-    assert (start(host, db), host.start_gate.stopped(db)) == ('started', False)
-    host.start_gate.note_stop(db)
-    host.start_gate.forget_stop(db, host.clock.wall())
-    assert not host.start_gate.stopped(db)
+    assert (host.starter.resume(row, [db], ())[1].started, is_own_stop(host, db)) == (['db'], False)
+    host.stops.announce([db])
+    host.stops.event(Event('start', db, 'db', at_ms=host.clock.wall()), True)
+    host.stops.event(Event('die', db, 'db'), True)
+    assert not is_own_stop(host, db)
 
 
 def test_docker_does_not_restart_a_new_copy_that_is_blocked(host, db):

@@ -4,23 +4,23 @@
 """What a host knows of its containers while Docker is silent, and how it lifts their blocks afterwards."""
 from __future__ import annotations
 
-import contextlib
 import threading
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, EngineUnavailable
-from ansible_collections.ringfleet.core.plugins.module_utils.leases.without_docker import RUNS, WithoutDocker
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.leases.without_docker import RUNS, WithoutDocker
 from ansible_collections.ringfleet.core.plugins.module_utils.model import WorkloadRow
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.data import LOG, Data
 from simulator.fake_guard import FakeProcesses
 from simulator.fleet import InlineJobs
 
+from simulator.wiring import wired
 CONFIRMATION = 'the guard to confirm that it does not run'
 
 
 def started(host):
-    host.pool, host.lock, host.processes = lambda _name, _size: InlineJobs(), threading.Lock, FakeProcesses(host.engine)
-    return WithoutDocker(host, host.fencing)
+    host.new_pool, host.new_lock, host.processes = lambda _name, _size: InlineJobs(), threading.Lock, FakeProcesses(host.engine)
+    return wired(WithoutDocker, host, host.fencing, interrupt=host.stops.interrupt)
 
 
 def noted(host):
@@ -81,27 +81,37 @@ def test_the_path_of_a_log_is_recorded_as_soon_as_docker_shows_it_and_survives_a
     assert noted(host).layer('web', log) == log.on_host([host.engine.inspect(web)]) != ''
 
 
-def test_a_container_that_stays_after_all_starts_once_the_guard_has_let_go(host, web, blocked):
+def test_a_container_that_stays_after_all_starts_once_the_guard_has_let_go(host, watcher, web, blocked):
+    host.passes = 0
+    watcher.look()
     release(host, blocked)
+    host.time.pass_(10)
+    watcher.look()
     assert (host.deadlines, host.state('web'), host.passes) == ({}, 'exited', 1)
     host.guard.step()
     release(host, blocked)
-    assert (host.state('web'), host.passes) == ('running', 1)
+    assert host.passes == 1
+    watcher.run(10)
+    assert host.state('web') == 'running'
     host.engine.stop(web, 1)
     release(host, blocked)
+    watcher.run(61)
     assert host.state('web') == 'exited'
 
 
-@pytest.mark.parametrize(('error', 'state'), [(EngineUnavailable, 'running'), (EngineError, 'exited')])
-def test_a_start_is_repeated_only_if_docker_did_not_answer(host, blocked, error, state):
+@pytest.mark.parametrize('error', [EngineUnavailable, EngineError])
+def test_a_failed_start_is_reported_and_repeated_after_a_pause(host, watcher, blocked, error):
+    watcher.look()
     release(host, blocked)
     host.guard.step()
     host.engine.start = failing(error)
-    with contextlib.suppress(EngineUnavailable):
-        release(host, blocked)
-    del host.engine.start
     release(host, blocked)
-    assert host.state('web') == state
+    watcher.run(10)
+    del host.engine.start
+    watcher.run(9.5)
+    assert (host.state('web'), watcher.runner.problems()) == ('exited', {'web': 'Container web does not start: Docker refused'})
+    watcher.run(0.5)
+    assert (host.state('web'), watcher.runner.problems()) == ('running', {})
 
 
 @pytest.mark.parametrize(('change', 'is_up', 'stays_blocked'), [
@@ -115,7 +125,7 @@ def test_the_row_decides_whether_a_block_is_lifted_and_no_old_copy_is_started(ho
     assert host.fencing.is_blocked(web) == stays_blocked
     host.run(1)
     release(host, blocked)
-    assert (host.state('web') == 'running') == (is_up and not stays_blocked)
+    assert (host.state('web') == 'running', host.stops.awaits_start(host.engine.inspect(web))) == (is_up and not stays_blocked, False)
 
 
 def test_the_block_of_an_exclusive_container_is_left_alone(host):
@@ -145,3 +155,16 @@ def test_with_a_slow_ring_the_blocks_are_lifted_in_several_passes(host):
     assert (len(host.deadlines), host.passes) == (2, 1)
     release(host, known)
     assert (len(host.deadlines), host.passes) == (0, 1)
+
+
+def test_a_person_can_stop_a_container_that_docker_restarted_before_the_guard_had_let_go(host, watcher, web, blocked):
+    watcher.look()
+    release(host, blocked)
+    host.guard.step()
+    host.engine.start(web)
+    watcher.look()
+    release(host, blocked)
+    watcher.run(60)
+    host.engine.stop(web, 1)
+    watcher.run(30)
+    assert host.state('web') == 'exited'

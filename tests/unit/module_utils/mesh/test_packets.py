@@ -11,9 +11,9 @@ import subprocess
 import sys
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.mesh import node_filter
-from ansible_collections.ringfleet.core.plugins.module_utils.mesh.routes import Routes
-from ansible_collections.ringfleet.core.plugins.module_utils.mesh.ruleset import LOCALHOST, REMOVE, ruleset
+from ansible_collections.ringfleet.core.plugins.module_utils.network.mesh import node_filter
+from ansible_collections.ringfleet.core.plugins.module_utils.network.mesh.routes import Routes
+from ansible_collections.ringfleet.core.plugins.module_utils.network.mesh.ruleset import LOCALHOST, REMOVE, ruleset
 from lab.engine import install
 from lab.namespaces import own_prefix
 
@@ -77,7 +77,7 @@ def load(host, *found, own=()):
 
 def localhost(host, *commands):
     """Run commands of the service that opens 127.0.0.1, and show the option of the kernel after each one."""
-    module = 'ansible_collections.ringfleet.core.plugins.module_utils.mesh.localhost'
+    module = 'ansible_collections.ringfleet.core.plugins.module_utils.network.mesh.localhost'
     steps = ['%s -m %s %s && cat /proc/sys/net/ipv4/conf/all/route_localnet' % (sys.executable, module, each) for each in commands]
     script = ' && '.join(('mount -t tmpfs tmpfs /run', 'mkdir /run/ringfleet-localhost', *steps))
     return on(host, 'sh', '-c', script, env=dict(os.environ, PYTHONPATH=os.environ['ANSIBLE_COLLECTIONS_PATH'])).split()
@@ -86,7 +86,7 @@ def localhost(host, *commands):
 # A watcher that holds port 8080 until it reads a line, and then passes its connections on.
 WATCHER = '''
 import json, sys
-from ansible_collections.ringfleet.core.plugins.module_utils.mesh.netfilter import Netfilter
+from ansible_collections.ringfleet.core.plugins.module_utils.network.mesh.netfilter import Netfilter
 held, released = json.loads(sys.stdin.readline())
 netfilter = Netfilter()
 netfilter.load(held)

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 from __future__ import annotations
 
-from ansible_collections.ringfleet.core.plugins.module_utils.mesh.routes import published, routes
+from ansible_collections.ringfleet.core.plugins.module_utils.network.mesh.routes import published, routes
 from ansible_collections.ringfleet.core.plugins.module_utils.model import WorkloadRow
 
 SHOP = WorkloadRow('shop', owner='h1', ports=('80/tcp',))

@@ -7,22 +7,32 @@ from __future__ import annotations
 import functools
 import threading
 from dataclasses import replace
+from types import SimpleNamespace
 from unittest.mock import MagicMock, Mock
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils import settings
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.spec_store import keep, spec_of
-from ansible_collections.ringfleet.core.plugins.module_utils.engine.last_run import LastRun
+from ansible_collections.ringfleet.core.plugins.module_utils.data.sender import Sender
+from ansible_collections.ringfleet.core.plugins.module_utils.data.standby.received import ReceivedCopies
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.ids import new_id
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.cluster_snapshot import ClusterSnapshot
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.context import Context
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.request import MoveRequest, plan_of, send
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.source import Source
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.state_machine import CLOSE, WAITS
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.target import Target
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.aborts.late_changes import LateChanges
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.admission import Admission
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.cluster_snapshot import ClusterSnapshot
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.context import Recorder, Requests, Watch
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.copy_data import DataCopier, Destinations
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.data.arriving import ArrivingData
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.data.creation import Creation
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.data.last_copy import LastCopies
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.data.project_folder import ProjectFolders
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.planner import Planner
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.request import MoveRequest, plan_of, send
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.source import Source
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.state_machine import CLOSE, WAITS
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.target import Target
 from ansible_collections.ringfleet.core.plugins.module_utils.model import Heartbeat, HostLoad, HostRow, Placement, WorkloadRow
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc import envelope
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.score import Weights
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.score import Weights
 from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore, Tables
 from ansible_collections.ringfleet.core.plugins.module_utils.store.recent_rows import RecentRows
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.workloads import Workloads
@@ -34,12 +44,24 @@ from simulator.fake_transfer import one_after_the_other
 from simulator.fixtures.migration import ALWAYS
 from simulator.fixtures.standby import VOLUME
 from simulator.fleet import KEY
+from simulator.wiring import ledger_of, starter_of, stops_of, wired
 
 HOSTS = ('h1', 'h2', 'h3')
 # What the other features answer while nothing is wrong.
 ANSWERS = {'gate': {'ready': '', 'ensure_stopped': ''}, 'transfer': {'copy': 0}, 'mesh': {'programs': (), 'kept_from': {}},
            'surroundings': {'blocking_reasons': (), 'conflicts': ()},
            'shared_networks': {'conflicts': (), 'cut_off': ()}, 'giving_away': {'is_docker_dead': False}}
+OTHERS = ('transfer', 'events', 'ended', 'decisions', 'mesh', 'shared_networks', 'giving_away', 'prepared', 'surroundings')
+# In the order in which they need each other.
+PARTS = {'requests': Requests, 'projects': ProjectFolders, 'copier': DataCopier, 'arriving': ArrivingData, 'last_copies': LastCopies,
+         'late_changes': LateChanges, 'admission': Admission, 'creation': Creation, 'destinations': Destinations}
+
+
+class Members:
+    """The membership of a Ring, whose own ``row`` is that of a workload."""
+
+    def __init__(self, ring):
+        self.hosts, self.refresh, self.of, self.row = ring.hosts, ring.refresh, ring.of, ring.of
 
 
 class Host:
@@ -51,20 +73,30 @@ class Host:
         self.engine.add_image(image_of('web:1'))
         self.workloads = Workloads(self.engine, self.host_files, one_after_the_other, self.clock, name)
         self.others = others = Mock(**{'%s.%s.return_value' % (part, call): answer for part, calls in ANSWERS.items() for call, answer in calls.items()})
-        others.gate.stop.side_effect = self.workloads.stop
         others.gate.start.side_effect = lambda _name, _ident, start: start(lambda: True)
-        snapshot = ClusterSnapshot(self.store, ring, ring, Weights, self.clock)
-        self.parts = Context(
-            name, settings_of(name), RecentRows(self.store, self.clock), self.engine, self.workloads, self.host_files, self.clock, KEY, others.transfer,
-            others.events, lambda: new_id(self.clock), lambda: ring.heartbeat_of(name).load, lambda: self.disk, lambda each: snapshot.report(each, name),
-            ring.hosts, snapshot, others.ended, others.gate, others.decisions, others.mesh, others.shared_networks, others.giving_away,
-            LastRun(self.host_files, self.clock), others.prepared, lambda _name: False, threading.Lock(), threading.Lock(), others.surroundings)
-        self.source, self.target = Source(self.parts), Target(self.parts)
+        snapshot, recent = ClusterSnapshot(self.store, ring, ring, Weights, self.clock), RecentRows(self.store, self.clock)
+        self.ledger, stops = ledger_of(name, self.store, self.host_files, self.workloads, self.clock, ring.of), stops_of(self.host_files, self.clock)
+        self.parts = parts = SimpleNamespace(
+            host=name, settings=settings_of(name), store=recent, engine=self.engine, workloads=self.workloads, records=self.host_files, clock=self.clock,
+            key=KEY, new_id=lambda: new_id(self.clock), host_load=lambda: ring.heartbeat_of(name).load, free_disk=lambda: self.disk,
+            report=lambda each: snapshot.report(each, name), members=Members(ring), scheduler=snapshot, start_gate=others.gate, ledger=self.ledger,
+            stops=stops, starter=starter_of(name, self.store, self.engine, self.workloads, self.host_files, self.ledger, stops, others.gate),
+            sender=Sender(others.transfer, self.workloads.data, self.store, self.clock), new_lock=threading.Lock, pausing=threading.Lock(),
+            **{each: getattr(others, each) for each in OTHERS})
+        parts.received = wired(ReceivedCopies, parts, store=self.store)
+        parts.source_record, parts.target_record = wired(Recorder, parts, 'source'), wired(Recorder, parts, 'target')
+        for part, kind in PARTS.items():
+            setattr(parts, part, wired(kind, parts))
+        self.source, self.target = self._new_source(), wired(Target, parts, watch=wired(Watch, parts))
+
+    def _new_source(self):
+        return wired(Source, self.parts, watch=wired(Watch, self.parts), planner=wired(Planner, self.parts))
 
     def watch_pauses(self):
         """Give the source a lock for pauses that records its use, and return that."""
-        self.source = Source(replace(self.parts, pausing=(lock := MagicMock())))
-        return lock
+        self.parts.pausing = MagicMock()
+        self.source = self._new_source()
+        return self.parts.pausing
 
     def states(self):
         """{container: state}."""
@@ -168,9 +200,9 @@ class Ring:
         containers = workloads.inspect(workload.id)
         spec = spec_of(workloads, KEY, workload, containers)
         keep(self.store, KEY, name, spec)
-        workloads.data.settle_places(name, workload.id, containers, None, False)
         self.tables.rows[WorkloadRow][name] = WorkloadRow(name, 'h1', 1, workload.id, spec.digest, nonce='adopted', **columns)
         self.store.put_placement(Placement('h1', name, workload.id, 1))
+        self['h1'].ledger.settle(name, workload.id, containers)
         self.time.pass_(1)
         return self
 

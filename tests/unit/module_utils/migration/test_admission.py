@@ -7,8 +7,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.migration import admission
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.admission import Capacity, Reservations, reasons_to_decline
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.admission import Capacity, reasons_to_decline
 from ansible_collections.ringfleet.core.plugins.module_utils.model import MovePlan, Placement, WorkloadRow
 
 MIB = 1 << 20
@@ -38,7 +37,7 @@ def test_the_ports_of_running_containers_and_of_other_programs_are_taken(h2):
     h2.engine.run('dns', 'web:1', PortBindings={
         '53/udp': [{'HostIp': '', 'HostPort': '5353'}], '80/tcp': [{'HostIp': '127.0.0.1', 'HostPort': '81'}], '9/tcp': None})
     h2.engine.stop(h2.engine.run('stopped', 'web:1', PortBindings={'80/tcp': [{'HostIp': '', 'HostPort': '82'}]}), 1)
-    assert Reservations(h2.parts).capacity([]).ports == {
+    assert h2.parts.admission.capacity([]).ports == {
         '0.0.0.0:22/tcp': 'another program', '0.0.0.0:5353/udp': 'container dns', '127.0.0.1:81/tcp': 'container dns'}
 
 
@@ -56,7 +55,7 @@ def image(digest='', name='web:2'):
 def test_a_host_declines_a_workload_whose_network_address_or_image_it_cannot_provide(ring, h2, plan, reasons):
     h2.others.shared_networks.cut_off.return_value = ['it would lose its network']
     h2.others.mesh.has_address.side_effect = lambda address: address == '0.0.0.0'
-    assert admission.reasons_against(h2.parts, Reservations(h2.parts), replace(PLAN, **plan), NO_FILES, []) == reasons
+    assert h2.parts.admission.reasons_against(replace(PLAN, **plan), NO_FILES, []) == reasons
 
 
 @pytest.mark.parametrize('name, is_stopped, is_placed, is_current, is_leftover', [
@@ -67,23 +66,23 @@ def test_a_leftover_copy_is_a_stopped_former_copy_that_the_fleet_placed_here(rin
     if is_stopped:
         h2.engine.stop(ident, 1)
     ring.store.put_placement(Placement('h2', 'web', ident if is_placed else 'another'))
-    assert bool(admission.leftover_copies(h2.parts, 'web', ident if is_current else 'current')) == is_leftover
+    assert bool(h2.parts.admission.leftover_copies('web', ident if is_current else 'current')) == is_leftover
 
 
 def test_only_the_stopped_containers_that_a_plan_names_give_way_to_a_new_version(h2):
     deployed, other = (h2.engine.run(name, 'web:1') for name in ('web', 'blog'))
     plan = replace(PLAN, replacement={'deployed': deployed})
     h2.engine.stop(other, 1)
-    assert admission.deployed_copy(h2.parts, plan) == []
+    assert h2.parts.admission.deployed_copy(plan) == []
     h2.engine.stop(deployed, 1)
-    assert [each.id for each in admission.deployed_copy(h2.parts, plan)] == [deployed]
+    assert [each.id for each in h2.parts.admission.deployed_copy(plan)] == [deployed]
 
 
 def test_the_row_describes_the_new_version_after_a_replacement(h2):
     row = WorkloadRow('web', 'h2', instance=h2.engine.run('web', 'web:1', {'ringfleet.priority': '7'}), spec_hash='old', image='web:0')
     plan = replace(PLAN, spec_hash='new', replacement={'spec_hash': 'new'})
-    assert admission.as_new_version(h2.parts, plan, row) == replace(row, spec_hash='new', image='web:1', priority=7)
-    assert admission.as_new_version(h2.parts, replace(plan, replacement={}), row) == row
-    assert admission.as_new_version(h2.parts, plan, replace(row, owner='h3')).spec_hash == 'old'
+    assert h2.parts.admission.as_new_version(plan, row) == replace(row, spec_hash='new', image='web:1', priority=7)
+    assert h2.parts.admission.as_new_version(replace(plan, replacement={}), row) == row
+    assert h2.parts.admission.as_new_version(plan, replace(row, owner='h3')).spec_hash == 'old'
     h2.engine.remove_running('web')
-    assert admission.as_new_version(h2.parts, plan, row) == replace(row, spec_hash='new')
+    assert h2.parts.admission.as_new_version(plan, row) == replace(row, spec_hash='new')

@@ -7,12 +7,14 @@ from __future__ import annotations
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.lookups import Lookups
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import InvalidName, UnknownMove
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.ids import id_from
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.api import MigrationApi
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.request import MoveRequest, next_id, send
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.api import MigrationApi
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.request import MoveRequest, next_id, send
 from ansible_collections.ringfleet.core.plugins.module_utils.model import Decision
 from simulator.fake_transfer import one_after_the_other
+from simulator.wiring import wired
 
 
 @pytest.fixture
@@ -22,8 +24,9 @@ def migrations():
 
 @pytest.fixture
 def api(ring, h1, migrations):
-    return MigrationApi(SimpleNamespace(store=h1.store, clock=h1.clock, settings=h1.parts.settings, members=ring, for_each=one_after_the_other,
-                                        migrations=migrations, scheduler=h1.parts.snapshot))
+    lookups = wired(Lookups, h1.parts, engine_watch=None, has_replicas=None, heartbeats=ring, last_pass=None)
+    return wired(MigrationApi, h1.parts, store=h1.store, members=ring, for_each=one_after_the_other, migrations=migrations,
+                 host_versions=None, hurry=None, last_pass=None, lookups=lookups)
 
 
 def info(api, move):

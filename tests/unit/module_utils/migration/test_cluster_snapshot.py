@@ -14,7 +14,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.names import WITNES
 
 @pytest.fixture
 def snapshot(h1):
-    return h1.parts.snapshot
+    return h1.parts.scheduler
 
 
 def add(ring, name, owner, move_to='', cpu=0.5, memory=100):

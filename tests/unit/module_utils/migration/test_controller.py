@@ -10,23 +10,24 @@ from unittest.mock import Mock
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.interface import Event
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineUnavailable, StoreUnavailable
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.controller import MigrationController
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.source import ITS_TURN
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.state_machine import WAIT, WAIT_FOR_OTHER, Action
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.unreported_stops import UnreportedStops
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.controller import MigrationController
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.source import ITS_TURN
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.state_machine import WAIT, WAIT_FOR_OTHER, Action
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.unreported_stops import UnreportedStops
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostLoad
 from ansible_collections.ringfleet.core.plugins.module_utils.names import LABEL_MOVE, LABEL_PROJECT
 from simulator.fleet import InlineJobs
+from simulator.wiring import wired
 
 
-def controller_of(host):
-    return MigrationController(host.parts, InlineJobs(), host.others.log)
+def controller_of(host, relocate=None):
+    return wired(MigrationController, host.parts, InlineJobs(), host.others.log, source=host.source, target=host.target, relocate=relocate)
 
 
-def checks(ring, controller, action, seconds):
+def checks(ring, host, action, seconds):
     """The times, from now on, at which a controller checks a move whose next Action is always the same. It polls four times a second."""
     began, found = ring.time.now, []
-    controller.relocate = lambda _move, _plan: found.append(ring.time.now - began) or action
+    controller = controller_of(host, lambda _move, _plan: found.append(ring.time.now - began) or action)
     for _poll in range(seconds * 4):
         controller.poll()
         ring.time.pass_(0.25)
@@ -36,7 +37,7 @@ def checks(ring, controller, action, seconds):
 @pytest.mark.parametrize('name, times', [(WAIT, [0, 0.25, 0.5, 1, 2, 3, 4]), (WAIT_FOR_OTHER, [0, 2, 4])])
 def test_a_waiting_move_is_checked_less_and_less_often(ring, h1, name, times):
     ring.run().ask().replan(name='web@h1')
-    assert checks(ring, controller_of(h1), Action(name), 5) == times
+    assert checks(ring, h1, Action(name), 5) == times
 
 
 def test_a_move_is_checked_at_once_after_a_step_of_the_other_host(ring, h1):
@@ -122,7 +123,7 @@ def test_the_note_of_a_stop_is_dropped_if_its_move_is_no_longer_open(ring, h1):
     h1.source.stops.add(move.plan, {'containers': []})
     ring.store.unindex_move('h1', move.id)
     controller_of(h1).poll()
-    assert UnreportedStops(h1.workloads, h1.host_files).moves == ()
+    assert UnreportedStops(h1.workloads, h1.parts.starter, h1.host_files).moves == ()
 
 
 def test_an_error_is_shown_as_what_the_move_waits_for_and_the_next_job_reads_the_move_again(ring, h2):

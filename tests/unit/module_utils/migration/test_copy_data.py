@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.copy_data import progress_text
+from ansible_collections.ringfleet.core.plugins.module_utils.data.sender import progress_text
 
 
 @pytest.mark.parametrize('done, total, seconds, text', [

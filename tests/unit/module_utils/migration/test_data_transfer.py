@@ -10,11 +10,10 @@ from unittest.mock import ANY, Mock, call
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.spec_store import kept
+from ansible_collections.ringfleet.core.plugins.module_utils.data.entries import Place
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, MoveRefused, StoreUnavailable
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.texts import size_text
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.copy_data import DataCopier, path_of_data
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.data.project_folder import copy_project, replaceable_project
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.standby_data import BUILD_FILES
+from ansible_collections.ringfleet.core.plugins.module_utils.data.sender import BUILD_FILES
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import LIMIT
 from simulator.fixtures.project import FOLDER, up
 from simulator.fixtures.standby import VOLUME
@@ -57,7 +56,7 @@ def test_the_progress_of_all_data_is_recorded_every_five_seconds(ring, h1):
         return 30
 
     h1.others.transfer.copy.side_effect = copy
-    assert DataCopier(h1.parts).copy(move.plan, request_of(h1, move.plan)) == 60
+    assert h1.parts.copier.copy(move.plan, request_of(h1, move.plan)) == 60
     first = 'copying data: 400 bytes of 900 bytes, 80 bytes/s, 6 s left'
     assert notes == ['', first, first, 'copying data: 800 bytes of 900 bytes, 80 bytes/s, 1 s left']
 
@@ -67,7 +66,7 @@ def test_the_writable_layer_is_copied_unless_another_version_runs_on_the_target(
     plan = ring.run(data=True).ask().replan(replacement=replacement).plan
     h1.engine.boxes[plan.instance]['GraphDriver'] = {'Name': 'overlay2', 'Data': {'UpperDir': '/layer'}}
     h1.host_files.write('/layer/notes', 'text')
-    DataCopier(h1.parts).copy(plan, request_of(h1, plan))
+    h1.parts.copier.copy(plan, request_of(h1, plan))
     assert [each.args[3:5] for each in h1.others.transfer.copy.mock_calls] == [(path, 0) for path in paths]
 
 
@@ -75,7 +74,7 @@ def test_the_last_copy_compares_all_that_looks_unchanged_but_an_empty_writable_l
     plan = ring.run(data=True).ask().plan
     h1.engine.boxes[plan.instance]['GraphDriver'] = {'Name': 'overlay2', 'Data': {'UpperDir': '/layer'}}
     ring.time.pass_(60)
-    DataCopier(h1.parts).copy(plan, request_of(h1, plan), since_ns=h1.parts.clock.wall() * 10 ** 6, is_last=True)
+    h1.parts.copier.copy(plan, request_of(h1, plan), since_ns=h1.parts.clock.wall() * 10 ** 6, is_last=True)
     assert [each.args[3] for each in h1.others.transfer.copy.mock_calls] == [posixpath.dirname(VOLUME)]
 
 
@@ -87,17 +86,17 @@ def test_a_copy_fails_if_the_data_vanishes(ring, h1, is_during):
         h1.host_files.replace(posixpath.dirname(VOLUME), {})
         h1.host_files.write(VOLUME, 'on another disk')
     with pytest.raises(EngineError, match='volume rows'):
-        DataCopier(h1.parts).copy(plan, request_of(h1, plan))
+        h1.parts.copier.copy(plan, request_of(h1, plan))
     assert h1.others.transfer.copy.called == is_during
 
 
 def test_the_source_may_write_into_the_volumes_of_the_new_copy(ring, h2):
     move = ring.run(data=True).ask().until('created')
-    assert path_of_data(h2.parts, 'h1', move.id, 0) == posixpath.dirname(VOLUME)
+    assert h2.parts.destinations.path_of_data('h1', move.id, 0) == posixpath.dirname(VOLUME)
     for source, ident, number, reason in [('h3', move.id, 0, 'does not wait for data from h3'), ('h1', 'un-known', 0, 'does not wait'),
                                           ('h1', move.id, 1, 'where it keeps the writable layer'), ('h1', move.id, 3, 'no data with the number 3')]:
         with pytest.raises(MoveRefused, match=reason):
-            path_of_data(h2.parts, source, ident, number)
+            h2.parts.destinations.path_of_data(source, ident, number)
 
 
 @pytest.mark.parametrize('step, row', [('admitted', {}), ('stopped', {}), ('committed', {}), ('created', {'move': ''}), ('created', {'epoch': 2})])
@@ -105,7 +104,7 @@ def test_the_source_may_not_write_before_the_creation_or_after_its_last_copy(rin
     move = ring.run(data=True).ask().until(step)
     ring.change('web', **row)
     with pytest.raises(MoveRefused, match='does not wait for data'):
-        path_of_data(h2.parts, 'h1', move.id, 0)
+        h2.parts.destinations.path_of_data('h1', move.id, 0)
 
 
 @pytest.mark.parametrize('bind, is_removed, step', [('rows:/rows', False, 'failed'), ('rows:/rows', True, 'failed'), ('rows:/rows:ro', False, 'committed')])
@@ -140,17 +139,18 @@ def test_the_data_of_an_aborted_move_is_no_longer_watched(ring, h2):
 def test_a_large_project_folder_follows_the_move_with_its_build_files_last(shop, h1):
     move = shop.ask('shop').until('cleaned')
     sent = [each for each in h1.others.transfer.copy.mock_calls if each.args[3] in (SOURCES, ARCHIVE)]
-    assert sent == [call(shop.of('h2'), move.id, ANY, SOURCES, without=BUILD_FILES), call(ANY, move.id, ANY, SOURCES), call(ANY, move.id, ANY, ARCHIVE)]
+    assert sent == [call(shop.of('h2'), move.id, ANY, SOURCES, without=BUILD_FILES), call(ANY, move.id, ANY, SOURCES, without=()),
+                    call(ANY, move.id, ANY, ARCHIVE, without=())]
     assert move.record.source_note == ''
 
 
 def test_a_project_folder_may_replace_only_what_is_missing_or_unchanged_since_it_left(shop, h1, h2):
     request = request_of(h1, shop.ask('shop').until('cleaned').plan)
-    assert {SOURCES, ARCHIVE} <= set(replaceable_project(h1.parts, request)) & set(replaceable_project(h2.parts, request))
+    assert {SOURCES, ARCHIVE} <= set(h1.parts.projects.replaceable(request)) & set(h2.parts.projects.replaceable(request))
     shop.time.pass_(1)
     for host in (h1, h2):
         host.host_files.edit(SOURCES + '/main.c', 'edited')
-        assert {SOURCES, ARCHIVE} & set(replaceable_project(host.parts, request)) == {ARCHIVE}
+        assert {SOURCES, ARCHIVE} & set(host.parts.projects.replaceable(request)) == {ARCHIVE}
 
 
 @pytest.mark.parametrize('more, note', [(0, ''), (1, 'the project folder was not copied, so no image can be built on h2: it has more than 1.1 GB')])
@@ -169,7 +169,7 @@ def test_a_project_does_not_move_if_its_images_are_built_from_a_folder_that_woul
 
 @pytest.mark.parametrize('changes', [{'replacement': {'idle': ()}}, {'mode': 'failover', 'lineage': ''}])
 def test_the_project_folder_is_not_sent_for_another_version_or_a_failover(shop, h1, changes):
-    assert copy_project(h1.parts, replace(shop.ask('shop').plan, **changes)) == ''
+    assert h1.parts.projects.copy(replace(shop.ask('shop').plan, **changes)) == ''
     h1.others.transfer.copy.assert_not_called()
 
 
@@ -177,7 +177,7 @@ def test_the_copy_of_a_project_folder_is_repeated_if_the_ring_is_out_of_reach(sh
     plan, h1.store.spec = shop.ask('shop').plan, Mock(side_effect=StoreUnavailable('out of reach'))
     h1.parts.store.retain(())  # As after a restart of the watcher.
     with pytest.raises(StoreUnavailable):
-        copy_project(h1.parts, plan)
+        h1.parts.projects.copy(plan)
 
 
 def test_the_target_accepts_the_parts_of_a_project_folder_that_replace_nothing_if_it_has_room(shop, h1, h2):
@@ -188,7 +188,7 @@ def test_the_target_accepts_the_parts_of_a_project_folder_that_replace_nothing_i
 
     def answer(number, source='h1'):
         try:
-            return path_of_data(h2.parts, source, move.id, number)
+            return h2.parts.destinations.path_of_data(source, move.id, number)
         except MoveRefused as exc:
             return exc.message
 
@@ -206,6 +206,6 @@ def test_the_target_accepts_the_parts_of_a_project_folder_that_replace_nothing_i
 
 def test_a_copy_whose_data_is_gone_is_withdrawn_instead_of_committed(ring, h2):
     move = ring.run(data=True).ask().until('stopped')
-    h2.workloads.data.places.record('web', move.record.instance, {'volume rows': ['/mnt/rows', 'former']}, '')
+    h2.ledger.holdings.put('web', replace(h2.ledger.holdings.of('web'), places={'volume rows': Place('/mnt/rows', 'former')}))
     move.until('failed').until('withdrawn')
     assert (move.record.target_note, ring.row().owner) == ('on h2, volume rows is gone', 'h1')

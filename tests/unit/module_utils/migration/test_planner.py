@@ -9,9 +9,9 @@ from dataclasses import replace
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_copies import StandbyCopies, StandbyCopy, change_copies
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.takeover import taken_over
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.request import as_target
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.request import as_target
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostLoad, HostRow, LoadReport
-from ansible_collections.ringfleet.core.plugins.module_utils.reconcile.adoption import LocalWorkload
+from ansible_collections.ringfleet.core.plugins.module_utils.runner.reconcile.adoption import LocalWorkload
 from simulator.fixtures.standby import VOLUME
 
 LOCK = {'locked_by': 'ada', 'locked_for': 'backup', 'locked_until': 1 << 42}
@@ -108,13 +108,13 @@ def test_a_claimed_move_is_listed_on_its_target_and_its_decision_is_recorded(rin
     assert (ring.row().move, ring.row().move_to, move.record.source_step, move.plan.data_size) == (move.id, 'h2', 'claimed', len('row 1'))
     assert ring.store.open_moves('h2')[move.id].name == 'web'
     assert decision(ring).reason == 'requested by ada: application web goes from h1 to h2'
-    assert h1.parts.snapshot.chosen.all() == {}
+    assert h1.parts.scheduler.chosen.all() == {}
 
 
 def test_a_chosen_target_counts_for_other_choices_before_the_row_names_it(ring, h1):
     ring.run().store.put_loads('h1', [LoadReport('web', cpu_used=0.5, memory_used=300)])
     promised = []
-    h1.store.put_decision = lambda _decision: promised.append(h1.parts.snapshot.moving()[0])
+    h1.store.put_decision = lambda _decision: promised.append(h1.parts.scheduler.moving()[0])
     ring.ask()
     assert promised == [{'h2': (0.5, 300)}]
 

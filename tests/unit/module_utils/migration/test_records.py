@@ -8,10 +8,10 @@ from dataclasses import replace
 from unittest.mock import Mock
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.context import Recorder
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.request import MoveReader, coordinator_of, last_of, next_id, open_move_of, send_next_best
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.state_machine import Copy
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.target_backoff import Failures, StuckMoves
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.request import (
+    MoveReader, coordinator_of, last_of, next_id, open_move_of, send_next_best)
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.state_machine import Copy
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.target_backoff import Failures, StuckMoves
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow, MovePlan, MoveRow
 
 
@@ -22,14 +22,14 @@ def test_a_step_is_announced_only_to_a_host_that_waits_for_it(ring, side, step, 
     move = ring.run().ask()
     move.set(**columns)
     ring.tables.open_moves.clear()
-    Recorder(ring['h1' if side == 'source' else 'h2'].parts, side).step(move.record, step)
+    (ring['h1'].parts.source_record if side == 'source' else ring['h2'].parts.target_record).step(move.record, step)
     assert ''.join(ring.tables.open_moves) == notified
 
 
 def test_the_steps_of_the_target_of_a_failover_are_announced_to_its_coordinator(ring, h2):
     move = ring.run().fail_over()
     ring.tables.open_moves.clear()
-    Recorder(h2.parts, 'target').step(move.record, 'created')
+    h2.parts.target_record.step(move.record, 'created')
     assert list(ring.tables.open_moves) == ['h3']
 
 

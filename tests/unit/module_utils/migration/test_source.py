@@ -9,9 +9,9 @@ from unittest.mock import ANY, Mock, call
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, MoveRefused, StoreUnavailable
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.source import ITS_TURN
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.state_machine import ABORT, COPY, STOP, WAIT, WAIT_FOR_OTHER, Action
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.unreported_stops import UnreportedStops
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.source import ITS_TURN
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.state_machine import ABORT, COPY, STOP, WAIT, WAIT_FOR_OTHER, Action
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.unreported_stops import UnreportedStops
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostLoad
 from simulator.fixtures.project import FOLDER, up
 from simulator.fixtures.standby import VOLUME
@@ -112,25 +112,29 @@ def test_the_last_copy_takes_only_the_changes_unless_the_clock_was_set(ring, h1,
     h1.clock.jump(jump_ms)
     move.source()
     since_ns = (move.record.source_times['copying data'] + min(0, jump_ms)) * 10 ** 6
-    assert h1.others.transfer.copy.call_args_list[1:] == [call(ring.of('h2'), move.id, 0, ANY, since_ns, ANY, is_last=is_partial)]
+    assert h1.others.transfer.copy.call_args_list[1:] == [call(ring.of('h2'), move.id, 0, ANY, since_ns, progress=ANY, limit_s=None, is_last=is_partial,
+                                                               original='')]
 
 
 def test_data_that_was_not_copied_before_the_stop_is_copied_completely(ring, h1):
     move = ring.run(data=True).ask().until('stopped')
-    h1.others.transfer.copy.assert_called_once_with(ring.of('h2'), move.id, 0, ANY, 0, ANY, is_last=False)
+    h1.others.transfer.copy.assert_called_once_with(ring.of('h2'), move.id, 0, ANY, 0, progress=ANY, limit_s=None, is_last=False, original='')
 
 
-@pytest.mark.parametrize('exclusive, stop', [(False, 'note_stop'), (True, 'stop')])
-def test_clients_are_held_and_may_finish_before_the_workload_stops(ring, h1, exclusive, stop):
+@pytest.mark.parametrize('exclusive', [False, True])
+def test_clients_are_held_and_may_finish_before_the_workload_stops(ring, h1, exclusive):
     pauses = h1.watch_pauses()
     move = ring.run(exclusive=exclusive).ask().until('created')
+    h1.others.announce.side_effect, h1.others.stop.side_effect = h1.parts.stops.announce, h1.workloads.stop
+    h1.parts.stops.announce, h1.workloads.stop = h1.others.announce, h1.others.stop
     h1.others.reset_mock()
     pauses.reset_mock()
     move.source()
     row = ring.row()
     h1.others.mesh.update.assert_called_once_with(row)
     h1.others.assert_has_calls([
-        call.shared_networks.leave('web'), call.mesh.hold(row), call.mesh.wait_for_clients(row.instance, 0.5), getattr(call.gate, stop)(row.instance)])
+        call.shared_networks.leave('web'), call.mesh.hold(row), call.mesh.wait_for_clients(row.instance, 0.5),
+        call.announce([row.instance]), call.stop(row.instance), *[call.gate.block(row.instance)] * exclusive])
     pauses.__enter__.assert_called_once()
     assert (h1.states(), h1.policy(), move.record.source_step, h1.source.stops.moves) == ({'web': 'exited'}, 'no', 'stopped', ())
 
@@ -188,10 +192,10 @@ def test_unreported_stops_survive_a_restart_until_their_moves_have_ended(ring, h
     for move in (first, second):
         h1.source.stops.add(move.plan, {'containers': []})
     h1.source.stops.retain([second.id, 'another move'])
-    assert UnreportedStops(h1.workloads, h1.host_files).moves == (second.id,)
+    assert UnreportedStops(h1.workloads, h1.parts.starter, h1.host_files).moves == (second.id,)
     h1.engine.remove_running('b')
     h1.source.stops.start_again(second.id)
-    assert UnreportedStops(h1.workloads, h1.host_files).moves == ()
+    assert UnreportedStops(h1.workloads, h1.parts.starter, h1.host_files).moves == ()
 
 
 @pytest.mark.parametrize('is_removed', [False, True])

@@ -8,8 +8,8 @@ from unittest.mock import Mock
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import Conflict, EngineUnavailable
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.request import move_request, next_id
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.state_machine import CLOSE, WAIT, WITHDRAW, Action
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.request import move_request, next_id
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.state_machine import CLOSE, WAIT, WITHDRAW, Action
 from simulator.fixtures.project import up
 from simulator.fixtures.standby import VOLUME
 

@@ -7,13 +7,13 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.detector import liveness
-from ansible_collections.ringfleet.core.plugins.module_utils.migration import state_machine
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.admission import Capacity, reasons_to_decline
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.state_machine import Copy
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.data.last_copy import sealed_at
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector import liveness
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration import state_machine
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.admission import Capacity, reasons_to_decline
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.state_machine import Copy
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.data.last_copy import sealed_at
 from ansible_collections.ringfleet.core.plugins.module_utils.model import WorkloadRow, MovePlan, MoveRow
-from ansible_collections.ringfleet.core.plugins.module_utils.reconcile import adoption
+from ansible_collections.ringfleet.core.plugins.module_utils.runner.reconcile import adoption
 
 PLAN = MovePlan('m', 'web', 'h1', 'h2', mode='start-first', epoch=4, instance='old', memory=100, containers=('web',),
                 images={'web:1': {'architecture': 'amd64', 'size': 50}}, ports=('0.0.0.0:8080/tcp',))

@@ -5,11 +5,13 @@
 from __future__ import annotations
 
 import io
+from dataclasses import replace
 from unittest.mock import Mock
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.data.entries import Place
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import Conflict, EngineError, EngineUnavailable
-from ansible_collections.ringfleet.core.plugins.module_utils.migration.state_machine import (
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.state_machine import (
     CLOSE, CREATE, GIVE_UP, LEAVE_UNCLAIMED, START, WAIT, WAIT_FOR_OTHER, Action)
 from ansible_collections.ringfleet.core.plugins.module_utils.model import Placement
 from ansible_collections.ringfleet.core.plugins.module_utils.names import leftover_name
@@ -142,14 +144,14 @@ def test_data_that_appears_on_the_target_after_the_admission_is_not_replaced(rin
 
 def test_arrived_data_keeps_its_lineage_and_is_sealed_by_its_move(ring, h2):
     move = ring.run(data=True).ask().until('created')
-    data, lineage = h2.workloads.data, move.plan.instance
-    assert (data.places.lineage_of('web', move.record.instance), tuple(data.seals('web', lineage))) == (lineage, (move.id,))
+    holding = h2.ledger.holdings.of('web')
+    assert (holding.identity, holding.instance, holding.history) == (move.plan.instance, move.record.instance, (move.id,))
     database = VOLUME.rpartition('/')[0] + '/dump.rdb'
     for path in (VOLUME, database):
         h2.host_files.write(path, 'row 1')
     move.until('done')
     h2.host_files.delete(database)
-    assert data.emptied('web')
+    assert h2.ledger.observer.looks_emptied('web')
 
 
 def test_a_move_does_not_fail_because_docker_is_not_available_on_the_target(ring, h2):
@@ -275,8 +277,9 @@ def test_the_data_of_an_aborted_move_is_marked_as_unused_unless_its_copy_has_run
 
 def test_a_copy_does_not_start_after_its_data_was_replaced(ring, h2):
     move = ring.run(data=True).ask().until('committed')
-    h2.workloads.data.places.record('web', move.record.instance, {'volume rows': ['/mnt/rows', 'former']}, '')
-    assert (move.target().name, h2.states(), move.record.target_note) == (START, {'web': 'created'}, 'on h2, volume rows is gone')
+    h2.ledger.holdings.put('web', replace(h2.ledger.holdings.of('web'), places={'volume rows': Place('/mnt/rows', 'former')}))
+    assert (move.target().name, h2.states(), move.record.target_note) == (
+        START, {'web': 'created'}, 'on h2, volume rows is gone. Bring the data back. If what is there is right: ringfleet accept-data web')
 
 
 @pytest.mark.parametrize('row, states', [({'owner': 'h2'}, {'web': 'created'}), ({'owner': 'h2', 'instance': 'other'}, {}), ({'owner': 'h3'}, {})])
@@ -311,3 +314,12 @@ def test_no_placeholder_takes_the_place_of_the_data_of_a_new_version_that_gives_
     h2.engine.stop(deployed, 1)
     ring.run(data=True).ask().replan(replacement={'deployed': deployed}).until('admitted')
     assert h2.workloads.data.aside.listed()[deployed].get('replaced')
+
+
+def test_only_writable_folders_of_a_new_copy_count_as_written(ring, h1, h2):
+    h1.host_files.edit('/srv/uploads/a.png', 'x' * (5 << 20))
+    h1.host_files.edit('/srv/films/a.mkv', 'x' * (5 << 20))
+    h1.host_files.write(VOLUME, 'row 1')
+    move = ring.run(Binds=['rows:/rows', '/srv/uploads:/uploads', '/srv/films:/films:ro']).ask().replan(lineage='').until('created')
+    assert (len(move.plan.data), h2.workloads.data.written.by_containers()) == (3, ['/srv/uploads'])
+    assert h2.ledger.holdings.of('web').identity == move.record.instance

@@ -8,8 +8,8 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostLoad, LoadReport
-from ansible_collections.ringfleet.core.plugins.module_utils.monitoring.anomaly import Trend, judge, next_trend, over_threshold
-from ansible_collections.ringfleet.core.plugins.module_utils.monitoring.history import Record, next_record
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.load.anomaly import Trend, judge, next_trend, over_threshold
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.load.history import Record, next_record
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -8,7 +8,7 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.health import Health
-from ansible_collections.ringfleet.core.plugins.module_utils.monitoring.condition import next_condition, worst
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.load.condition import next_condition, worst
 
 RUNS = Health('running', 'none', 0, 1, 'first start', 0, policy='always')
 ENDED = replace(RUNS, status='exited', pid=0, exit_code=1, policy='no')

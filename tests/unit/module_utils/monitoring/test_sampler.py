@@ -8,8 +8,8 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.interface import Event, Summary
-from ansible_collections.ringfleet.core.plugins.module_utils.monitoring.cgroup import Counters
-from ansible_collections.ringfleet.core.plugins.module_utils.monitoring.sampler import Sampler
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.load.cgroup import Counters
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.load.sampler import Sampler
 
 
 class Bench:

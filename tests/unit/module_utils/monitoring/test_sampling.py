@@ -8,12 +8,12 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.health import Health, grace_s, has_check, health_of
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.labels import parse_log_standard
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import SampleError
-from ansible_collections.ringfleet.core.plugins.module_utils.monitoring import pressure
-from ansible_collections.ringfleet.core.plugins.module_utils.monitoring.cgroup import Cgroups, Counters, read_text
-from ansible_collections.ringfleet.core.plugins.module_utils.monitoring.history import Kills
-from ansible_collections.ringfleet.core.plugins.module_utils.monitoring.host import HostSampler
-from ansible_collections.ringfleet.core.plugins.module_utils.monitoring.load_report import build_report
-from ansible_collections.ringfleet.core.plugins.module_utils.monitoring.logs import LogFinding, LogWatch
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.load import pressure
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.load.cgroup import Cgroups, Counters, read_text
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.load.history import Kills
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.load.host import HostSampler
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.load.load_report import build_report
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.load.logs import LogFinding, LogWatch
 
 PSI = 'some avg10=12.50 avg60=3.00 avg300=1.00 total=1\nfull avg10=1.00 avg60=0.50 avg300=0.00 total=1\n'
 

@@ -14,12 +14,12 @@ from typing import Any
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import NetworkError
-from ansible_collections.ringfleet.core.plugins.module_utils.mesh.netfilter import Netfilter
-from ansible_collections.ringfleet.core.plugins.module_utils.mesh.routes import Routes
-from ansible_collections.ringfleet.core.plugins.module_utils.mesh.ruleset import ruleset
-from ansible_collections.ringfleet.core.plugins.module_utils.networking.filter_cache import FilterCache, generation
-from ansible_collections.ringfleet.core.plugins.module_utils.tunnel.device import Device
-from ansible_collections.ringfleet.core.plugins.module_utils.tunnel.ruleset import Plan
+from ansible_collections.ringfleet.core.plugins.module_utils.network.mesh.netfilter import Netfilter
+from ansible_collections.ringfleet.core.plugins.module_utils.network.mesh.routes import Routes
+from ansible_collections.ringfleet.core.plugins.module_utils.network.mesh.ruleset import ruleset
+from ansible_collections.ringfleet.core.plugins.module_utils.network.kernel.filter_cache import FilterCache, generation
+from ansible_collections.ringfleet.core.plugins.module_utils.network.tunnel.device import Device
+from ansible_collections.ringfleet.core.plugins.module_utils.network.tunnel.ruleset import Plan
 from lab.engine import install_missing
 from lab.namespaces import Network
 

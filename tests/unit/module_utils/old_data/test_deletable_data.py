@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The three facts that allow a host to delete old data: it is sealed, the present data descends from it, and it is old enough."""
+"""Two facts that allow a host to delete old data: it is sealed, and it is old enough. See data/test_ledger.py for its history."""
 
 from __future__ import annotations
 
@@ -9,13 +9,12 @@ from types import SimpleNamespace
 from unittest.mock import Mock
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.old_data import seals
-from ansible_collections.ringfleet.core.plugins.module_utils.old_data.ages import Ages
-from ansible_collections.ringfleet.core.plugins.module_utils.old_data.ancestry import Ancestry
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.data import seals
+from ansible_collections.ringfleet.core.plugins.module_utils.data.old.ages import Ages
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.aside import Aside
 
 ENDED, ENDED_MS = '1970-01-01T00:00:10Z', 10_000
-SEALED = {'move': 'm1', 'at_ns': 10 * 10**9}
+SEALED = {'move': 'm1', 'at_ns': 10 * 10**9, 'parts': ['folder /srv/db']}
 
 
 def container(ended=ENDED, **mounts):
@@ -26,7 +25,7 @@ def container(ended=ENDED, **mounts):
 def seal_after_removal(aside, containers, copied_at):
     workloads = Mock(inspect=lambda _ident: containers, remove=lambda ident: aside.plan('shop', ident, {'/srv/db': None}))
     workloads.data.aside = aside
-    seals.remove(workloads, SimpleNamespace(id='m1', instance='copy'), copied_at)
+    seals.remove(workloads, SimpleNamespace(id='m1', instance='copy', data=('folder /srv/db',)), copied_at)
     return aside.listed()['copy'].get('sealed')
 
 
@@ -47,20 +46,6 @@ def test_a_removal_that_is_repeated_after_a_crash_seals_nothing(files, clock):
     aside = Aside(files, clock)
     aside.plan('shop', 'copy', {'/srv/db': None})
     assert seal_after_removal(aside, [container(db=True)], ENDED_MS) is None
-
-
-def test_data_descends_from_its_seals_until_other_data_takes_its_place(files):
-    Ancestry(files).record('shop', 'first', ['m1', 'm2'])
-    ancestry = Ancestry(files)
-    assert [ancestry.of('shop', lineage) for lineage in ('first', 'other', '')] == [('m1', 'm2'), (), ()]
-    ancestry.forget('shop')
-    assert ancestry.of('shop', 'first') == ()
-
-
-def test_only_the_latest_hundred_seals_are_kept(files):
-    ancestry, moves = Ancestry(files), tuple('m%d' % number for number in range(101))
-    ancestry.record('shop', 'first', moves)
-    assert ancestry.of('shop', 'first') == moves[1:]
 
 
 def test_a_copy_ages_from_the_pass_that_first_sees_it(files):

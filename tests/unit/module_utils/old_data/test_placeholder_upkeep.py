@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
-from ansible_collections.ringfleet.core.plugins.module_utils.old_data.placeholders import Placeholders
+from ansible_collections.ringfleet.core.plugins.module_utils.workloads.placeholders import Placeholders
 from simulator.clock import VirtualClock, VirtualTime
 from simulator.fake_engine import FakeEngine
 from simulator.fake_images import image_of

@@ -9,7 +9,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
-from ansible_collections.ringfleet.core.plugins.module_utils.old_data.restores import Restores
+from ansible_collections.ringfleet.core.plugins.module_utils.data.restores import Restores
 
 DATA = '/srv/shop/data'
 FOUND = 'files were restored while it was stopped, such as %s/rows' % DATA

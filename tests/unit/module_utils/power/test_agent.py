@@ -12,7 +12,7 @@ import sys
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import ConfigError, FenceError
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.commands import execute
-from ansible_collections.ringfleet.core.plugins.module_utils.power.agent import Agent
+from ansible_collections.ringfleet.core.plugins.module_utils.failover.power.agent import Agent
 from simulator.fake_power import PowerSwitch
 from simulator.fixtures.exclusive import power_off, power_on
 from simulator.fleet import Fleet

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.ring.view import View, parse
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.ring.view import View, parse
 
 OUTPUT = """Datacenter: dc1
 ===============

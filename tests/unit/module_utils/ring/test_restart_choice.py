@@ -9,8 +9,8 @@ import itertools
 from dataclasses import replace
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.ring.splits import Report, apart, to_restart
-from ansible_collections.ringfleet.core.plugins.module_utils.ring.view import View
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.ring.splits import Report, apart, to_restart
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.ring.view import View
 
 
 def ring(nodes, *pairs, copies=3, off=""):

@@ -8,7 +8,7 @@ import json
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import LabelError
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.constraints import Rules, Term, leaning, parse_rules, unmet_requirements
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.constraints import Rules, Term, leaning, parse_rules, unmet_requirements
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -6,20 +6,20 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.devices.names import (
+from ansible_collections.ringfleet.core.plugins.module_utils.engine.devices.names import (
     DEVICES,
     as_fact,
     in_words,
 )
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow, LoadReport
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.constraints import (
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.constraints import (
     Rules,
     unmet_requirements,
 )
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.placement_labels import (
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.placement_labels import (
     move_options,
 )
-from ansible_collections.ringfleet.core.plugins.module_utils.status.devices import (
+from ansible_collections.ringfleet.core.plugins.module_utils.watcher.status.devices import (
     hosts_with_devices,
 )
 

@@ -5,9 +5,9 @@
 from __future__ import annotations
 
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostLoad
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.evacuate import Leaver, evacuate
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.host_view import HostView, Need
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.score import Weights
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.evacuate import Leaver, evacuate
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.host_view import HostView, Need
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.score import Weights
 
 GIB = 1 << 30
 

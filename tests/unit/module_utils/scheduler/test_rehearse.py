@@ -10,14 +10,14 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostLoad
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler import ranking
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.constraints import parse_rules
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.cooldown import DOWN, Cause
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.evacuate import Leaver
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.host_view import HostView, Need, Origin, predicted, promised
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.rehearse import Rehearsal
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.score import Weights
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.select_host import plan
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler import ranking
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.constraints import parse_rules
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.cooldown import DOWN, Cause
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.evacuate import Leaver
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.host_view import HostView, Need, Origin, predicted, promised
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.rehearse import Rehearsal
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.score import Weights
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.select_host import plan
 from hypothesis import given, settings
 from hypothesis import strategies as st
 

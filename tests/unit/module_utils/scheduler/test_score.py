@@ -10,11 +10,11 @@ import threading
 import time
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.detector.probes import Probe, Routes, probe, smoothed
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector.probes import Probe, Routes, probe, smoothed
 from ansible_collections.ringfleet.core.plugins.module_utils.guard import main as guard
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostLoad
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler import host_view, select_host
-from ansible_collections.ringfleet.core.plugins.module_utils.scheduler.score import NEARLY, Candidate, Score, Weights, choose, formula, ranked, score
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler import host_view, select_host
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.score import NEARLY, Candidate, Score, Weights, choose, formula, ranked, score
 from hypothesis import given
 from hypothesis import strategies as st
 from simulator.clock import VirtualClock, VirtualTime

@@ -12,10 +12,10 @@ import sys
 from ipaddress import IPv4Network
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.shared_networks.namespaces import (
+from ansible_collections.ringfleet.core.plugins.module_utils.network.shared.namespaces import (
     Namespaces,
 )
-from ansible_collections.ringfleet.core.plugins.module_utils.shared_networks.way import (
+from ansible_collections.ringfleet.core.plugins.module_utils.network.shared.way import (
     AMBASSADOR_TTL,
     ambassador,
     receiver,

@@ -8,7 +8,7 @@ from __future__ import annotations
 import platform
 import subprocess
 
-from ansible_collections.ringfleet.core.plugins.module_utils.shared_networks.image import program
+from ansible_collections.ringfleet.core.plugins.module_utils.network.shared.image import program
 
 
 def test_the_program_waits(tmp_path):

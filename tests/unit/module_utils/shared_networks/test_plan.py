@@ -8,10 +8,10 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.shared_networks.endpoints import (
+from ansible_collections.ringfleet.core.plugins.module_utils.network.shared.endpoints import (
     Endpoint,
 )
-from ansible_collections.ringfleet.core.plugins.module_utils.shared_networks.plan import (
+from ansible_collections.ringfleet.core.plugins.module_utils.network.shared.plan import (
     Book,
     ambassadors,
     conflicts,

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.shared_networks import namespaces, unused
+from ansible_collections.ringfleet.core.plugins.module_utils.network.shared import namespaces, unused
 from lab.engine import install_missing
 from lab.namespaces import Network
 

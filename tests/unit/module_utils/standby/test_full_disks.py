@@ -6,8 +6,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.files.disk import Room
-from ansible_collections.ringfleet.core.plugins.module_utils.standby.full_disks import FullDisks, is_nearly_full
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.disk import Room
+from ansible_collections.ringfleet.core.plugins.module_utils.data.full_disks import FullDisks, is_nearly_full
 
 GIB = 1 << 30
 

@@ -9,9 +9,9 @@ import socket
 from contextlib import ExitStack
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.observability.prometheus import Metrics
-from ansible_collections.ringfleet.core.plugins.module_utils.status import connections
-from ansible_collections.ringfleet.core.plugins.module_utils.status.server import serve
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.observability.prometheus import Metrics
+from ansible_collections.ringfleet.core.plugins.module_utils.watcher.status import connections
+from ansible_collections.ringfleet.core.plugins.module_utils.watcher.status.server import serve
 
 
 @pytest.fixture

@@ -6,10 +6,10 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.surroundings import addresses, starters
-from ansible_collections.ringfleet.core.plugins.module_utils.surroundings.compose_inputs import named_paths
-from ansible_collections.ringfleet.core.plugins.module_utils.surroundings.dependencies import HOST_ADDRESS, LOCAL_ADDRESS
-from ansible_collections.ringfleet.core.plugins.module_utils.surroundings.starters import Starter
+from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings import addresses, starters
+from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.compose_inputs import named_paths
+from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.dependencies import HOST_ADDRESS, LOCAL_ADDRESS
+from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.starters import Starter
 
 GATEWAY = ["host.docker.internal:host-gateway"]
 

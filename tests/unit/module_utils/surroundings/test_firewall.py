@@ -8,8 +8,8 @@ from __future__ import annotations
 import socket
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.surroundings.firewall.protection import Path, fingerprint, protects_alike
-from ansible_collections.ringfleet.core.plugins.module_utils.surroundings.host import Host
+from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.firewall.protection import Path, fingerprint, protects_alike
+from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.host import Host
 from lab.namespaces import Network
 
 HOST, STRANGER, CONTAINER = "10.213.98.1", "10.213.98.9", "172.17.0.2"

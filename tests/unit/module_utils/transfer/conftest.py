@@ -17,9 +17,9 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import MoveRefused, NotPermitted
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc import envelope
-from ansible_collections.ringfleet.core.plugins.module_utils.transfer import forced_command
-from ansible_collections.ringfleet.core.plugins.module_utils.transfer.data_server import DataServer
-from ansible_collections.ringfleet.core.plugins.module_utils.transfer.ssh import SshTransfer
+from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer import forced_command
+from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.data_server import DataServer
+from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.ssh import SshTransfer
 
 MOVE = "0123456789ab-1"
 TARGET = HostRow("h2", address="10.0.0.2", ssh_host_key="ssh-ed25519 AAAA")

@@ -15,7 +15,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cli.engine_link import EngineLink
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
-from ansible_collections.ringfleet.core.plugins.module_utils.transfer.ssh import SshTransfer
+from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.ssh import SshTransfer
 
 from unit.module_utils.transfer.conftest import SSH, TARGET
 

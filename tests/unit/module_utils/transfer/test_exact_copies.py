@@ -17,8 +17,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
-from ansible_collections.ringfleet.core.plugins.module_utils.transfer import data_server, ssh
-from ansible_collections.ringfleet.core.plugins.module_utils.transfer.ssh import SshTransfer
+from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer import data_server, ssh
+from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.ssh import SshTransfer
 
 from unit.module_utils.transfer.conftest import MOVE, TARGET
 

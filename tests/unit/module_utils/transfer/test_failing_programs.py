@@ -12,7 +12,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
-from ansible_collections.ringfleet.core.plugins.module_utils.transfer.ssh import SshTransfer
+from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.ssh import SshTransfer
 
 from unit.module_utils.transfer.conftest import MOVE, TARGET
 

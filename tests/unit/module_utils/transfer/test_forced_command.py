@@ -9,7 +9,7 @@ import subprocess
 import sys
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.transfer.forced_command import main
+from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.forced_command import main
 
 
 @pytest.mark.parametrize('command', ['', 'image', 'image ../../etc/passwd', 'image 0123456789ab; id', 'shell 0123456789ab'])

@@ -13,9 +13,9 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.transfer import data_server
-from ansible_collections.ringfleet.core.plugins.module_utils.transfer.data_server import DataServer
-from ansible_collections.ringfleet.core.plugins.module_utils.transfer.forced_command import SOCKET, main, relay
+from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer import data_server
+from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.data_server import DataServer
+from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.forced_command import SOCKET, main, relay
 
 from unit.module_utils.transfer.conftest import MOVE
 

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
-from ansible_collections.ringfleet.core.plugins.module_utils.transfer.ssh import SshTransfer
+from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.ssh import SshTransfer
 from lab.disks import mounted_xfs
 
 ROWS = os.urandom(1 << 16)

@@ -16,8 +16,8 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
-from ansible_collections.ringfleet.core.plugins.module_utils.transfer.forced_command import main
-from ansible_collections.ringfleet.core.plugins.module_utils.transfer.ssh import SshTransfer
+from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.forced_command import main
+from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.ssh import SshTransfer
 
 from unit.module_utils.transfer.conftest import MOVE
 

@@ -14,10 +14,10 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import NetworkError
-from ansible_collections.ringfleet.core.plugins.module_utils.tunnel.device import Device
-from ansible_collections.ringfleet.core.plugins.module_utils.tunnel.encryption import Encryption
-from ansible_collections.ringfleet.core.plugins.module_utils.tunnel.peers import peers
-from ansible_collections.ringfleet.core.plugins.module_utils.tunnel.ruleset import Plan
+from ansible_collections.ringfleet.core.plugins.module_utils.network.tunnel.device import Device
+from ansible_collections.ringfleet.core.plugins.module_utils.network.tunnel.encryption import Encryption
+from ansible_collections.ringfleet.core.plugins.module_utils.network.tunnel.peers import peers
+from ansible_collections.ringfleet.core.plugins.module_utils.network.tunnel.ruleset import Plan
 from lab.engine import install_missing
 from lab.namespaces import Network
 

@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 from __future__ import annotations
 
-from ansible_collections.ringfleet.core.plugins.module_utils.tunnel.paths import after
-from ansible_collections.ringfleet.core.plugins.module_utils.tunnel.peers import Peer, mac, peers
+from ansible_collections.ringfleet.core.plugins.module_utils.network.tunnel.paths import after
+from ansible_collections.ringfleet.core.plugins.module_utils.network.tunnel.peers import Peer, mac, peers
 
 H2, H3 = ("h2", "10.0.0.2", ()), ("h3", "10.0.0.3", ("fd00::3",))
 

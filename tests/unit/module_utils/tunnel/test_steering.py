@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.tunnel.steering import cpu_mask
+from ansible_collections.ringfleet.core.plugins.module_utils.network.tunnel.steering import cpu_mask
 
 
 @pytest.mark.parametrize(("cpus", "mask"), [({0, 1}, "00000003"), ({31}, "80000000"), ({0, 32}, "00000001,00000001"), ({64}, "00000001,00000000,00000000")])

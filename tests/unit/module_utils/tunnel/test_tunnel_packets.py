@@ -13,13 +13,13 @@ import time
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.mesh.netfilter import Netfilter
-from ansible_collections.ringfleet.core.plugins.module_utils.mesh.routes import Routes
-from ansible_collections.ringfleet.core.plugins.module_utils.mesh.ruleset import ruleset as mesh_tables
+from ansible_collections.ringfleet.core.plugins.module_utils.network.mesh.netfilter import Netfilter
+from ansible_collections.ringfleet.core.plugins.module_utils.network.mesh.routes import Routes
+from ansible_collections.ringfleet.core.plugins.module_utils.network.mesh.ruleset import ruleset as mesh_tables
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
-from ansible_collections.ringfleet.core.plugins.module_utils.tunnel.device import Device
-from ansible_collections.ringfleet.core.plugins.module_utils.tunnel.peers import Peer, mac, peers
-from ansible_collections.ringfleet.core.plugins.module_utils.tunnel.ruleset import Plan
+from ansible_collections.ringfleet.core.plugins.module_utils.network.tunnel.device import Device
+from ansible_collections.ringfleet.core.plugins.module_utils.network.tunnel.peers import Peer, mac, peers
+from ansible_collections.ringfleet.core.plugins.module_utils.network.tunnel.ruleset import Plan
 from lab.engine import install_missing
 from lab.namespaces import Network
 

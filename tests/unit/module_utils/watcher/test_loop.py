@@ -8,7 +8,7 @@ import logging
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import StoreUnavailable
-from ansible_collections.ringfleet.core.plugins.module_utils.observability.prometheus import Metrics
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.observability.prometheus import Metrics
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.loop import Loop
 from simulator.clock import VirtualClock, VirtualTime
 

@@ -68,9 +68,9 @@ def test_notes_add_up_and_concern_only_listed_copies(aside):
     before, changes = aside.listed()[COPY], aside.changes
     for copy in (COPY, 'unknown'):
         aside.mark_unused(copy, 'm1')
-        aside.seal(copy, 'm2', 5)
+        aside.seal(copy, 'm2', 5, ['volume db'])
         aside.mark_replaced(copy)
-    assert aside.listed() == {COPY: dict(before, unused='m1', sealed={'move': 'm2', 'at_ns': 5}, replaced=True)}
+    assert aside.listed() == {COPY: dict(before, unused='m1', sealed={'move': 'm2', 'at_ns': 5, 'parts': ['volume db']}, replaced=True)}
     assert aside.changes == changes + 3
 
 
@@ -81,15 +81,15 @@ def test_deleted_data_is_gone_from_the_disk_and_the_list(aside, files):
 
 
 @pytest.mark.parametrize('is_back_already', [False, True])
-def test_data_that_is_taken_back_ends_the_placeholders_and_the_ancestry_of_its_workload(aside, files, is_back_already):
+def test_data_that_is_taken_back_ends_the_placeholders_and_the_history_of_its_workload(aside, files, is_back_already):
     finish(aside)
     if is_back_already:
         files.rename(KEPT, UPLOADS)
-    placeholders, ancestry = Mock(), Mock()
-    assert aside.take_back('0123', placeholders, ancestry) == [UPLOADS]
+    placeholders, forget_history = Mock(), Mock()
+    assert aside.take_back('0123', placeholders, forget_history) == [UPLOADS]
     assert (files.content, aside.listed()) == ({UPLOADS + '/a.png': 'picture'}, {})
     placeholders.forget.assert_called_once_with('shop')
-    ancestry.forget.assert_called_once_with('shop')
+    forget_history.assert_called_once_with('shop')
 
 
 def test_an_unknown_copy_is_answered_with_the_known_ones(aside):

@@ -6,8 +6,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.files.databases import SQLITE
-from ansible_collections.ringfleet.core.plugins.module_utils.workloads.tracking.contents import Contents
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.databases import SQLITE
+from ansible_collections.ringfleet.core.plugins.module_utils.data.contents import Contents
 from simulator.clock import VirtualClock, VirtualTime
 from simulator.fake_host_files import FakeHostFiles
 

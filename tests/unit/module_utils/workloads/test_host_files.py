@@ -13,8 +13,7 @@ import subprocess
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.clock import SystemClock
-from ansible_collections.ringfleet.core.plugins.module_utils.old_data.ancestry import Ancestry
-from ansible_collections.ringfleet.core.plugins.module_utils.old_data.placeholders import Placeholders
+from ansible_collections.ringfleet.core.plugins.module_utils.workloads.placeholders import Placeholders
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.aside import Aside
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import LIMIT, SPECIAL, HostFiles
 
@@ -123,11 +122,11 @@ def test_data_on_a_disk_of_its_own_is_put_aside_and_taken_back(files, disk, volu
     assert files.children(str(disk)) == []
     (disk / 'rows').write_text('2')
     with pytest.raises(FilesError, match='exists already'):
-        aside.take_back('a' * 64, Placeholders(None, files), Ancestry(files))
+        aside.take_back('a' * 64, Placeholders(None, files), lambda _name: None)
     (disk / 'rows').unlink()
     # The host crashed while the data returned.
     kept = aside.listed()['a' * 64]['paths'][str(disk)]
     os.rename(kept + '/base', disk / 'base')
-    assert aside.take_back('a' * 64, Placeholders(None, files), Ancestry(files)) == [str(disk)]
+    assert aside.take_back('a' * 64, Placeholders(None, files), lambda _name: None) == [str(disk)]
     assert sorted(os.listdir(disk)) == ['base', 'lost+found', 'rows']
     assert (disk / 'rows').read_text() == '1'

@@ -9,8 +9,8 @@ import os
 import time
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.files.data_files import DataFiles
-from ansible_collections.ringfleet.core.plugins.module_utils.files.moved_note import (
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.data_files import DataFiles
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.moved_note import (
     digest,
     is_note,
     note,

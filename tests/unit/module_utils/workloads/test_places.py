@@ -6,17 +6,24 @@ from __future__ import annotations
 
 import os
 from types import SimpleNamespace
+from unittest.mock import Mock
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
-from ansible_collections.ringfleet.core.plugins.module_utils.migration import standby_data
-from ansible_collections.ringfleet.core.plugins.module_utils.standby.full_disks import FullDisks
-from ansible_collections.ringfleet.core.plugins.module_utils.files import deletion, mount_table
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_copies import StandbyCopies, StandbyCopy, change_copies
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError, MoveRefused
+from ansible_collections.ringfleet.core.plugins.module_utils.data import texts
+from ansible_collections.ringfleet.core.plugins.module_utils.data.standby.received import ReceivedCopies
+from ansible_collections.ringfleet.core.plugins.module_utils.data.full_disks import FullDisks
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files import deletion, mount_table
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.data import Data
-from ansible_collections.ringfleet.core.plugins.module_utils.files.disk import Room, room
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.disk import Room, room
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import HostFiles
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.local_data import LocalData
-from ansible_collections.ringfleet.core.plugins.module_utils.workloads.tracking.places import Places
+from ansible_collections.ringfleet.core.plugins.module_utils.model import WorkloadRow
+from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore, Tables
+from simulator.clock import VirtualClock, VirtualTime
+from simulator.fake_engine import FakeEngine
+from simulator.wiring import ledger_of, wired
 
 GB = 10 ** 9
 
@@ -28,17 +35,29 @@ def folder(tmp_path):
     return made
 
 
+class Host:
+    """A host whose applications all keep their data in ``folder``."""
+
+    def __init__(self, home, folder):
+        self._tables, clock, files = Tables(), VirtualClock(VirtualTime()), HostFiles(str(home))
+        self._store, local = MemoryStore(self._tables), LocalData(FakeEngine('h1', clock), files, clock, 'h1')
+        local.sort = lambda _containers: SimpleNamespace(data=[Data('folder', str(folder))], bypassed=(), of_the_host={})
+        self.ledger = ledger_of('h1', self._store, files, SimpleNamespace(data=local), clock)
+
+    def settle(self, instance, copied=None, name='db', moved_for=''):
+        """What is wrong with the data, or ''. :param copied: the identity of the copies on other hosts."""
+        self._tables.rows[WorkloadRow][name] = WorkloadRow(name, 'h1', 1, instance, moved_for=moved_for)
+        if copied:
+            change_copies(self._store, name, lambda _before: StandbyCopies({'h2': StandbyCopy(lineage=copied)}))
+        return texts.reason(self.ledger.settle(name, instance, []))
+
+
 @pytest.fixture
-def places(tmp_path, folder):
-    """The places of a database that began with the data in ``folder``."""
-    made = Places(HostFiles(str(tmp_path)))
-    assert settle(made, folder, 'first') == ''
+def host(tmp_path, folder):
+    """A Host with a database that began with the data in ``folder``."""
+    made = Host(tmp_path, folder)
+    assert made.settle('first') == ''
     return made
-
-
-def settle(places, folder, instance, copied=None, is_moved=False):
-    data = [Data('folder', str(folder))]
-    return places.settle('db', instance, places.of(data, []), copied, is_moved)
 
 
 def replace(folder):
@@ -49,39 +68,39 @@ def replace(folder):
     new.rename(folder)
 
 
-def test_the_same_folder_with_other_content_is_the_same_data(places, folder):
+def test_the_same_folder_with_other_content_is_the_same_data(host, folder):
     (folder / 'file').write_text('text')
-    assert settle(places, folder, 'first', copied='first') == ''
-    assert places.damaged('db', 'first') == []
+    assert host.settle('first', copied='first') == ''
+    assert host.ledger.check_folders('db', 'first').may_start
 
 
-def test_another_folder_under_the_same_containers_is_a_problem(places, folder):
+def test_another_folder_under_the_same_containers_is_a_problem(host, folder):
     replace(folder)
-    assert 'other data than before is in folder' in settle(places, folder, 'first')
-    assert 'has other data than before' in places.damaged('db', 'first')[0]
-    assert settle(places, folder, 'second') == ''
-    assert settle(places, folder, 'first') == ''
+    assert host.settle('first') == 'folder %s has other data than before' % folder
+    assert not host.ledger.check_folders('db', 'first').may_start
+    assert host.settle('second') == ''
+    assert host.settle('first') == ''
 
 
-def test_other_data_in_new_containers_is_a_problem_if_there_are_copies(places, folder):
+def test_other_data_in_new_containers_is_a_problem_if_there_are_copies(host, folder):
     replace(folder)
-    assert settle(places, folder, 'second', copied='first') != ''
-    places.record('db', 'second', places.of([Data('folder', str(folder))], []), 'first')
-    assert settle(places, folder, 'second', copied='first') == ''
+    assert host.settle('second', copied='first') == 'folder %s has other data than before' % folder
+    host.ledger.accept('db', 'second', [])
+    assert host.settle('second', copied='first') == ''
 
 
-def test_copies_of_other_data_are_a_problem_even_without_a_record(places, folder):
-    assert 'copies of other data' in places.settle('wiki', 'one', places.of([Data('folder', str(folder))], []), 'two', False)
+def test_copies_of_other_data_are_a_problem_even_without_a_record(host):
+    assert 'copies of other data' in host.settle('one', 'two', 'wiki')
     # An older version moved it here, and recorded nothing.
-    assert places.settle('wiki', 'one', places.of([Data('folder', str(folder))], []), 'two', True) == ''
+    assert host.settle('one', 'two', 'wiki', moved_for='asked') == ''
 
 
-def test_the_record_survives_the_watcher(places, folder, tmp_path):
+def test_the_record_survives_the_watcher(host, folder, tmp_path):
     folder.rmdir()
-    found = Places(HostFiles(str(tmp_path)))
-    assert found.damaged('db', 'first') == ['folder %s is gone' % folder]
-    assert found.lost('db', [Data('folder', str(folder))], lambda _data: False) == ['folder %s is gone' % folder]
-    assert found.damaged('db', 'second') == []
+    ledger, gone = Host(tmp_path, folder).ledger, ('folder %s' % folder,)
+    assert ledger.check_folders('db', 'first').gone == gone
+    assert ledger.check_remains('db', [Data('folder', str(folder))]).gone == gone
+    assert ledger.check_folders('db', 'second').may_start
 
 
 def test_nothing_is_deleted_through_a_mount(folder, monkeypatch):
@@ -98,10 +117,10 @@ def test_nothing_is_deleted_through_a_mount(folder, monkeypatch):
 
 def test_a_copy_that_does_not_fit_is_not_begun():
     records = SimpleNamespace(kind=lambda path: 'folder', disk_usage=lambda path: 50 * GB)
-    parts = SimpleNamespace(settings=SimpleNamespace(disk_reserve=5 * GB), records=records, free_disk=lambda: 100 * GB, host='h2')
-    with pytest.raises(standby_data.MoveRefused):
-        standby_data._check_disk(parts, '/copies/db/0', 400 * GB)
-    standby_data._check_disk(parts, '/copies/db/0', 140 * GB)
+    received = wired(ReceivedCopies, Mock(), settings=SimpleNamespace(disk_reserve=5 * GB), records=records, free_disk=lambda: 100 * GB, host='h2')
+    with pytest.raises(MoveRefused):
+        received._check_disk('/copies/db/0', 400 * GB)
+    received._check_disk('/copies/db/0', 140 * GB)
 
 
 @pytest.mark.parametrize(('found', 'is_full'), [

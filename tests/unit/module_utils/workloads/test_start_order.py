@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.workloads.start_order import levels, waits_for
+from ansible_collections.ringfleet.core.plugins.module_utils.workloads.start_order import in_turn, levels, waits_for
 
 
 def container(name, depends_on='', created='1', status='running', health='', exit_code=0):
@@ -36,7 +36,6 @@ def test_a_cycle_is_started_as_it_was_created():
 
 
 @pytest.mark.parametrize(('condition', 'other', 'waits'), [
-    ('service_started', {'status': 'created'}, 'container db to start'),
     ('service_started', {'health': 'starting'}, ''),
     ('service_healthy', {'health': 'starting'}, 'container db to become healthy'),
     ('service_healthy', {'health': 'healthy'}, ''),
@@ -49,3 +48,10 @@ def test_a_container_waits_while_its_condition_can_still_come_true(condition, ot
     web, db = container('web', 'db:%s:false' % condition, status='created'), container('db', **other)
     assert waits_for(web, [web, db]) == waits
     assert waits_for(web, [web]) == ''
+
+
+def test_a_container_does_not_start_before_a_dependency_that_is_still_waiting():
+    found = [container('web', 'api:service_started:false', status='created'), container('api', 'db:service_healthy:false', status='created'),
+             container('db', health='starting')]
+    turns = [[(each['Id'], waits) for each, waits in level] for level in in_turn(found, lambda: found, {'web', 'api'})]
+    assert turns == [[], [('api', 'container db to become healthy')], [('web', 'container db to become healthy')]]

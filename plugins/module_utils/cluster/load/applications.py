@@ -1,0 +1,165 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Compares what the applications of this host do with what they should do."""
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from typing import Any
+
+from ...engine.health import UNHEALTHY, Health
+from ...lib.texts import age
+from ...model import RUNNING as WANTED
+from .condition import (
+    CRASHES,
+    CREATED,
+    EXITED,
+    GRACE_S,
+    MISSING,
+    PAUSED,
+    RESTARTING,
+    RUNNING,
+    UNKNOWN,
+    Condition,
+    next_condition,
+    worst,
+)
+
+# As in cluster/workload_status.py.
+_OURS = 'ours'
+# Heartbeats must stay small.
+_MOST_STATES = 100
+
+
+class Applications:
+    """The conditions of the applications that this host owns and that should run.
+
+    ``explained``: () to the names of applications and containers whose problem is reported
+    elsewhere, with its reason. ``missing_reasons``: () to {application: why it is not recreated}.
+    ``ran``: whether the container with an id runs, or ran when Docker or this host went away.
+    ``hint``: what else can be done about an application, to be added to its problem.
+
+    :param view: () to the cluster.snapshot.Snapshot of this host.
+    :param missing: () to the names of the applications that Docker does not have.
+    :param health_of: the last Health of the container with an id, or None.
+    """
+
+    def __init__(self, view: Callable[[], Any], missing: Callable[[], tuple[str, ...]],
+                 health_of: Callable[[str], Health | None], clock: Any, *,
+                 is_docker_silent: Callable[[], bool], explained: Callable[[], set[str]],
+                 missing_reasons: Callable[[], dict[str, str]], ran: Callable[[str], bool],
+                 hint: Callable[[str], str]) -> None:
+        self._is_docker_silent = is_docker_silent
+        self._explained = explained
+        self._missing_reasons = missing_reasons
+        self._ran = ran
+        self._hint = hint
+        self._view = view
+        self._missing = missing
+        self._health_of = health_of
+        self._clock = clock
+        self._conditions: dict[str, Condition] = {}
+        self._missing_since: dict[str, float] = {}
+        # {application: {container: id}} of those that should run.
+        self._wanted: dict[str, dict[str, str]] = {}
+
+    def update(self) -> None:
+        """Look at all containers that should run."""
+        view, now = self._view(), self._clock.monotonic()
+        wanted: dict[str, dict[str, str]] = {}
+        conditions: dict[str, Condition] = {}
+        for workload in view.managed:
+            row = view.rows.get(workload.name)
+            if row is None or row.desired_state != WANTED:
+                continue
+            if view.statuses.get(workload.name) != _OURS:
+                continue
+            wanted[workload.name] = {}
+            for each in workload.containers:
+                health, before = self._health_of(each.id), self._conditions.get(each.id)
+                if each.name in row.stopped or health is None:
+                    continue
+                wanted[workload.name][each.name] = each.id
+                # During a move the containers stop and start as the move needs it.
+                conditions[each.id] = before if row.move and before else next_condition(
+                    before, health, now, row.exclusive, self._ran(each.id))
+        self._missing_since = {
+            name: self._missing_since.get(name, now) for name in self._missing()
+            if view.rows[name].desired_state == WANTED}
+        self._conditions, self._wanted = conditions, wanted
+
+    def states(self) -> dict[str, str]:
+        """{application: its state} of those that do not just run."""
+        now, conditions, found = self._clock.monotonic(), self._conditions, {}
+        for name, containers in self._wanted.items():
+            states = [conditions[each].shown_state(now) for each in containers.values()
+                      if each in conditions]
+            found[name] = worst(states) if states else RUNNING
+        found.update(dict.fromkeys(self._missing_since, MISSING))
+        return {name: state for name, state in sorted(found.items()) if state != RUNNING}
+
+    def shared_states(self) -> dict[str, str]:
+        """The same for the heartbeat, limited in number. ``*`` stands for all applications."""
+        if self._is_docker_silent():
+            return {'*': UNKNOWN}
+        return dict(list(self.states().items())[:_MOST_STATES])
+
+    def troubled(self) -> dict[str, str]:
+        """{application: its state} of those that are a problem."""
+        names = {name for name, _container, _text in self._problems()}
+        return {name: state for name, state in self.states().items() if name in names}
+
+    def problems(self) -> list[str]:
+        """What is wrong with the applications of this host, for how long, and what to do."""
+        explained = self._explained()
+        return [text + self._hint(name) for name, container, text in self._problems()
+                if name not in explained and container not in explained]
+
+    def _problems(self) -> Iterator[tuple[str, str, str]]:
+        """The application, its container and the text of each problem."""
+        now, conditions = self._clock.monotonic(), self._conditions
+        reasons = self._missing_reasons()
+        for name, since in self._missing_since.items():
+            if now - since >= GRACE_S:
+                yield name, name, _missing_text(name, now - since, reasons.get(name, ''))
+        rows = self._view().rows
+        for name, containers in self._wanted.items():
+            for container, ident in containers.items():
+                found = conditions.get(ident)
+                if found is not None and found.is_problem(now) and name in rows \
+                        and not rows[name].move:
+                    yield name, container, _text(name, container, found, now)
+
+
+def _missing_text(name: str, seconds: float, reason: str) -> str:
+    return ('application %s is missing: Docker has not had its container for %s%s. Deploy it '
+            'again, or give it up: ringfleet release %s' % (
+                name, age(seconds), ', and it cannot be recreated: %s' % reason if reason else '',
+                name))
+
+
+def _text(name: str, container: str, found: Condition, now: float) -> str:
+    """The problem of one container, and what to do."""
+    who = 'application %s' % name
+    if container != name:
+        who = 'container %s of %s' % (container, who)
+    since = age(now - found.troubled_since) if found.troubled_since is not None else ''
+    state, logs = found.shown_state(now), 'To find out why: ringfleet logs %s' % name
+    if state == UNHEALTHY:
+        return '%s has been unhealthy for %s: its health check fails. %s' % (who, since, logs)
+    if state == RESTARTING and not since:
+        return '%s has crashed %d times within an hour, at last with exit code %d. %s' % (
+            who, max(CRASHES, len(found.crashes)), found.exit_code, logs)
+    if state == RESTARTING:
+        return '%s has been crashing again and again for %s, at last with exit code %d. %s' % (
+            who, since, found.exit_code, logs)
+    if state == PAUSED:
+        return '%s has been paused for %s. To continue: docker unpause %s' % (who, since, container)
+    if state == EXITED:
+        return ('%s has not run for %s: it ended with exit code %d. %s. Then start it '
+                '(docker start %s) or remove it (docker rm %s)' % (
+                    who, since, found.exit_code, logs, container, container))
+    if state == CREATED:
+        return '%s was created %s ago and never started. To start it: docker start %s' % (
+            who, since, container)
+    return '%s has been %s for %s. %s' % (who, state, since, logs)

@@ -1,0 +1,89 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The API methods that show the copies of data on other hosts, and let a failover use an old one."""
+from __future__ import annotations
+
+import posixpath
+from dataclasses import replace
+
+from ...cluster.host_states import DOWN
+from ...cluster.last_pass import LastPass
+from ...cluster.lookups import Lookups
+from ...cluster.maintenance_api import remedy_if_away
+from ...cluster.membership import Membership
+from ...cluster.standby_copies import ANY_AGE_S, all_copies, change_copies, copies_of
+from ...engine.interface import Engine
+from ...errors import MoveRefused
+from ...lib.clock import Clock
+from ...model import RUNNING, STOPPED, WorkloadRow
+from ...names import WITNESS
+from ...rpc.registry import method, query
+from ...store.interface import Store
+from ...store.retry import tried
+from ..ledger import Ledger
+from .controller import StandbyCopier
+from .received import folder_of
+
+
+class StandbyApi:
+    """The API methods ``standby.*``."""
+
+    def __init__(self, *, clock: Clock, engine: Engine, host: str, last_pass: LastPass, ledger: Ledger, lookups: Lookups, members: Membership,
+                 standby: StandbyCopier, store: Store):
+        self._clock = clock
+        self._engine = engine
+        self._host = host
+        self._last_pass = last_pass
+        self._ledger = ledger
+        self._lookups = lookups
+        self._members = members
+        self._standby = standby
+        self._store = store
+
+    @query('standby.info')
+    def standby_info(self):
+        """All complete copies of data on other hosts. ``age_s``: how old the data is. ``usable``: whether a failover would start it."""
+        found, now, rows, known = [], self._clock.wall(), self._last_pass.view.rows, all_copies(self._store)
+        root = folder_of(self._engine) if known else ''
+        witnesses = self._witnesses()
+        for name, copies in sorted(known.items()):
+            owner = rows[name].owner if name in rows else ''
+            found.extend({'name': name, 'host': host, 'age_s': max(0, now - each.taken_at) // 1000, 'size': each.size, 'pause_ms': each.pause_ms,
+                          'folder': posixpath.join(root, name, str(each.slot)),
+                          'usable': now - each.taken_at <= copies.max_age_s * 1000 and not copies.flaw(each) and host not in witnesses}
+                         for host, each in sorted(copies.hosts.items()) if owner not in ('', host))
+        return {'observer': self._host, 'copies': found, 'problems': sorted(self._standby.problems().values())}
+
+    @method('standby.use')
+    def standby_use(self, name: str):
+        """Let a workload of a lost host start with its newest copy, however old or changed that is. It counts for one failover.
+
+        :raises MoveRefused: its host is not lost, or there is no copy.
+        """
+        row = self._lookups.row_of(name)
+        host = next((each for each in self._members.hosts() if each.host == row.owner), None)
+        is_lost = host is None or host.state == DOWN or host.lease_expired
+        # Its own host may have other or older data, with which the fleet does not start it.
+        if not is_lost and (row.owner != self._host or self._ledger.check(name, row.instance).may_start):
+            raise MoveRefused('Host %s, which runs application %s, is not down' % (row.owner, name),
+                              remedy_if_away(self._members, host) or 'To open a copy beside the application, see docs/standby.md.')
+        copies = copies_of(self._store, name)
+        if not copies.hosts:
+            raise MoveRefused('There is no copy of the data of application %s' % name, 'It continues when %s returns.' % row.owner)
+        if self._witnesses().issuperset(copies.hosts):
+            raise MoveRefused('Only a witness has a copy of the data of application %s' % name,
+                              'Remove ringfleet_witness for %s, and run the playbook join.' % min(copies.hosts))
+        last = next((each.sampled_at for each in self._store.loads(row.owner) if each.name == name), row.moved_at)
+        change_copies(self._store, name, lambda found: replace(found, max_age_s=ANY_AGE_S, forced_at=last))
+        tried(lambda: self._wake(name, row.owner))
+        return {'name': name, 'host': row.owner}
+
+    def _wake(self, name, owner):
+        """Let a workload run that was stopped when its host failed. Nobody can start it there any more."""
+        row = self._store.read(WorkloadRow, name)
+        if (row.owner, row.desired_state) == (owner, STOPPED):
+            self._store.swap(row, replace(row, desired_state=RUNNING, stopped=()))
+
+    def _witnesses(self):
+        return {each.host for each in self._members.hosts() if WITNESS in each.facts}

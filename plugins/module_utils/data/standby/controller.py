@@ -1,0 +1,400 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Copies the data of this host's workloads to its backup hosts at regular times, so that a failover can start them there.
+
+Most of the data is copied while a workload runs. For the rest its containers are paused together, so that a copy is like a disk after a power failure.
+"""
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from logging import Logger
+
+from ...cluster.detector.detector import FailureDetector
+from ...cluster.host_states import NORMAL
+from ...cluster.last_pass import LastPass
+from ...cluster.membership import Membership
+from ...cluster.spec_store import kept
+from ...cluster.standby_copies import StandbyCopies, StandbyCopy, all_copies, change_copies, copies_of
+from ...cluster.versions import HostVersions
+from ...cluster.workload_status import OURS
+from ...engine.interface import Engine
+from ...engine.labels import standby_max_age_s, standby_s
+from ...errors import EngineError, MoveRefused, RingfleetError, StoreError
+from ...lib.clock import STEP_MS, Clock, offset_ms
+from ...lib.files.record import Record
+from ...lib.notes import Notes
+from ...lib.workers import ForEach, Lock
+from ...model import RUNNING, WorkloadRow
+from ...names import LABEL_STANDBY_BEFORE, UP
+from ...settings import Settings
+from ...store.encryption import spec_hash
+from ...store.interface import Store
+from ...workloads.data import data_in
+from ...workloads.host_files import MISSING, HostFiles
+from ...workloads.workloads import Workloads
+from .. import texts
+from ..ledger import Ledger
+from ..sender import FOR_A_COPY, LARGEST_PROJECT, Sender
+from ..verdict import Kind
+from .changed_copies import ChangedCopies
+from .quiesce import Quiescer
+from .received import copied_data, folder_of, next_slot, project_data
+
+_AGAIN_S = 60.0
+# Added to StandbyCopies.deployment, so that it matches that of no copy.
+_OTHER_DATA = ' with other data'
+_NO_DATA = ('it has no volume or data folder, so a failover would lose what it writes into its containers. Mount a volume there, or replace the label '
+            'ringfleet.standby by ringfleet.exclusive=true')
+# The first version whose copies have large project folders.
+_PROJECTS_SINCE = '1.3.0'
+
+
+@dataclass
+class _Shipment:
+    """The next copy for one backup (a HostRow). ``last``: its last StandbyCopy, or None. ``is_open``: the copy is needed and has not failed.
+
+    ``wait_s``: seconds until the one after it.
+    """
+
+    backup: object
+    wait_s: float
+    last: object = None
+    is_open: bool = True
+    error: str = ''
+
+    @property
+    def slot(self):
+        """Names the folder that receives the copy."""
+        return '%s/%d' % (self.backup.host, next_slot(self.last))
+
+    def attempt(self, step):
+        """Call ``step`` with this shipment, and note its error."""
+        try:
+            step(self)
+        except (RingfleetError, OSError) as exc:
+            self.fail(exc)
+
+    def fail(self, exc):
+        """Give it up, unless it is closed already."""
+        if self.is_open:
+            self.is_open, self.error = False, str(exc) or type(exc).__name__
+
+
+class StandbyCopier:
+    """Copies the data of some workloads at the same time, each to all backups in one pause.
+
+    :param jobs: lib.workers.Workers.
+    """
+
+    def __init__(self, jobs, *, changed_copies: ChangedCopies, clock: Clock, detector: FailureDetector, engine: Engine, for_each: ForEach, host: str,
+                 host_versions: HostVersions, key: bytes, last_pass: LastPass, ledger: Ledger, log: Logger, members: Membership, pausing: Lock,
+                 quiescer: Quiescer, records: HostFiles, sender: Sender, settings: Settings, store: Store, workloads: Workloads):
+        self._clock = clock
+        self._detector = detector
+        self._engine = engine
+        self._for_each = for_each
+        self._host = host
+        self._host_versions = host_versions
+        self._key = key
+        self._last_pass = last_pass
+        self._ledger = ledger
+        self._log = log
+        self._members = members
+        self._pausing = pausing
+        self._records = records
+        self._sender = sender
+        self._settings = settings
+        self._store = store
+        self._workloads = workloads
+        self._jobs = jobs
+        # {(id of a workload, hash of its specification, backup): monotonic second of its next copy}
+        self._due = Notes()
+        # {(workload, backup): wall-clock millisecond of its last copy}, and {the same: why the last try failed}
+        self.taken, self._problems = Notes(), Notes()
+        # {the same: lib.clock.offset_ms when it was last compared}
+        self._offsets = Notes()
+        # {workload whose data is being copied: True}
+        self.copying = Notes()
+        # {workload: {"backup/slot": nanosecond since the epoch at which that folder was last made equal to the data}}
+        self._filled = Record(records, 'filled-slots')
+        self.changed = changed_copies
+        self._quiescer = quiescer
+        self._ending = False
+
+    def problems(self):
+        """{(workload, backup): why the last copy failed}."""
+        return self._problems.all()
+
+    def outdate(self, name):
+        """A person has chosen other data for a workload. Copy it now. Until then, no failover starts the former data unasked."""
+        change_copies(self._store, name, StandbyCopies.superseded)
+        self._due.retain(())
+
+    def hurry(self, row):
+        """Make the missing copies of a workload now, even if the last try has just failed. :param row: its WorkloadRow."""
+        self._due.retain({key for key in self._due.all() if key[0] != row.instance})
+
+    def forget(self, name):
+        """Forget when the copies of a workload were filled, because it will not return."""
+        self._filled.drop(name)
+
+    def run(self):
+        """Start a job for each workload of which a copy is due."""
+        self._quiescer.end_long_pause()
+        if self._quiescer.must_tidy:
+            self._jobs.start('tidy', self._tidy)
+            return
+        view, rows, now = self._last_pass.view, {row.host: row for row in self._members.hosts() if row.state == NORMAL}, self._clock.monotonic()
+        backups = [rows[name] for name in self._detector.backups().get(self._host, ()) if name in rows]
+        wanted, keys = [], set()
+        for workload in view.managed:
+            row = view.rows.get(workload.name)
+            is_ours = view.statuses.get(workload.name) == OURS and row is not None and row.desired_state == RUNNING
+            # Without a stored specification it cannot start elsewhere. "ringfleet status" shows why.
+            if is_ours and row.spec_hash and standby_s(workload.labels):
+                keys.update(_key(row, backup) for backup in backups)
+                wanted.extend([(workload, row)] if not row.move else ())
+        self._due.retain(keys)
+        for notes in (self.taken, self._problems):
+            notes.retain({(row.name, backup.host) for _workload, row in wanted for backup in backups})
+        for workload, row in wanted:
+            due = [backup for backup in backups if now >= self._due.get(_key(row, backup), now)]
+            if due:
+                self._jobs.start('copy ' + row.name, lambda workload=workload, row=row, due=due: self._copy_to(due, backups, workload, row))
+
+    def event(self, event):
+        """Take note of an engine's event."""
+        self._quiescer.event(event)
+
+    def _copy_to(self, due, backups, workload, row):
+        """Copy the data of a workload to the backups that are due, unless their last copies are new enough."""
+        period_s, problems = standby_s(workload.labels), self._problems.all()
+        shipments = [_Shipment(backup, wait_s=period_s) for backup in due]
+        try:
+            request = self._request(workload, row)
+            for each in shipments:
+                each.attempt(lambda each: self._plan(each, workload, row, request, period_s))
+            # The others come along, so that one pause serves all. A backup that keeps failing must not cause more copies.
+            if any(each.is_open and (row.name, each.backup.host) not in problems for each in shipments):
+                more = [_Shipment(backup, wait_s=period_s) for backup in backups if backup not in due and (row.name, backup.host) not in problems]
+                for each in more:
+                    each.attempt(lambda each: self._plan(each, workload, row, request, period_s / 2))
+                shipments.extend(each for each in more if each.is_open)
+            if any(each.is_open for each in shipments):
+                self.copying.put(row.name, True)
+                self._copy([each for each in shipments if each.is_open], workload, row, request)
+        except (RingfleetError, OSError) as exc:
+            for each in shipments:
+                each.fail(exc)
+        finally:
+            self.copying.drop(row.name)
+        for each in shipments:
+            if not each.error:
+                self._problems.drop((row.name, each.backup.host))
+            elif not self._is_moving(row):
+                self._problems.put((row.name, each.backup.host), 'the data of %s could not be copied to %s: %s' % (row.name, each.backup.host, each.error))
+            self._due.put(_key(row, each.backup), self._clock.monotonic() + (_AGAIN_S if each.error else each.wait_s))
+
+    def _is_moving(self, row):
+        """Whether a move has claimed or taken a workload since its row was read. That ends a copy, and is no problem."""
+        try:
+            now = self._store.read(WorkloadRow, row.name)
+        except StoreError:
+            return False
+        return bool(now.move) or now.owner != row.owner
+
+    def _request(self, workload, row):
+        """The creation request of a workload. :raises MoveRefused: its data must not replace the copies, or it has none."""
+        copies = copies_of(self._store, row.name)
+        spec = kept(self._store, self._key, row.name, row.spec_hash)
+        if copies.is_forced and workload.state in UP:
+            change_copies(self._store, row.name, lambda found: found.unforced(standby_max_age_s(workload.labels)))
+        verdict = self._ledger.settle(row.name, row.instance, self._workloads.inspect(workload.id))
+        # A person has deployed other data, or the data is on network storage now. A failover must not return to the copies unasked.
+        is_replaced = verdict.kind is Kind.FOREIGN and verdict.is_chosen and not verdict.bypassed
+        deployment = _deployment(self._key, spec) + _OTHER_DATA * is_replaced
+        if copies.hosts and copies.deployment != deployment and (verdict.is_right or is_replaced):
+            change_copies(self._store, row.name, lambda found: replace(found, deployment=deployment))
+        _check(verdict, row.name)
+        if not data_in(spec.request) and not spec.request['shared']:
+            raise MoveRefused(_NO_DATA)
+        return spec.request
+
+    def _plan(self, shipment, workload, row, request, old_s):
+        """Close a _Shipment that is not needed. :param old_s: the age in seconds from which a copy is replaced."""
+        key = (row.name, shipment.backup.host)
+        if not data_in(request):
+            shipment.is_open = False
+            return
+        last = shipment.last = copies_of(self._store, row.name).hosts.get(shipment.backup.host)
+        began, offset, before = self._clock.wall(), offset_ms(self._clock), self._offsets.get(key)
+        # After somebody has set the clock, the times of files do not tell what has changed.
+        same_clock = before is not None and abs(offset - before) < STEP_MS
+        is_good = last is not None and not last.is_superseded and not last.is_changed
+        if is_good and (last.instance, last.spec_hash) == (row.instance, row.spec_hash) and last.taken_at <= began:
+            age_s = (began - last.taken_at) / 1000.0
+            if age_s < old_s:
+                # Made before this watcher started.
+                shipment.is_open, shipment.wait_s = False, shipment.wait_s - age_s
+                return
+            self._workloads.data.flush()
+            # The command may write what the workload has only in its memory.
+            has_command = any(LABEL_STANDBY_BEFORE in each.labels for each in workload.containers)
+            if same_clock and not has_command and not self._sender.changed(copied_data(request), self._workloads.inspect(workload.id), last.taken_at * 10 ** 6):
+                self._record(workload, row, shipment.backup.host, last, replace(last, taken_at=began, pause_ms=0))
+                self._offsets.put(key, offset)
+                shipment.is_open = False
+
+    def _copy(self, shipments, workload, row, request):
+        """Make the copies. An error of one backup closes only its _Shipment."""
+        containers, offset = self._workloads.inspect(workload.id), offset_ms(self._clock)
+        data = [each for _number, each in copied_data(request)]
+        expected = self._workloads.data.size(data, containers)
+        if not copies_of(self._store, row.name).hosts:
+            self._ledger.observer.restores.accept(row.name)
+        _check(self._ledger.check_content(row.name, row.instance, containers, expected), row.name)
+        project = self._project(request)
+        deployment = _deployment(self._key, kept(self._store, self._key, row.name, row.spec_hash))
+        change_copies(self._store, row.name, lambda copies: replace(copies, size=expected + self._size(project), deployment=deployment))
+        self._to_all(shipments, lambda each: self._copy_project(each.backup, row, project))
+        with self._quiescer.commands(containers), self._quiescer.snapshots(row.name) as take_snapshots:
+            since_ns = self._copy_while_running(shipments, row, request, containers)
+            if not any(each.is_open for each in shipments):
+                return
+            with self._pausing:
+                now = self._store.read(WorkloadRow, row.name)
+                if self._ending or (now.owner, now.instance, now.spec_hash, now.move) != (row.owner, row.instance, row.spec_hash, ''):
+                    raise MoveRefused('it was changed or is moving')
+                paused_at = self._clock.monotonic()
+                if abs(offset_ms(self._clock) - offset) >= STEP_MS:
+                    since_ns = 0
+                with self._quiescer.paused(workload.id) as check:
+                    taken_at = self._clock.wall()
+                    self._workloads.data.flush()
+                    changed = self._sender.changed(copied_data(request), containers, since_ns)
+                    snapshots = take_snapshots(changed)
+
+                    def send(each):
+                        self._sender.send(each.backup, row.instance, {number: path for number, path in changed.items() if number not in snapshots}, since_ns,
+                                          limit_s=self._settings.standby_pause_s)
+                        # For each one, so that a slow backup does not cost the other its copy.
+                        check()
+
+                    self._to_all(shipments, send)
+                pause_ms = round((self._clock.monotonic() - paused_at) * 1000)
+            self._to_all(shipments, lambda each: self._sender.send(each.backup, row.instance, snapshots, since_ns, originals=changed))
+        done = [each for each in shipments if each.is_open]
+        if not done:
+            return
+        stored = self._store.read(WorkloadRow, row.name).spec_hash
+        if stored != row.spec_hash and copied_data(kept(self._store, self._key, row.name, stored).request) != copied_data(request):
+            # The backups find each part by its number in the stored specification.
+            self._filled.drop(row.name)
+            raise MoveRefused('it was changed or is moving')
+        self._filled.put(row.name, {**self._filled.entries().get(row.name, {}), **{each.slot: taken_at * 10 ** 6 for each in done}})
+        # The data may have grown during the copy.
+        size = self._workloads.data.size(data, containers)
+        # It may also have been emptied. Until it is recorded, the new copy does not replace the last one.
+        verdict = _check(self._ledger.check_content(row.name, row.instance, containers, size), row.name)
+        generation = self._ledger.advance(row.name)
+        if not generation:
+            raise MoveRefused('another host has taken it over')
+        copy = StandbyCopy(0, 0, row.instance, row.spec_hash, taken_at, size, pause_ms, verdict.identity, verdict.history, deployment=deployment,
+                           generation=generation)
+        for each in done:
+            each.attempt(lambda each: self._record(workload, row, each.backup.host, each.last, replace(copy, slot=next_slot(each.last))))
+            if each.is_open:
+                self._offsets.put((row.name, each.backup.host), offset)
+        if any(each.is_open for each in done):
+            self._ledger.observer.note_content(row.name)
+
+    def _to_all(self, shipments, step):
+        """Call ``step`` for all open _Shipments at the same time."""
+        self._for_each(lambda each: each.attempt(step), [each for each in shipments if each.is_open])
+
+    def _project(self, request):
+        """[(number, Data)] of a large project folder. A backup of an older version refuses it, and a move does not copy a larger one either."""
+        found = [(number, each) for number, each in project_data(request) if self._records.kind(each.path) != MISSING]
+        return found if self._size(found) <= LARGEST_PROJECT and self._host_versions.all_have(_PROJECTS_SINCE) else []
+
+    def _size(self, project):
+        return sum(self._records.disk_usage(each.path) for _number, each in project)
+
+    def _copy_project(self, backup, row, project):
+        """The data must not wait for its project folder: without that, the workload can start, but no image can be built."""
+        try:
+            for whole in (False, True):
+                for number, each in project:
+                    self._sender.send_project(backup, row.instance, number, each, whole)
+        except EngineError as exc:
+            self._log.info('application %s: its project folder was not copied to %s: %s', row.name, backup.host, exc)
+
+    def _copy_while_running(self, shipments, row, request, containers):
+        """Copy the data until little is left for the pause. Returns when the last round began, in nanoseconds since the epoch."""
+        # When each folder received its last copy, if that is known.
+        filled, sender = self._filled.entries().get(row.name, {}), self._sender
+
+        def send(since_ns):
+            changed, sent = sender.changed(copied_data(request), containers, since_ns), [0]
+            self._to_all(shipments, lambda each: sent.append(sender.send(each.backup, row.instance, changed, since_ns or filled.get(each.slot, 0))))
+            return max(sent)
+
+        return sender.converge(FOR_A_COPY, send)
+
+    def _record(self, workload, row, host, last, copy):
+        """Record a complete copy. ``last``: the StandbyCopy that was there before, or None."""
+        def change(copies):
+            now = self._store.read(WorkloadRow, row.name)
+            if (now.owner, now.instance, copies.hosts.get(host)) != (self._host, row.instance, last):
+                raise MoveRefused('another host has taken it over')
+            number = 1 + max((each.number for each in copies.hosts.values()), default=0)
+            return StandbyCopies({**copies.hosts, host: replace(copy, number=number)}, standby_max_age_s(workload.labels), copies.size, copy.deployment)
+
+        change_copies(self._store, row.name, change)
+        self.taken.put((row.name, host), copy.taken_at)
+
+    def _tidy(self):
+        with self._pausing:
+            self._quiescer.tidy()
+
+    def end(self):
+        """Pause no workload any more. Returns when none is paused."""
+        with self._pausing:
+            self._ending = True
+
+    # -- old copies -------------------------------------------------------------------------------------------------
+
+    def clean(self):
+        """Forget the copies of workloads without the label. Their folders stay until a person deletes them (data/api.py).
+
+        Forget the copies on this host that are gone, for example with its disk, so that they are made again.
+        """
+        view, known, me = self._last_pass.view, all_copies(self._store), self._host
+        for name, copies in known.items():
+            if me in copies.hosts and self._records.kind(folder_of(self._engine, name, copies.hosts[me].slot)) == MISSING:
+                self._log.warning('application %s: the copy of its data on this host is gone', name)
+                change_copies(self._store, name, lambda found, gone=copies.hosts[me]: found.without(me) if found.hosts.get(me) == gone else found)
+        for workload in view.managed:
+            if workload.name in known and view.statuses.get(workload.name) == OURS and not standby_s(workload.labels):
+                change_copies(self._store, workload.name, lambda _copies: StandbyCopies())
+        self.changed.check(known)
+
+
+def _check(verdict, name):
+    """Returns a data.verdict.Verdict that is right. :raises MoveRefused: it is not."""
+    if not verdict.is_right:
+        raise MoveRefused(texts.with_remedy(verdict, name))
+    return verdict
+
+
+def _deployment(key, spec):
+    """StandbyCopy.deployment of a Spec. Files do not count: a log in the folder of a project would keep it from failing over."""
+    containers = {each['name']: [sorted(each['config'].get('Env') or ()), each['config'].get('Entrypoint'), each['config'].get('Cmd')]
+                  for each in spec.request['containers']}
+    return spec_hash(key, {'containers': containers, 'images': sorted(list(each.layers) for each in spec.images.values()),
+                           'data': sorted(map(str, data_in(spec.request)))})
+
+
+def _key(row, backup):
+    return row.instance, row.spec_hash, backup.host

@@ -1,0 +1,71 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A Verdict in words, with what a person can do about it. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from ..lib.timestamps import time_of
+from .verdict import Kind, Verdict
+
+
+def reason(verdict: Verdict) -> str:
+    """What is wrong with the data, or ''."""
+    if verdict.bypassed:
+        return 'it uses a local folder instead of the network storage at %s' % ', '.join(
+            verdict.bypassed)
+    if verdict.kind is Kind.OLDER:
+        newer = 'its copies on other hosts' if verdict.has_copies else 'it was, as after a rollback'
+        return 'its data here is older than %s' % (
+            'that on %s' % verdict.holder if verdict.holder else newer)
+    if verdict.kind is Kind.FOREIGN and verdict.holder:
+        return 'its data is on %s, and it uses other data here' % verdict.holder
+    damage = ['%s is gone' % part for part in verdict.gone]
+    damage += ['%s has other data than before' % part for part in verdict.replaced]
+    if verdict.kind is Kind.FOREIGN and not damage:
+        return 'other hosts have copies of other data'
+    return '; '.join(damage) or verdict.loss
+
+
+def with_remedy(verdict: Verdict, name: str) -> str:
+    """The reason and its remedy, or ''. :param name: that of the application."""
+    found, accept = reason(verdict), 'ringfleet accept-data %s' % name
+    if not found:
+        return ''
+    if verdict.bypassed:
+        remedy = 'Mount the storage, and restart it. If the local folder is right'
+    elif verdict.kind is Kind.EMPTIED:
+        remedy = 'If that is right'
+    elif verdict.holder:
+        remedy = 'Remove it here, and deploy it on %s. If the data here is right' % verdict.holder
+    elif verdict.kind is Kind.OLDER and not verdict.has_copies:
+        remedy = '"ringfleet data" on its former hosts may show newer data. If this is right'
+    elif verdict.kind is Kind.OLDER:
+        remedy = ('To start the newest copy, stop it and run here: ringfleet use-copy %s. If the '
+                  'data here is right' % name)
+    elif verdict.is_chosen:
+        remedy = 'Copies on other hosts stay as they are. If the data here is right'
+    else:
+        remedy = 'Bring the data back. If what is there is right'
+    return '%s. %s: %s' % (found, remedy, accept)
+
+
+def against_move(verdict: Verdict, name: str) -> str:
+    """Why data must not move, with the remedy."""
+    if not verdict.unused:
+        return with_remedy(verdict, name)
+    return ('%s would stay behind, because no container uses it. Start its service, or remove it. '
+            'To leave it here: ringfleet accept-data %s' % (', '.join(verdict.unused), name))
+
+
+def left_behind(name: str, forks: Mapping[str, int]) -> str:
+    """The problem of an application whose failover may have left writes behind.
+
+    :param forks: as in data.entries.Entry.
+    """
+    return ('application %s lacks what it wrote on %s after %s, because a failover started its '
+            'copy. That data stays there. When you have what you need of it, run: ringfleet '
+            'accept-data %s' % (name, ' and '.join(sorted(forks)), time_of(min(forks.values())),
+                                name))

@@ -1,0 +1,284 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Copies images and data from host to host over SSH.
+
+The public keys of both sides are in the hosts' rows. The source accepts only the SSH host key of the target. The target accepts the keys of the
+fleet's members, each for a single command (data/transfer/forced_command.py). It writes one file for an image, the data of an open move, or a standby copy.
+The source reports the SHA-256 of an image, and the target verifies it before the engine loads the image.
+"""
+from __future__ import annotations
+
+import contextlib
+import hashlib
+import os
+import re
+import subprocess
+import tempfile
+import threading
+import time
+from urllib.parse import quote
+
+from ...errors import EngineError
+from ...lib.files.changes import QUICK, SKIP_NOT_DATA, changed_after, has_changes, search
+from ...lib.ssh import USER, known_host, refusal, ssh_command
+from ...names import NOT_DATA
+from ...rpc import envelope
+from .prefill import prefill
+
+# Times are compared with their nanoseconds: by default rsync misses a second write of the same size within one second.
+_OPTIONS = ('-aHAXS', '--numeric-ids', '--modify-window=-1', '--stats', '--info=progress2',
+            # Numbers without separators, which depend on the language.
+            '--no-human-readable',
+            # Neither sent nor deleted on the target.
+            *('--exclude=%s' % pattern for pattern in NOT_DATA))
+_PROGRESS = re.compile(rb'\r *([0-9,]+) +[0-9]+%')
+_WRITTEN = re.compile(rb'^Number of (?:created files|regular files transferred): ([0-9])', re.MULTILINE)
+_SENT = re.compile(rb'^Total bytes sent: ([0-9,]+)$', re.MULTILINE)
+# Exit statuses of rsync. The first one also stands for a file that has shrunk or vanished during its copy.
+_PARTIAL, _VANISHED = 23, 24
+_TRIES = 3
+
+
+class SshTransfer:
+    """Copies images and data to other hosts, and receives their images.
+
+    :param settings: Settings.
+    """
+
+    def __init__(self, settings):
+        self._settings = settings
+        self._folder = os.path.join(settings.state_dir, 'transfer')
+
+    def path(self, move):
+        """The file in which the target receives the stream of a move."""
+        return os.path.join(self._folder, 'incoming', '%s.tar' % move)
+
+    def send(self, row, move, chunks):
+        """Stream ``chunks`` to the host of ``row``. Returns the SHA-256 of the stream in hex.
+
+        :raises EngineError: if the transfer fails, with the last line that ssh printed.
+        """
+        digest = hashlib.sha256()
+        with self._ssh(row) as ssh_command:
+            command = [*ssh_command, '%s@%s' % (USER, row.address), 'image', move]
+            with tempfile.TemporaryFile(dir=self._settings.state_dir) as errors:
+                with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, stderr=errors) as ssh:
+                    try:
+                        for chunk in chunks:
+                            digest.update(chunk)
+                            ssh.stdin.write(chunk)
+                        ssh.stdin.close()
+                    except BrokenPipeError:
+                        # ssh ended early. Its exit status and output say why.
+                        digest = None
+                    status = ssh.wait()
+                errors.seek(0)
+                output = errors.read().decode('utf-8', 'replace').strip().splitlines()
+        if status != 0 or digest is None:
+            raise EngineError('The image could not be sent to %s: ssh exited with status %d: %s'
+                              % (row.host, status, output[-1] if output else 'no output'),
+                              'Check that its SSH server runs and that port %d of %s is open to this host.' % (row.ssh_port, row.address))
+        return digest.hexdigest()
+
+    @contextlib.contextmanager
+    def _ssh(self, row):
+        """The ssh command with all options for the host of ``row``, while the context is open."""
+        with tempfile.NamedTemporaryFile('w', prefix='known-hosts-', dir=self._settings.state_dir) as known:
+            known.write(known_host(row))
+            known.flush()
+            # A move copies many small folders one after the other. A new connection takes four times as long as one that is open.
+            yield [*ssh_command(row, self._settings.ssh_key_file, known.name, '%s/ssh-%%C' % self._settings.state_dir),
+                   '-o', 'ControlMaster=auto', '-o', 'ControlPersist=60']
+
+    def copy(self, row, move, number, path, since_ns=0, progress=lambda sent: None, limit_s=None, without=(), is_last=False, original=''):
+        """Make a piece of data on the host of ``row`` equal to a folder or file of this host. Returns the number of bytes that were sent.
+
+        :param number: that of the data in the creation request of the workload. :param since_ns: compare the content of files that have changed after
+            this time, in nanoseconds since the epoch. Writes to mapped files may leave size and time as they are, and some programs set the time back.
+        :param progress: called about every second with the number of bytes that this copy has processed so far.
+        :param limit_s: longest duration in seconds, or None. :param without: rsync's patterns of names that are neither sent nor deleted.
+        :param is_last: whether nothing writes any more, and the last copy began at ``since_ns`` by a clock that nobody has set since.
+        :param original: of which ``path`` is a snapshot. Only its times tell what has changed, because all files of a snapshot are new.
+        :raises EngineError: with the first line that rsync printed.
+        """
+        # A symbolic link may lead to the data.
+        path, ends_at = os.path.realpath(path), time.monotonic() + limit_s if limit_s is not None else None
+        original = os.path.realpath(original or path)
+        with self._ssh(row) as ssh_command, tempfile.NamedTemporaryFile(dir=self._settings.state_dir) as modified:
+            # The target writes into existing files, except in a folder with hard links or many files (data/transfer/data_server.py).
+            command = ['rsync', *_OPTIONS, *('--exclude=%s' % each for each in without), '--inplace',
+                       '--rsync-path=data %s %d %s' % (move, number, quote(os.path.basename(path))),
+                       '-e', ' '.join(ssh_command)]
+            if self._settings.copy_kib_s:
+                command.append('--bwlimit=%d' % self._settings.copy_kib_s)
+            target = '%s@%s:./' % (USER, '[%s]' % row.address if ':' in row.address else row.address)
+
+            def send(*options, source=path + '/'):
+                return self._rsync(row, [*command, *options, source, target], progress, ends_at)
+
+            if os.path.isfile(path):
+                return _sent(send(*['--ignore-times'] if since_ns and has_changes(original, since_ns - 1) else [], source=path))
+            if since_ns:
+                _list_modified(original, since_ns, modified, ends_at)
+            sent = _send_listed(send, modified.name) if os.fstat(modified.fileno()).st_size else 0
+            if is_last and since_ns and search(path, ['-false'], QUICK) is None:
+                # ACLs and extended attributes take half of the time. Those that have changed were in the list, except for the folder itself.
+                statistics = send('--delete', '--no-acls', '--no-xattrs')
+                # What is in a renamed folder keeps its times, so it has just been created without them.
+                if _WRITTEN.findall(statistics) == [b'0', b'0']:
+                    send('--exclude=*')
+                    return sent + _sent(statistics)
+            return sent + _sent(send('--delete'))
+
+    def logs(self, row, name, lines):
+        """The last lines of the logs of a workload on the host of ``row``. :raises EngineError: with the last line that ssh printed."""
+        with self._ssh(row) as ssh_command:
+            done = subprocess.run([*ssh_command, '-l', USER, row.address, 'logs', name, str(lines)], stdin=subprocess.DEVNULL, capture_output=True,
+                                  check=False)
+        if done.returncode:
+            output = done.stderr.decode('utf-8', 'replace').strip().rpartition('\n')[2]
+            raise EngineError('The logs of %s on %s cannot be read: %s' % (name, row.host, output or 'ssh exited with status %d' % done.returncode))
+        return done.stdout.decode('utf-8', 'replace')
+
+    def call(self, row, method, /, **params):
+        """The result of a method that the watcher on the host of ``row`` offers to other hosts.
+
+        Unlike a request through the ring, it may have several megabytes, and its answer comes at once.
+
+        :raises EngineError: the host does not answer, or has a version that cannot do this. :raises RingfleetError: the error that it returned.
+        """
+        with self._ssh(row) as command:
+            done = subprocess.run([*command, '-l', USER, row.address, 'call'], input=envelope.request(method, params).encode('utf-8'),
+                                  capture_output=True, check=False)
+        if done.returncode:
+            raise refusal(row.host, done.stderr.decode('utf-8', 'replace'), done.returncode)
+        return envelope.parse_answer(done.stdout.decode('utf-8'))
+
+    def copy_back(self, path, new, without=()):
+        """Make data of this host equal to a copy that it received before. :param without: as for ``copy``.
+
+        :raises EngineError: with the first line that rsync printed.
+        """
+        # From version 3.5, rsync refuses a destination that leads through a link of another user.
+        new = os.path.realpath(new)
+        if not without:
+            prefill(path, new)
+        ends = ['--exclude=%s' % each for each in without] + ([path, new] if os.path.isfile(path) else ['--delete', path + '/', new + '/'])
+        done = subprocess.run(['rsync', *_OPTIONS, *ends], stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+        if done.returncode:
+            raise EngineError('Data could not be copied to %s: rsync exited with status %d: %s' % (new, done.returncode, done.stderr.partition('\n')[0]))
+
+    def _rsync(self, row, command, progress, ends_at):
+        """Run rsync, again if a file has changed too much during its copy, unless the time is limited: then nothing should change.
+
+        Returns its statistics.
+        """
+        for left in reversed(range(_TRIES if ends_at is None else 1)):
+            status, text, output = self._run(command, progress, ends_at)
+            if status != _PARTIAL or not left:
+                break
+        if status not in (0, _VANISHED):
+            raise EngineError('Data could not be copied to %s: rsync exited with status %d: %s' % (row.host, status, output))
+        return text
+
+    def _run(self, command, progress, ends_at):
+        """Returns the exit status, the statistics, and the first line of the errors."""
+        text = b''
+        with tempfile.TemporaryFile(dir=self._settings.state_dir) as errors:
+            with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=errors) as rsync, _limited(rsync, ends_at):
+                for chunk in iter(lambda: rsync.stdout.read1(1 << 16), b''):
+                    # The statistics at the end are shorter than this.
+                    text = (text + chunk)[-4096:]
+                    done = _PROGRESS.findall(chunk)
+                    if done:
+                        progress(int(done[-1].replace(b',', b'')))
+            errors.seek(0)
+            output = errors.read().decode('utf-8', 'replace').strip().splitlines()
+        return rsync.returncode, text, output[0] if output else 'no output'
+
+    def receive(self, move, sha256):
+        """The complete stream of a move, opened for reading.
+
+        :raises EngineError: if there is no file, or its SHA-256 is not ``sha256``.
+        """
+        digest = hashlib.sha256()
+        try:
+            stream = open(self.path(move), 'rb')
+        except FileNotFoundError as exc:
+            raise EngineError('The image of move %s has not arrived' % move) from exc
+        for chunk in iter(lambda: stream.read(1 << 20), b''):
+            digest.update(chunk)
+        if digest.hexdigest() != sha256:
+            stream.close()
+            raise EngineError('The image of move %s arrived damaged' % move)
+        stream.seek(0)
+        return stream
+
+    def discard(self, move):
+        """Delete the stream of a move, if there is one."""
+        for path in (self.path(move), self.path(move) + '.part'):
+            try:
+                os.unlink(path)
+            except FileNotFoundError:
+                continue
+
+    def admit(self, rows):
+        """Allow the other members of the fleet to send images here: write their keys, each restricted to the one command.
+
+        The file is replaced atomically, so that sshd never reads half of it, and only if its content changes.
+        """
+        line = 'restrict,command="%s -m ringfleet.transfer.forced_command %s %s" %s\n'
+        text = ''.join(line % (self._settings.program_python, self._folder, row.host, row.ssh_user_key) for row in rows
+                       if row.ssh_user_key and row.host != self._settings.host and row.state not in ('left', 'down'))
+        path = os.path.join(self._folder, 'authorized_keys')
+        if os.path.exists(path):
+            with open(path, encoding='utf-8') as stream:
+                if stream.read() == text:
+                    return
+        try:
+            with open(path + '.new', 'w', encoding='utf-8') as stream:
+                stream.write(text)
+            os.chmod(path + '.new', 0o644)
+            os.replace(path + '.new', path)
+        except OSError as exc:
+            raise EngineError('The SSH keys of the other hosts cannot be written: %s' % exc, 'Check the disk: df %s.' % self._folder) from exc
+
+
+def _send_listed(send, names):
+    """Compare the content of the files in a list. Returns the number of bytes that were sent. :param send: runs rsync with further options."""
+    options = ('--ignore-times', '--ignore-missing-args', '--from0', '--files-from=%s' % names)
+    try:
+        return _sent(send(*options))
+    except EngineError:
+        # A file may have taken the place of a folder, which only a copy of everything can delete.
+        return _sent(send('--delete')) + _sent(send(*options))
+
+
+def _sent(statistics):
+    found = _SENT.search(statistics)
+    return int(found.group(1).replace(b',', b'')) if found else 0
+
+
+@contextlib.contextmanager
+def _limited(process, ends_at):
+    """Terminate a process if it still runs at a monotonic second, or never if that is None."""
+    timer = threading.Timer(max(0.0, ends_at - time.monotonic()) if ends_at is not None else 0, process.terminate)
+    if ends_at is not None:
+        timer.start()
+    try:
+        yield
+    finally:
+        timer.cancel()
+
+
+def _list_modified(folder, at_ns, stream, ends_at):
+    """Write the relative paths of the files and folders that have changed since a time into a file, each followed by a null byte, as rsync reads them.
+
+    :raises EngineError: the folder cannot be read, or there was not enough time.
+    """
+    with subprocess.Popen(['find', folder, '-mindepth', '1', '-ignore_readdir_race', *SKIP_NOT_DATA, '(', *changed_after(at_ns - 1), ')', '-printf', '%P\\0'],
+                          stdin=subprocess.DEVNULL, stdout=stream, stderr=subprocess.PIPE) as find, _limited(find, ends_at):
+        errors = find.stderr.read().decode('utf-8', 'replace')
+    if find.returncode:
+        raise EngineError('The modified files of %s cannot be listed: %s' % (folder, errors.partition('\n')[0] or 'it took too long'))

@@ -1,0 +1,85 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keeps the ledger up to date with what happens to data while no container uses it, and reports
+what a failover or a move has left behind.
+"""
+
+from __future__ import annotations
+
+from ..cluster.last_pass import LastPass
+from ..model import WorkloadRow
+from ..names import DRILL
+from ..workloads.local_data import LocalData
+from . import texts
+from .entries import Holding
+from .ledger import Ledger
+from .verdict import Kind
+
+_STILL_USED = ('application %s runs on %s, but another container here still mounts its old data in '
+               '%s. Remove that container, and rename or delete the old data')
+
+
+class Upkeep:
+    """Asks the ring only about applications for which something has changed."""
+
+    def __init__(self, host: str, ledger: Ledger, local: LocalData, last_pass: LastPass) -> None:
+        self._host = host
+        self._ledger = ledger
+        self._local = local
+        self._last_pass = last_pass
+        # {application: its circumstances when it was last in order}
+        self._settled: dict[str, object] = {}
+        self._problems: dict[str, str] = {}
+        # {application: (what its present parts were found from, the parts)}
+        self._present: dict[str, tuple[object, tuple[str, ...]]] = {}
+
+    def problems(self) -> list[str]:
+        """What a person should know about data that was left behind."""
+        return list(self._problems.values())
+
+    def run(self) -> None:
+        """Slow when a failed host has returned. Raises as store and engine do."""
+        if self._last_pass.last_run_at is None:
+            return
+        view, problems = self._last_pass.view, {}
+        rows, here = view.rows, {each.name for each in view.managed}
+        for name in self._ledger.holdings.names():
+            holding, row = self._ledger.holdings.of(name), rows.get(name, WorkloadRow(name))
+            if holding is None or row.move or name == DRILL:
+                continue
+            is_deployed = row.owner == self._host and name in here
+            now = (row.owner, row.epoch, row.instance, holding.instance, name in here,
+                   is_deployed or self._parts_of(name, holding))
+            if self._settled.get(name) == now:
+                continue
+            problem = self._sync(holding, row, is_deployed, name in here)
+            if problem:
+                problems[name] = problem
+            else:
+                self._settled[name] = now
+        self._problems = problems
+
+    def _parts_of(self, name: str, holding: Holding) -> tuple[str, ...]:
+        """The parts that are still here. Looks closely only if a path is gone, or if data was put
+        aside: a placeholder then takes its path.
+        """
+        signs = (holding, self._ledger.observer.existing(holding), self._local.aside.changes)
+        if self._present.get(name, (None,))[0] != signs:
+            self._present[name] = signs, self._ledger.observer.present(holding)
+        return self._present[name][1]
+
+    def _sync(self, holding: Holding, row: WorkloadRow, is_deployed: bool, is_here: bool) -> str:
+        """Returns the problem of an application, or ''."""
+        ledger, name = self._ledger, row.name
+        forks = ledger.sync(name, is_deployed).forks
+        if is_deployed:
+            return texts.left_behind(name, forks) if forks else ''
+        present = ledger.observer.present(holding)
+        if not present or ledger.check(name, holding.instance).kind is not Kind.OLDER:
+            return ''
+        if self._host in forks and not ledger.observer.has_changed(holding, forks[self._host]):
+            ledger.dismiss(name, [self._host])
+        used = [part for part in present if self._local.is_used(holding.places[part].path)]
+        is_stale = used and row.owner and holding.number and not is_here
+        return _STILL_USED % (name, row.owner, ', '.join(used)) if is_stale else ''

@@ -1,0 +1,175 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs the drills that were requested on this host, and ends those whose coordinator is gone."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterator
+from dataclasses import replace
+from logging import Logger
+from typing import Any
+
+from ...cluster.arming import Arming
+from ...cluster.last_pass import LastPass
+from ...cluster.load.engine_watch import EngineWatch
+from ...cluster.lookups import Lookups
+from ...errors import Conflict, DrillRefused, EngineError, FilesError
+from ...lib.clock import Clock
+from ...lib.workers import Hurry, Lock
+from ...names import DRILL
+from ...rpc.registry import method, query
+from ...store.interface import Store
+from ...store.retry import tried
+from ...store.values import change_value, value_at
+from . import texts
+from .participant import Participant
+from .result import KEY, Drill, Step
+from .script import Script
+
+TASK = 'drill'
+_BUSY_S, _IDLE_S = 0.25, 2.0
+
+
+class Drills:
+    """The API methods ``drill.*``, and the task that takes the steps."""
+
+    def __init__(self, participant: Participant, *, arming: Arming, clock: Clock,
+                 engine_watch: EngineWatch, host: str, hurry: Hurry, last_pass: LastPass,
+                 log: Logger, lookups: Lookups, new_id: Callable[[], str],
+                 new_lock: Callable[[], Lock], new_script: Callable[[Collection[str], int], Script],
+                 store: Store) -> None:
+        self._arming = arming
+        self._clock = clock
+        self._engine_watch = engine_watch
+        self._host = host
+        self._hurry = hurry
+        self._last_pass = last_pass
+        self._log = log
+        self._lookups = lookups
+        self._new_id = new_id
+        self._new_script = new_script
+        self._store = store
+        self._participant = participant
+        self._lock = new_lock()
+        # The drill that this host coordinates: as last stored, as it is now, and its further steps.
+        self._stored = self._own = Drill()
+        self._steps: Iterator[Step | None] = iter(())
+        # The nonce of the application's row. A change shows that a drill is running somewhere.
+        self._seen = ''
+        self._problem = ''
+
+    @query('drill.info')
+    def info(self) -> dict[str, Any]:
+        """The running or last Drill, with its ``outcome``, a ``summary``, and ``lines``."""
+        drill = self._read()
+        return dict(drill.to_dict(), outcome=drill.outcome, summary=texts.summary(drill),
+                    lines=[texts.line(each) for each in drill.steps])
+
+    @method('drill.start')
+    def start(self, by: str, hosts: list = (), port: int = 0  # type: ignore[type-arg,assignment]
+              ) -> dict[str, str]:
+        """Begin a drill, and return its ``id``. It goes on without the caller.
+
+        :param hosts: those to try, by default all. :param port: to publish, by default a free one.
+        :raises DrillRefused: another one is running, or the port is invalid.
+        :raises UnknownHost: a host is not in the fleet.
+        """
+        if not 0 <= port <= 65535:
+            raise DrillRefused('There is no port %d' % port, 'Choose a number from 1 to 65535.')
+        for host in hosts:
+            self._lookups.hosts_of(host)
+        new = Drill(self._new_id(), self._host, by, tuple(sorted(set(hosts))), self._clock.wall())
+
+        def begin(last: Drill) -> Drill:
+            if self._is_running(last):
+                raise DrillRefused(texts.summary(last), 'Wait for its end.')
+            return new
+
+        with self._lock:
+            tried(lambda: change_value(self._store, KEY, Drill, begin))
+            self._stored = self._own = new
+            self._steps = self._new_script(new.hosts, port).steps()
+        self._hurry(TASK)
+        return {'id': new.id}
+
+    def period_s(self) -> float:
+        """Seconds until the next ``run``."""
+        return _BUSY_S if self._stored.is_open else _IDLE_S
+
+    def problems(self) -> list[str]:
+        """Why the traces of a drill cannot be removed from this host."""
+        return [self._problem] if self._problem else []
+
+    def run(self) -> None:
+        """Take the steps that are possible now. Reads nothing without a drill. Raises as the store
+        does."""
+        if self._stored.is_open:
+            with self._lock:
+                self._advance()
+            return
+        row = self._last_pass.view.rows.get(DRILL)
+        if row is not None and row.nonce != self._seen:
+            self._seen, self._participant.may_have_traces = row.nonce, True
+        if self._participant.may_have_traces and not self._engine_watch.silent_s():
+            self._remove_traces()
+
+    def _advance(self) -> None:
+        try:
+            for step in self._steps:
+                if step is None:
+                    break
+                self._own = replace(self._own, steps=(*self._own.steps, step))
+            else:
+                self._own = replace(self._own, ended_at=self._clock.wall())
+        except Exception:
+            # After a bug there are no further steps. That must not look like a success.
+            self._own = replace(self._own, is_interrupted=True)
+            raise
+        if self._own != self._stored:
+            # The others end the drill if this host was silent for too long.
+            self._stored = self._own if self._write(self._own) else Drill()
+
+    def _write(self, drill: Drill) -> bool:
+        """Store a new state of an open drill. Returns false if another host has ended it."""
+        is_open = False
+
+        def change(last: Drill) -> Drill:
+            nonlocal is_open
+            is_open = last.id == drill.id and last.is_open
+            return drill if is_open else last
+
+        tried(lambda: change_value(self._store, KEY, Drill, change))
+        return is_open
+
+    def _remove_traces(self) -> None:
+        # If the application has a row, there has been a drill.
+        if not self._seen and not self._read().id:
+            self._participant.may_have_traces = False
+            return
+        try:
+            self._participant.remove_unless(self._end_if_abandoned)
+            self._problem = ''
+        except (EngineError, FilesError) as exc:
+            self._problem = 'what a drill has left cannot be removed: %s' % exc
+        except Conflict:
+            self._log.info('another host is removing the drill, too')
+
+    def _end_if_abandoned(self) -> bool:
+        """Returns whether a drill is running."""
+        drill = self._read()
+        if self._is_running(drill):
+            return True
+        if drill.is_open:
+            self._write(replace(drill, ended_at=self._clock.wall(), is_interrupted=True))
+        return False
+
+    def _is_running(self, drill: Drill) -> bool:
+        if drill.is_open and drill.coordinator == self._host:
+            # A watcher that has restarted cannot go on.
+            return drill.id == self._stored.id
+        return drill.is_open and drill.coordinator not in self._arming.gone()
+
+    def _read(self) -> Drill:
+        drill: Drill = value_at(self._store, KEY, Drill)
+        return drill

@@ -1,0 +1,113 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds out why this host could not start a workload whose host has failed."""
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+
+from ...cluster.detector.detector import FailureDetector
+from ...cluster.host_states import DOWN
+from ...cluster.membership import Membership
+from ...cluster.spec_store import Spec, kept
+from ...cluster.standby_copies import StandbyCopies, all_copies
+from ...errors import EngineUnavailable, RingfleetError, StoreError
+from ...lib.clock import Clock
+from ...moves.migration.admission import Admission
+from ...moves.migration.controller import MigrationController
+from ...moves.migration.request import failover_plan
+from ...store.interface import Store
+from ...workloads.data import bound_to_host
+from .creation import Creations
+
+# A creation takes Docker about a tenth of a second. The others follow in the next passes.
+_CREATIONS_S = 1.0
+
+
+class Specs:
+    """The encrypted specifications that this host has read. A quiet fleet reads none again."""
+
+    def __init__(self, store: Any) -> None:
+        self._store = store
+        self._known: dict[str, tuple[str, bytes]] = {}
+
+    def spec(self, name: str, digest: str) -> bytes | None:
+        """As store.interface.Store.spec."""
+        if self._known.get(name, ('',))[0] != digest:
+            sealed = self._store.spec(name, digest)
+            if sealed is None:
+                return None
+            self._known[name] = (digest, sealed)
+        return self._known[name][1]
+
+    def retain(self, names: Any) -> None:
+        """Forget all workloads except these."""
+        self._known = {name: each for name, each in self._known.items() if name in names}
+
+
+class Check:
+    """One pass over many workloads, with the state of this host at its begin.
+
+    ``postponed``: the workloads whose containers are still to be created.
+    """
+
+    def __init__(self, specs: Specs, creations: Creations, *, clock: Clock,
+                 detector: FailureDetector, host: str, key: bytes, members: Membership,
+                 migrations: MigrationController, new_admission: Callable[[], Admission],
+                 store: Store) -> None:
+        self._clock = clock
+        self._detector = detector
+        self._host = host
+        self._key = key
+        self._members = members
+        self._migrations = migrations
+        self._store = store
+        self._creations = creations
+        self._creating_s = 0.0
+        self.postponed: set[str] = set()
+        self._specs = specs
+        self._copies: dict[str, StandbyCopies] | None = None
+        self._admission = new_admission()
+
+    def reasons(self, row: Any, has_copy: bool) -> list[str] | None:
+        """Why this host could not start a workload, given its row. None if its data is not here.
+
+        :param has_copy: whether there may be a standby copy of its data on this host.
+        :raises StoreError, EngineUnavailable: it is not known now.
+        """
+        admission = self._admission
+        if has_copy and self._copies is None:
+            self._copies = all_copies(self._store)
+        copies = (self._copies or {}).get(row.name, StandbyCopies()) if has_copy else None
+        copy = copies.hosts.get(self._host) if copies else None
+        try:
+            spec = kept(self._specs, self._key, row.name, copy.spec_hash if copy else row.spec_hash)
+            if copy is None and bound_to_host(spec.request, row.exclusive):
+                return None
+            # A move removes them before it looks at the names.
+            unstarted = admission.workloads.data.placeholders.unstarted(row.name)
+            former = admission.leftover_copies(row.name, row.instance)
+            leftovers = [*former,
+                         *(one for one in admission.workloads.list() if one.id in unstarted)]
+            # It puts the data of a leftover copy aside.
+            request = dict(spec.request, data=[]) if former else spec.request
+            plan = failover_plan(spec, row, None, copy, id='')
+            found: list[str] = admission.reasons_against(plan, request, leftovers)
+            return found + self._create(row, spec)
+        except (StoreError, EngineUnavailable):
+            raise
+        except RingfleetError as exc:
+            return [str(exc)]
+
+    def _create(self, row: Any, spec: Spec) -> list[str]:
+        began, reason = self._clock.monotonic(), None
+        owner = self._members.of(row.owner)
+        # In a failover, the real creation decides. An outdated refusal would only delay it.
+        if not self._detector.alerted and owner is not None and owner.state != DOWN:
+            may_create = not self._migrations.active and self._creating_s < _CREATIONS_S
+            reason = self._creations.reason(row.name, spec, self._admission.engine, may_create)
+        self._creating_s += self._clock.monotonic() - began
+        if reason is None:
+            self.postponed.add(row.name)
+        return [reason] if reason else []

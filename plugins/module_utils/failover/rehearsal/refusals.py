@@ -1,0 +1,75 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which workloads of other hosts a host could not start now, and why.
+
+Each host rehearses failovers (failover/rehearsal/controller.py) and tells the others its result.
+"""
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass, field
+
+from ...from_dict import FromDict
+from ...store.host_values import HostValues
+
+KEY = 'refusals of %s'
+_UNCHECKED = 'it has not been checked there yet'
+
+
+@dataclass(frozen=True)
+class Refusals(FromDict):
+    """The result of the rehearsals of one host.
+
+    ``reasons``: {workload: why the host could not start it}. ``accepted``: names of the workloads
+    that it could start although it is no backup of their host.
+    """
+    number: int = 0
+    reasons: dict[str, list[str]] = field(default_factory=dict)
+    accepted: tuple[str, ...] = ()
+
+
+class KnownRefusals:
+    """The results of all hosts that rehearse. ``hosts``: {host: its Refusals}."""
+
+    def __init__(self, hosts: dict[str, Refusals]) -> None:
+        self.hosts = hosts
+        # {workload: {host: why it could not start it}}
+        self._by_name: dict[str, dict[str, list[str]]] = {}
+        for host, each in hosts.items():
+            for name, reasons in each.reasons.items():
+                self._by_name.setdefault(name, {})[host] = list(reasons)
+
+    def against(self, name: str, backups: Iterable[str]) -> dict[str, list[str]]:
+        """{host: why it could not start a workload}.
+
+        If no backup of its host could start a workload, every other host checks it too. Until then
+        it does not count on them.
+
+        :param backups: those of the workload's host.
+        """
+        reasons = dict(self._by_name.get(name, {}))
+        if self.refused_by_all(name, backups):
+            reasons.update((host, [_UNCHECKED]) for host, each in self.hosts.items()
+                           if host not in reasons and name not in each.accepted)
+        return reasons
+
+    def refused_by_all(self, name: str, backups: Iterable[str]) -> bool:
+        """Whether all of these backups refuse a workload."""
+        refused = self._by_name.get(name, {})
+        return bool(refused) and all(host in refused for host in backups)
+
+
+class FleetRefusals:
+    """The results of all hosts. ``values``: those that the hosts have written."""
+
+    def __init__(self, values: HostValues) -> None:
+        self.values = values
+        self._known = KnownRefusals({})
+
+    def all(self) -> KnownRefusals:
+        """The present results."""
+        found = self.values.all()
+        if found is not self._known.hosts:
+            self._known = KnownRefusals(found)
+        return self._known

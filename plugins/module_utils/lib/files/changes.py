@@ -1,0 +1,76 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds changed files in folders of any size. Python needs ten times as long as "find"."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import time
+
+from ...errors import FilesError
+from ...names import NOT_DATA
+
+# A search of so many files takes a second at most, even if they are not in memory.
+QUICK = 50_000
+# What "find" prints for each entry.
+_MATCH, _OTHER = b'\1', b'\2'
+_NAMES = [word for name in NOT_DATA for word in ('-o', '-name', name)]
+# Arguments of "find", before its condition.
+SKIP_NOT_DATA = ('(', *_NAMES[1:], ')', '-prune', '-o')
+
+
+def has_changes(path: str, at_ns: int) -> bool:
+    """Whether anything in a file or folder has changed since a time.
+
+    :param at_ns: nanoseconds since the epoch.
+    :raises FilesError: it cannot be read.
+    """
+    return bool(search(path, changed_after(at_ns)))
+
+
+def changed_after(at_ns: int) -> list[str]:
+    """The condition of "find" for what has changed after a time, in nanoseconds since the epoch."""
+    since = find_time(at_ns)
+    return ['-newermt', since, '-o', '-newerct', since]
+
+
+def changed_here_since(path: str, at_ns: int, most: int | None = None) -> bool:
+    """Like ``has_changes`` for copied files. Their times of modification do not count, because
+    they are of another host's clock.
+
+    :param most: check only so many files.
+    """
+    # After the clock was set back, unchanged files have times in the future.
+    soon = find_time(time.time_ns() + 10**9)
+    return bool(search(path, ['-newerct', find_time(at_ns), '!', '-newerct', soon], most))
+
+
+def search(path: str, condition: list[str], most: int | None = None) -> bool | None:
+    """Whether anything in a file or folder meets a condition of "find".
+
+    :param most: return None if the first so many entries do not, and there are more.
+    :raises FilesError: it cannot be read.
+    """
+    # The name of the folder itself does not matter.
+    root = path + '/.' if os.path.isdir(path) else path
+    command = ['find', root, '-ignore_readdir_race', *SKIP_NOT_DATA]
+    command += ['(', *condition, ')', '-printf', r'\1', '-quit', '-o', '-printf', r'\2']
+    # One pipe for both, so that many errors cannot block it. Their texts have no such bytes.
+    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as find:
+        output = find.stdout.read(-1 if most is None else most + 1) if find.stdout else b''
+        if _MATCH in output:
+            return True
+        if most is not None and len(output) > most:
+            find.kill()
+            return None
+    if find.returncode:
+        reason = output.replace(_OTHER, b'').decode('utf-8', 'replace').partition('\n')[0]
+        raise FilesError('%s cannot be read: %s' % (path, reason))
+    return False
+
+
+def find_time(at_ns: int) -> str:
+    """Nanoseconds since the epoch, as an argument of "find"."""
+    return '@%d.%09d' % divmod(at_ns, 10**9)

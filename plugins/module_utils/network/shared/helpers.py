@@ -1,0 +1,61 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The creation requests of gateways and ambassadors. Pure."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from typing import Any
+
+from ...names import LABEL_HELPER
+from . import image
+from .endpoints import Endpoint
+from .plan import Ambassador
+from .way import AMBASSADOR_TTL
+
+_PREFIX = 'ringfleet'
+
+
+def gateway(network: str) -> dict[str, Any]:
+    """The gateway of a shared network."""
+    return _request('%s-gateway.%s' % (_PREFIX, network), network, (), proxies=True)
+
+
+def ambassador(wanted: Ambassador, number: int) -> dict[str, Any]:
+    """An ambassador of a container on another host. :param number: 0 for the first one."""
+    each = wanted.endpoint
+    name = '%s%s.%s.%s' % (_PREFIX, '-%d' % number if number else '', each.container, each.network)
+    return _request(name, each.network, wanted.names, each)
+
+
+def keeper(wanted: Ambassador, suffix: str) -> dict[str, Any]:
+    """Keeps an address that a container had here. :param suffix: of its name, or ''."""
+    each = wanted.endpoint
+    name = '.'.join(filter(None, ('%s-address' % _PREFIX, each.container, each.network, suffix)))
+    return _request(name, each.network, ())
+
+
+def _request(name: str, network: str, names: tuple[str, ...],
+             endpoint: Endpoint | None = None, proxies: bool = False) -> dict[str, Any]:
+    """As engine.interface.Engine.create expects it. Its label shows whether one is up to date.
+
+    :param proxies: whether it answers for addresses behind it.
+    """
+    config: dict[str, Any] = {
+        'Image': image.NAME, 'StopSignal': 'SIGKILL',
+        'Labels': dict(endpoint.labels) if endpoint else {},
+        'Env': list(endpoint.variables) if endpoint else [],
+        'ExposedPorts': {port: {} for port in endpoint.ports} if endpoint else {},
+        'HostConfig': {
+            'NetworkMode': network, 'CapDrop': ['ALL'], 'ReadonlyRootfs': True,
+            'LogConfig': {'Type': 'none', 'Config': {}},
+            'Sysctls': {'net.ipv4.ip_forward': '1',
+                        'net.ipv4.ip_default_ttl': '64' if proxies else str(AMBASSADOR_TTL),
+                        'net.ipv4.conf.all.proxy_arp': '1' if proxies else '0'}},
+    }
+    request = {'name': name, 'config': config, 'networks': {network: {'Aliases': list(names)}}}
+    text = json.dumps(request, sort_keys=True)
+    config['Labels'][LABEL_HELPER] = hashlib.sha256(text.encode('utf-8')).hexdigest()[:16]
+    return request

@@ -1,0 +1,152 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads what this host has besides Docker: addresses, firewall, units, cron jobs and users."""
+
+from __future__ import annotations
+
+import glob
+import json
+import os
+import pwd
+import re
+import shutil
+import socket
+import threading
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+
+from ...errors import NetworkError
+from ...lib.files.text import text_of
+from ..kernel.commands import Commands
+from ..kernel.filter_cache import FilterCache
+from ..kernel.iproute import listed
+from .firewall import iptables, nftables
+from .firewall.rules import Firewall
+from .starters import Starter, scripts_of, units, with_script
+
+_PROGRAMS = Commands('nftables, iptables, iproute2 and systemd')
+# Where people put their units. Asking systemd about all units takes it up to a second.
+_UNITS = ('/etc/systemd/system', '/usr/local/lib/systemd/system', '/run/systemd/system',
+          '/run/systemd/transient')
+_PROPERTIES = ('Id,ActiveState,UnitFileState,TriggeredBy,WorkingDirectory,ExecStartPre,ExecStart,'
+               'ExecStartPost')
+_CRON = ('/etc/crontab', '/etc/cron.d/*', '/var/spool/cron/crontabs/*')
+_CRON_SCRIPTS = '/etc/cron.*ly/*'
+# Scripts there start no application.
+_SYSTEM = ('/bin/', '/dev/', '/lib/', '/proc/', '/sbin/', '/sys/', '/usr/bin/', '/usr/lib',
+           '/usr/sbin/')
+_OF_DOCKER = re.compile(r'docker.*|br-.*')
+_INSIDE = re.compile(r'lo|veth.*|ringfleet.*')
+
+
+@dataclass(frozen=True)
+class Facts:
+    """``interfaces``: {one that leads to other machines: its IPv4 addresses}. ``bridges``: the
+    addresses of Docker's bridges. ``names``: those of the host."""
+
+    interfaces: dict[str, tuple[str, ...]] = field(default_factory=dict)
+    bridges: tuple[str, ...] = ()
+    names: tuple[str, ...] = ()
+    starters: tuple[Starter, ...] = ()
+
+
+class Host:
+    """Any thread may call its methods. They raise NetworkError if a program fails.
+
+    A host that is not a member yet may lack the programs. It has no such rules or units then.
+    """
+
+    def __init__(self, cache: FilterCache | None = None) -> None:
+        self._cache = cache or FilterCache()
+        self._lock = threading.Lock()
+
+    def facts(self) -> Facts:
+        """The present Facts."""
+        found = {each['ifname']: tuple(one['local'] for one in each['addr_info'] if one)
+                 for each in (listed('ip', '-4', 'address') if shutil.which('ip') else ())
+                 if 'ifname' in each and not _INSIDE.fullmatch(each['ifname'])}
+        routes = listed('ip', '-4', 'route', 'show', 'default') if found else []
+        bridges = [each for name in sorted(found) if _OF_DOCKER.fullmatch(name)
+                   if all(route.get('dev') != name for route in routes)
+                   for each in found.pop(name)]
+        starters = (_with_scripts(each) for each in (*_units(), *_cron_jobs()))
+        return Facts(found, tuple(bridges), (socket.gethostname(),),
+                     tuple(each for each in starters if 'docker' in each.commands))
+
+    def firewall(self) -> Firewall:
+        """The present rules. Runs no program while they are unchanged."""
+        with self._lock:
+            return self._cache.result_of('firewall', None, _firewall)
+
+    @staticmethod
+    def listeners() -> dict[str, str]:
+        """{TCP port on which programs listen, such as ``22/tcp``: their control groups}."""
+        found: dict[str, str] = {}
+        for line in _PROGRAMS.run('ss', '-Htlnp').splitlines() if shutil.which('ss') else ():
+            port = '%s/tcp' % line.split()[3].rpartition(':')[2]
+            found[port] = found.get(port, '') + ''.join(
+                text_of('/proc/%s/cgroup' % pid) for pid in re.findall(r'pid=(\d+)', line))
+        return found
+
+    @staticmethod
+    def user(number: int) -> str:
+        """The name of the user with this id, or ''."""
+        try:
+            return pwd.getpwuid(number).pw_name
+        except KeyError:
+            return ''
+
+
+def _units() -> Iterator[Starter]:
+    names = {os.path.basename(path).replace('@.', '@*.') for folder in _UNITS
+             for path in glob.glob(folder + '/*.service')
+             if not os.path.realpath(path).startswith(('/lib/', '/usr/lib/', '/dev/'))}
+    wanted = sorted(each for each in names if not each.startswith('ringfleet-'))
+    if wanted and os.path.isdir('/run/systemd/system'):
+        # It fails for a unit with an invalid name, and shows the others.
+        yield from units(_PROGRAMS.execute(
+            'systemctl', 'show', '--all', '--property', _PROPERTIES, '--', *wanted).stdout)
+
+
+def _cron_jobs() -> Iterator[Starter]:
+    for path in sorted(each for pattern in _CRON for each in glob.glob(pattern)):
+        for line in text_of(path).splitlines():
+            words = line.split()
+            if words and not words[0].startswith('#'):
+                named = words[1:2] if words[0].startswith('@') else words[5:6]
+                user = ''.join(named) if path.startswith('/etc/') else os.path.basename(path)
+                home = os.path.expanduser('~' + user)
+                yield Starter('a cron job in %s' % path,
+                              re.sub(r'~(?=/)|\$HOME\b|\${HOME}', home, line), home)
+    yield from (Starter('the cron job %s' % path, text_of(path))
+                for path in sorted(glob.glob(_CRON_SCRIPTS)))
+
+
+def _with_scripts(starter: Starter) -> Starter:
+    for path in scripts_of(starter):
+        text = '' if path.startswith(_SYSTEM) else text_of(path)
+        if re.match(r'#!.*sh\b', text) or text and path.endswith('.sh'):
+            starter = with_script(starter, path, text)
+    return starter
+
+
+def _firewall() -> Firewall:
+    found = Firewall()
+    if shutil.which('iptables-save'):
+        found = iptables.parse(_PROGRAMS.run('iptables-save'))
+    # One table at a time: older versions print invalid JSON for the rules of iptables.
+    for table in nftables.filtering_tables(_nft('list', 'chains')) if shutil.which('nft') else ():
+        listing = _nft('--terse', 'list', 'table', *table)
+        for kind, name in nftables.small_sets(listing):
+            listing += _nft('list', kind, *table, name)
+        found += nftables.parse(listing)
+    return found
+
+
+def _nft(*argv: str) -> list[nftables.Item]:
+    try:
+        return list(json.loads(_PROGRAMS.run('nft', '-j', *argv) or '{}').get('nftables', ()))
+    except ValueError as exc:
+        raise NetworkError('The output of "nft -j %s" is invalid: %s' % (' '.join(argv), exc),
+                           'Upgrade the package nftables.') from exc

@@ -1,0 +1,196 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds everything that an application takes from its host."""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Any
+
+from ...engine.create_request import name_of, ports_of
+from ...names import LABEL_PROJECT, LABEL_SERVICE
+from ...workloads.data import VOLUME
+from ...workloads.file_versions import is_below
+from ...workloads.host_files import MISSING
+from ...workloads.mounts import (
+    Mounts,
+    compose_files,
+    is_wide,
+    mounted_outside,
+    mounted_paths,
+    working_dir,
+)
+from . import addresses, dependencies, starters
+from .compose_inputs import named_paths
+from .dependencies import FIREWALL, Dependency
+from .firewall.protection import ANY_PORT, Path, fingerprint, protects_alike
+from .firewall.rules import Firewall
+from .host import Facts, Host
+
+# Portainer runs Compose in its own container, in one of these folders.
+_PORTAINER = re.compile(r'(/[^/]+)+/compose/\d+(/.*)?')
+# Stands for the address of a container that does not run.
+_SOME_CONTAINER = '172.17.255.254'
+# Lower ids belong to programs, and nobody logs in with them.
+_PEOPLE = range(1000, 65534)
+
+
+@dataclass(frozen=True)
+class Profile:
+    """What only changes with the containers or the files of an application.
+
+    ``found``: dependencies that follow from these alone. ``paths``: how its ports are reached.
+    """
+
+    labels: Mapping[str, str]
+    folder: str
+    containers: tuple[str, ...]
+    found: tuple[Dependency, ...]
+    paths: tuple[Path, ...]
+
+
+def dependencies_of(profile: Profile, facts: Facts, firewall: Firewall,
+                    members: Collection[str],
+                    before: Sequence[Dependency] = ()) -> tuple[Dependency, ...]:
+    """All that its labels do not overrule. Pure.
+
+    :param members: addresses of the fleet's hosts. :param before: the last result.
+    """
+    project = profile.labels.get(LABEL_PROJECT, '')
+    found = [Dependency(dependencies.STARTER, each.name) for each in facts.starters
+             if starters.starts(each, project, profile.folder, profile.containers)]
+    for path in profile.paths:
+        if path.address == _SOME_CONTAINER:
+            # It will probably get its address back.
+            path = replace(path, address=next(
+                (each.address for each in before if each.port == path.port and each.address),
+                path.address))
+        rules = fingerprint(firewall, path, facts.interfaces, members)
+        subject = 'port %s' % path.port if path.port != ANY_PORT else 'the network of the host'
+        if rules:
+            found.append(Dependency(FIREWALL, subject, path.port, path.inner, path.address,
+                                    'br-' if path.out.startswith('br-') else path.out, rules))
+    return dependencies.not_ignored((*profile.found, *found), profile.labels)
+
+
+def has_same_rules(protected: Dependency, facts: Facts, firewall: Firewall,
+                   members: Collection[str], forwarded_to: str = '') -> bool:
+    """Whether a host would protect the port of a FIREWALL as the application's host does. Pure.
+
+    :param forwarded_to: an address of the fleet's network if the host only passes the port on.
+    """
+    path = Path(protected.port, protected.number, protected.address, protected.bridge, False)
+    if forwarded_to:
+        path = replace(path, inner=int(path.port.partition('/')[0]), address=forwarded_to,
+                       out='ringfleet', is_exact=True)
+    return protects_alike(fingerprint(firewall, path, facts.interfaces, members),
+                          protected.fingerprint)
+
+
+class Survey:
+    """:param files: workloads.host_files.HostFiles."""
+
+    def __init__(self, files: Any, host: Host) -> None:
+        self._files = files
+        self._host = host
+
+    def profile(self, labels: Mapping[str, str], containers: Sequence[dict[str, Any]],
+                mounts: Mounts, facts: Facts) -> Profile:
+        """The Profile of inspected containers. :raises NetworkError: as Host does."""
+        folder = working_dir(containers)
+        found = (*self._addresses(containers, mounts, facts), *self._project(containers, mounts),
+                 *(Dependency(dependencies.MOUNTED, each) for each in (
+                     *mounted_outside(containers, mounts.files),
+                     *mounted_outside(containers, [one.path for one in mounts.data
+                                                   if one.read_only and one.kind != VOLUME]))),
+                 *self._owner(folder, mounts))
+        return Profile(labels, folder, tuple(map(name_of, containers)), found,
+                       tuple(dict.fromkeys(path for each in containers for path in _paths(each))))
+
+    def _addresses(self, containers: Sequence[dict[str, Any]], mounts: Mounts,
+                   facts: Facts) -> Iterator[Dependency]:
+        services = {(each['Config'].get('Labels') or {}).get(LABEL_SERVICE) for each in containers}
+        own = [*(each for its in facts.interfaces.values() for each in its),
+               *(each for each in facts.names if each not in services)]
+        published = {port.rpartition(':')[2] for each in containers
+                     for port in ports_of({'config': each})}
+        skipped = compose_files(containers)
+        for each in containers:
+            local = [*facts.bridges, *filter(None, (one.get('Gateway') for one in _networks(each))),
+                     *(addresses.LOOPBACK if _shares_network(each) else ())]
+            mounted = mounted_paths(each)
+            files = self._files.texts({*(one for one in mounts.files if is_below(one, mounted)),
+                                       *(one for one in mounted if is_below(one, mounts.files))})
+            texts = [*addresses.settings_of(each), *(
+                addresses.without_comments(text) for path, text in sorted(files.items())
+                if path not in skipped)]
+            found = [one for one in dict.fromkeys(addresses.named_in(each, texts, local, own))
+                     if one.port not in published]
+            yield from self._of_others(found, containers)
+
+    def _of_others(self, found: list[Dependency],
+                   containers: Sequence[dict[str, Any]]) -> Iterator[Dependency]:
+        """Programs on the network of their host also name the ports on which they listen."""
+        shares = found and any(map(_shares_network, containers))
+        listeners = self._host.listeners() if shares else {}
+        for each in found:
+            is_own = any(one['Id'] in listeners.get(each.port, '') for one in containers)
+            is_loopback = each.subject.partition(':')[0] in addresses.LOOPBACK
+            if not is_own and (each.port in listeners or not is_loopback):
+                yield each
+
+    def _project(self, containers: Sequence[dict[str, Any]],
+                 mounts: Mounts) -> Iterator[Dependency]:
+        files, folder = self._files, working_dir(containers)
+        named = [each for each in compose_files(containers) if not files.network_storage(each)]
+        missing = [each for each in named if files.kind(each) == MISSING]
+        if _PORTAINER.fullmatch(folder) and (missing or folder.startswith('/data/')):
+            yield Dependency(dependencies.MANAGER, 'Portainer')
+            return
+        yield from (Dependency(dependencies.NO_COMPOSE_FILE, each) for each in missing)
+        read = [*compose_files(containers, 'environment_file'), *named, *(
+            each for path, text in files.texts(named).items() for each in named_paths(path, text))]
+        copied = [*mounts.files, *([] if is_wide(folder) else [folder])]
+        yield from (Dependency(dependencies.READ, each) for each in read
+                    if not is_below(each, copied) and not files.network_storage(each)
+                    if files.kind(each) != MISSING)
+
+    def _owner(self, folder: str, mounts: Mounts) -> Iterator[Dependency]:
+        """Files keep their numeric owners on other hosts, because containers depend on that."""
+        inside = [each for each in mounts.files if folder and is_below(each, (folder,))]
+        for number in sorted(self._files.private_owners(inside)):
+            name = self._host.user(number) if number in _PEOPLE else ''
+            if name:
+                yield Dependency(dependencies.OWNER, name, number=number)
+
+
+def _shares_network(container: Mapping[str, Any]) -> bool:
+    return bool(container['HostConfig'].get('NetworkMode') == 'host')
+
+
+def _networks(container: Mapping[str, Any]) -> list[dict[str, Any]]:
+    found = (container.get('NetworkSettings') or {}).get('Networks') or {}
+    return [dict(each or {}, Name=name) for name, each in sorted(found.items())]
+
+
+def _paths(container: Mapping[str, Any]) -> Iterator[Path]:
+    """How other machines reach the ports of an inspected container."""
+    if _shares_network(container):
+        yield from map(Path, [ANY_PORT, *sorted(container['Config'].get('ExposedPorts') or ())])
+        return
+    networks = _networks(container)
+    # Docker chooses one of several networks, so a rule for any of them may count.
+    ends = [(each.get('IPAddress') or _SOME_CONTAINER, 'docker0' if each['Name'] == 'bridge'
+             else 'br-%s' % each.get('NetworkID', '')[:12]) for each in networks]
+    is_default = container['HostConfig'].get('NetworkMode') in ('default', 'bridge')
+    for port, bindings in sorted((container['HostConfig'].get('PortBindings') or {}).items()):
+        inner, protocol = posixpath.split(port if '/' in port else port + '/tcp')
+        for binding in bindings or ():
+            number = binding.get('HostPort') or ''
+            if number.isdigit() and not (binding.get('HostIp') or '').startswith(('127.', '::1')):
+                yield from (Path('%s/%s' % (number, protocol), int(inner), *end) for end in
+                            ends or [(_SOME_CONTAINER, 'docker0' if is_default else 'br-')])

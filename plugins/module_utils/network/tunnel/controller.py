@@ -1,0 +1,262 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keeps the tunnel of this host in line with the fleet: its hosts, its ports, and which paths work.
+
+A new connection uses the tunnel only while full-size packets pass through it in both directions.
+Otherwise it is masqueraded, and the application sees the address of this host.
+"""
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Mapping
+from fnmatch import fnmatch
+from ipaddress import ip_address
+from typing import Any, Protocol
+
+from ...errors import NetworkError
+from ...lib.texts import listed
+from ...model import HostRow
+from .paths import Path, after
+from .peers import DEVICE, Peer, peers
+from .ruleset import Plan
+
+_PERIOD_S = 1.0
+# Everything is checked this often, because another program may have changed it.
+_AGAIN_S = 20.0
+# Rounds of pings after which a closed path is a problem. A host may just be starting.
+_LONG = 60
+# Unanswered rounds after which a healthy host counts as blocked. Exchanging keys takes less time.
+_BLOCKED = 15
+# Bytes that the tunnel adds to each packet, by the version of IP between the hosts, and those that
+# its encryption adds.
+_ADDED = {4: 50, 6: 70}
+_ENCRYPTION = {4: 60, 6: 80}
+# IPv6 needs packets of this size. Between hosts that are connected by a VPN, they may be split.
+_LEAST = 1280
+# Interfaces of containers. Their addresses are masqueraded, unless the host itself uses one.
+_OF_CONTAINERS = ('bridge', 'veth')
+# Begins the texts about problems that concern all hosts, so that these do not report them too.
+OWN_PROBLEM = 'the tunnel to the other hosts'
+
+
+class Fleet(Protocol):
+    """What the other parts of the watcher know."""
+
+    def hosts(self) -> Iterable[HostRow]:
+        """The other hosts."""
+
+    def ports(self) -> Collection[str] | None:
+        """The published ports, such as ``8080/tcp``. None before they are known."""
+
+    def sources(self) -> Mapping[str, Collection[str]]:
+        """{other host: further addresses that its connections may have}."""
+
+    def keys(self) -> Mapping[str, str]:
+        """{other host: its public key, '' if it does not encrypt}. Only those that are known."""
+
+    def troubled(self) -> Collection[str]:
+        """Hosts that are silent, or report problems with the tunnel themselves."""
+
+
+def _present_mtu(device: Any) -> int:
+    """Gateways must not shrink their packets because the watcher has restarted."""
+    try:
+        return next((each.mtu for each in device.interfaces() if each.name == DEVICE), _LEAST)
+    except NetworkError:
+        # Tunnel.run lists the interfaces too, and reports the error.
+        return _LEAST
+
+
+class Tunnel:
+    """The tunnel of one host.
+
+    :param settings: settings.Settings. :param clock: ``monotonic()`` seconds.
+    :param device: network.tunnel.device.Device.
+    """
+
+    def __init__(self, me: HostRow, settings: Any, fleet: Fleet, clock: Any, device: Any) -> None:
+        self._me = me
+        self._own = (me.address, *me.more_addresses)
+        self._port: int = settings.tunnel_port
+        self._encryption_port: int = settings.tunnel_encryption_port
+        self._virtual_ip = [settings.virtual_ip.partition('/')[0]] if settings.virtual_ip else []
+        self._fleet = fleet
+        self._clock = clock
+        self._device = device
+        self._hosts: list[tuple[str, str, tuple[str, ...]]] = []
+        self._peers: tuple[Peer, ...] = ()
+        # {next hop: number of its host}, None before it was read from the kernel.
+        self._numbers: dict[str, int] | None = None
+        # {address to which connections are passed on: the mark that leads there}
+        self._targets: dict[str, int] = {}
+        # {target: Path}, empty before the first round of pings.
+        self._paths: dict[str, Path] = {}
+        # {healthy host: rounds in a row in which none of its addresses has answered}
+        self._unanswered: dict[str, int] = {}
+        self._interfaces: tuple[str, ...] = ()
+        # Bytes of the largest packet that passes through the tunnel.
+        self.mtu = _present_mtu(device) if self._port else _LEAST
+        # The public key of this host, '' if it does not encrypt.
+        self.key = ''
+        # {address of another host: its public key}
+        self._keys: dict[str, str] = {}
+        # Why this host cannot encrypt.
+        self._plain = ''
+        # Interfaces of this host for which its firewall has rules, but none for the tunnel.
+        self._filtered: tuple[str, ...] = ()
+        # Addresses that connections of this host may have, besides those in its row.
+        self.addresses: tuple[str, ...] = ()
+        # Whether ``key``, ``addresses`` and ``refuses`` were determined since the watcher started.
+        self.is_known = not self._port
+        # What the kernel has, None if that is unknown.
+        self._done: object = None
+        self._due = 0.0
+        self._error = ''
+
+    def run(self) -> float:
+        """Read the answers to the last pings, change what differs, and ping again.
+
+        Returns the seconds until the next run.
+        """
+        try:
+            if self._port:
+                self._follow()
+            elif self._numbers is None:
+                self._device.remove()
+                self._numbers = {}
+            self._error = ''
+        except NetworkError as exc:
+            # Connections are masqueraded meanwhile, so the watcher itself has not failed.
+            self._error, self._done = str(exc), None
+            return _AGAIN_S
+        return _PERIOD_S
+
+    def problems(self) -> Iterable[str]:
+        """Why nothing is encrypted, or why applications do not see the addresses of clients. One
+        host of a pair reports it."""
+        if self._plain:
+            yield 'the connections to the other hosts are not encrypted: %s' % self._plain
+        if not self._fleet.ports():
+            return
+        seen = "applications see the address of a host instead of the client's"
+        if self._error:
+            yield '%s does not work, so %s: %s' % (OWN_PROBLEM, seen, self._error)
+        elif self._filtered:
+            yield ('%s is closed, so %s: the firewall has rules for packets '
+                   'that come in through %s. Add the same rules for the interface %s'
+                   % (OWN_PROBLEM, seen, listed(self._filtered), DEVICE))
+        else:
+            troubled = self._fleet.troubled()
+            closed = [each.host for each in self._peers if self._is_closed(each)
+                      if each.host > self._me.host and each.host not in troubled]
+            if closed:
+                ports = ['%d/udp' % each for each in (self._port, self._encryption_port) if each]
+                yield ('the tunnel to %s does not let packets of %d bytes pass in both directions, '
+                       'so %s. Open port%s %s between them, or set ringfleet_tunnel_port to 0'
+                       % (listed(closed), self.mtu, seen, 's' * (len(ports) - 1), listed(ports)))
+
+    @property
+    def refuses(self) -> bool:
+        """Whether this host drops pings because of its firewall rules. Shared networks work."""
+        return bool(self._filtered)
+
+    def blocked(self) -> set[str]:
+        """The healthy hosts that cannot be reached through the tunnel."""
+        return {host for host, rounds in self._unanswered.items() if rounds >= _BLOCKED}
+
+    def _is_closed(self, peer: Peer) -> bool:
+        return any(path.age >= _LONG and not path.is_open
+                   for address, path in self._paths.items() if address in peer.addresses)
+
+    def _follow(self) -> None:
+        ports, now = self._fleet.ports(), self._clock.monotonic()
+        if ports is None:
+            return
+        is_kept = False
+        if self._numbers is None:
+            self._numbers = self._device.numbers()
+            # After a restart of the watcher, everything stays until the first answers.
+            is_kept = bool(self._numbers)
+            self._keys = self._device.keys()
+        self._find_peers(self._numbers)
+        closed = self._read_answers()
+        if now >= self._due:
+            self._look_around()
+        self._find_keys()
+        open_ = (each for each, path in self._paths.items() if path.is_open and not self._filtered)
+        plan = Plan(
+            self._port, self.mtu, (*self._own, *self._virtual_ip), self._interfaces, self._peers,
+            frozenset(ports), frozenset(open_), self._fleet.sources(), not self._filtered,
+            dict(self._keys))
+        if not is_kept and (plan != self._done or now >= self._due):
+            self._done = None
+            # The tables come first, because they keep other machines out.
+            self._device.load(plan)
+            self._device.connect(plan)
+            self._done, self._due = plan, now + _AGAIN_S
+        for peer in closed:
+            self._device.redirect(peer)
+        self._device.ping(self._own, self._targets, self.mtu)
+
+    def _find_peers(self, numbers: dict[str, int]) -> None:
+        hosts = [(row.host, row.address, row.more_addresses) for row in self._fleet.hosts()]
+        if hosts == self._hosts:
+            return
+        self._hosts, self._peers = hosts, peers(hosts, self._me.address, numbers)
+        self._numbers = {hop: each.number for each in self._peers
+                         for hop in map(each.next_hop, (4, 6)) if hop}
+        versions = {ip_address(each).version for each in self._own}
+        self._targets = {each.first(version): each.packets
+                         for each in self._peers for version in versions if each.first(version)}
+
+    def _find_keys(self) -> None:
+        """Update the keys of the other hosts. What is not known now stays as it is."""
+        known = self._fleet.keys()
+        before = {each.address: self._keys.get(each.address, '') for each in self._peers}
+        self._keys = {each.address: key for each in self._peers
+                      if (key := known.get(each.host, before[each.address])) and self.key}
+
+    def _read_answers(self) -> list[Peer]:
+        """Update the paths after a round of pings. Returns the hosts whose path was closed."""
+        answered, before = self._device.answered(), self._paths
+        if answered is None:
+            return []
+        self._paths = {each: after(before.get(each), each in answered) for each in self._targets}
+        silent = [each.host for each in self._peers if not answered.intersection(each.addresses)]
+        troubled = self._fleet.troubled() if silent else ()
+        self._unanswered = {host: self._unanswered.get(host, 0) + 1
+                            for host in silent if host not in troubled}
+        closed = {each for each, path in self._paths.items()
+                  if not path.is_open and each in before and before[each].is_open}
+        return [each for each in self._peers if closed.intersection(each.addresses)]
+
+    def _look_around(self) -> None:
+        """Find the interfaces with the addresses of this host, and firewall rules for them."""
+        found = self._device.interfaces()
+        outside = next((each for each in found if self._me.address in each.addresses), None)
+        if outside is None:
+            raise NetworkError('No interface has the address %s' % self._me.address,
+                               'Correct ringfleet_address and run the playbook join.')
+        own = [each for each in found if set(self._own).intersection(each.addresses)]
+        self._interfaces = tuple(sorted(each.name for each in own))
+        self._measure(outside.mtu)
+        self.addresses = tuple(sorted(
+            address for each in found if each in own or each.kind not in _OF_CONTAINERS
+            for address in each.addresses if address not in self._own))
+        named = [each.replace('+', '*') for each in self._device.filtered()]
+        self._filtered = () if any(fnmatch(DEVICE, each) for each in named) else tuple(
+            each for each in self._interfaces if any(fnmatch(each, pattern) for pattern in named))
+        self.is_known = True
+
+    def _measure(self, outside: int) -> None:
+        """Find the size of packets, and the key of this host. :param outside: as Interface.mtu."""
+        version = ip_address(self._me.address).version
+        self._plain = ''
+        mtu = max(_LEAST, outside - _ADDED[version] - _ENCRYPTION[version])
+        if self._encryption_port:
+            try:
+                self.key = self._device.own_key(self._encryption_port, mtu + _ADDED[version])
+            except NetworkError as exc:
+                # A host that has encrypted before does not begin to send plain packets now.
+                self._plain = str(exc)
+        self.mtu = mtu if self.key else max(_LEAST, outside - _ADDED[version])

@@ -1,0 +1,56 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the tunnel needs to know about the other hosts."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Mapping
+
+from ...cluster.detector.detector import FailureDetector
+from ...cluster.detector.heartbeats import Heartbeats
+from ...cluster.host_states import LEFT
+from ...cluster.last_pass import LastPass
+from ...cluster.membership import Membership
+from ...model import Heartbeat, HostRow
+from ...settings import Settings
+from .controller import OWN_PROBLEM
+
+
+class KnownFleet:
+    """As controller.Fleet."""
+
+    def __init__(self, *, detector: FailureDetector, heartbeats: Heartbeats, host: str,
+                 last_pass: LastPass, members: Membership, settings: Settings) -> None:
+        self._detector = detector
+        self._heartbeats = heartbeats
+        self._host = host
+        self._last_pass = last_pass
+        self._members = members
+        self._settings = settings
+
+    def hosts(self) -> list[HostRow]:
+        return [row for row in self._members.hosts()
+                if row.host != self._host and row.state != LEFT]
+
+    def ports(self) -> Collection[str] | None:
+        last_pass, rows = self._last_pass, self._last_pass.view.rows.values()
+        if last_pass.last_run_at is None and not rows or not self._members.hosts():
+            return None
+        return {port for row in rows for port in row.ports if self._settings.mesh_sources}
+
+    def sources(self) -> Mapping[str, Collection[str]]:
+        return {host: heartbeat.load.addresses for host, heartbeat in self._reports()}
+
+    def keys(self) -> Mapping[str, str]:
+        return {host: heartbeat.load.tunnel_key for host, heartbeat in self._reports()}
+
+    def troubled(self) -> Collection[str]:
+        silent = (row.host for row in self.hosts() if not self._detector.judgement(row).alive)
+        loads = ((host, heartbeat.load) for host, heartbeat in self._reports())
+        return {*silent, *(host for host, load in loads if load.refuses_tunnel or any(
+            OWN_PROBLEM in text for text in load.problems))}
+
+    def _reports(self) -> Iterable[tuple[str, Heartbeat]]:
+        found = ((row.host, self._heartbeats.heartbeat_of(row.host)) for row in self.hosts())
+        return ((host, heartbeat) for host, heartbeat in found if heartbeat is not None)

@@ -1,0 +1,101 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Should this container run now? The only place that decides it. Pure.
+
+Docker restarts ordinary containers by their restart policies, so the fleet starts only those that
+Docker leaves down: after a shutdown, or after a start that failed. Exclusive containers have no
+policy in Docker, because it would start them without a lease. The fleet restarts them as their
+label ``ringfleet.restart`` says.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from enum import Enum
+
+from ..engine.labels import NO, ON_FAILURE, restart_of
+from ..errors import LabelError
+from ..model import RUNNING, WorkloadRow
+from ..names import LABEL_RESTART
+
+
+class Stopper(Enum):
+    """Who stopped a container."""
+
+    # Only until its row has the stop.
+    PERSON = 'person'
+    FLEET = 'fleet'
+    GUARD = 'guard'
+    # Of Docker or of the host.
+    SHUTDOWN = 'shutdown'
+    ITSELF = 'itself'
+    # No watcher saw the end, or the container has never run.
+    UNKNOWN = 'unknown'
+
+
+class Action(Enum):
+    """What to do about a container."""
+
+    START = 'start'
+    # Decide again soon.
+    WAIT = 'wait'
+    LEAVE = 'leave'
+    # Write to its row that it stays stopped, so that no other host starts it either.
+    RECORD_STOP = 'record stop'
+
+
+@dataclass(frozen=True)
+class Down:
+    """A container that does not run.
+
+    ``has_failed_start``: Docker could not start it, and will not try again. ``is_settled``: its end
+    is too long ago to be the begin of a shutdown. ``is_paced``: its pause after a crash is not
+    over.
+    """
+
+    name: str
+    state: str
+    stopper: Stopper
+    labels: Mapping[str, str]
+    exit_code: int = 0
+    has_failed_start: bool = False
+    is_in_project: bool = False
+    is_settled: bool = True
+    is_paced: bool = False
+
+
+def is_wanted(row: WorkloadRow, host: str, name: str, state: str) -> bool:
+    """Whether a container of an application that ``host`` owns is down against its row."""
+    if row.desired_state != RUNNING or name in row.stopped or state not in ('created', 'exited'):
+        return False
+    # A move starts its new containers itself, and gives them to Docker when they are healthy.
+    return not row.move or row.exclusive and row.move_to == host and state == 'exited'
+
+
+def decide(row: WorkloadRow, host: str, down: Down) -> Action:
+    """The Action for a container of an application that ``host`` owns."""
+    if not is_wanted(row, host, down.name, down.state) or down.stopper is Stopper.PERSON:
+        return Action.LEAVE
+    if not row.exclusive:
+        is_left_down = down.has_failed_start or down.stopper is Stopper.SHUTDOWN
+        return Action.START if is_left_down else Action.LEAVE
+    if down.stopper is not Stopper.ITSELF:
+        return Action.START
+    if _is_done(down):
+        return Action.RECORD_STOP if down.is_settled and not row.move else Action.WAIT
+    return Action.WAIT if down.is_paced else Action.START
+
+
+def _is_done(down: Down) -> bool:
+    """Whether an exclusive container that ended by itself stays stopped."""
+    try:
+        policy = restart_of(down.labels)
+    except LabelError:
+        # The label is reported as a problem.
+        return False
+    # In a project, a service without the label that ended well has done its work.
+    if policy == ON_FAILURE or down.is_in_project and LABEL_RESTART not in down.labels:
+        return down.exit_code == 0
+    return bool(policy == NO)

@@ -1,0 +1,350 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reconciles this host's managed workloads with their rows: adopts, updates and releases them, or shows how they differ.
+
+A pass reads everything again. It runs when something changed, and once a minute. Each decision is one conditional write (runner/reconcile/adoption.py).
+A ``docker stop`` changes the desired state. A removal releases the container, unless a new one of the same name follows soon
+(runner/reconcile/pending_removals.py). A workload that is absent, and whose removal was not seen, is *missing*.
+"""
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ...cluster.host_states import DRAINED, LEFT
+from ...cluster.name_conflict import advice, has_own_data, is_stray, stray_advice
+from ...cluster.scheduler.placement_labels import priority, replaces
+from ...cluster.snapshot import Snapshot, inspected_in, managed_of, missing_in, with_unknown
+from ...cluster.workload_status import ADOPT, COPY, DUPLICATE, LEFTOVER, OURS, REFUSED, REPLACES, STRAY, VERSION
+from ...data import texts
+from ...engine.interface import STATE
+from ...engine.labels import is_exclusive
+from ...errors import ContainerLocked, EngineError, EngineUnavailable, LabelError
+from ...lib.time_slice import TimeSlice
+from ...model import RELEASED, RUNNING, STOPPED, HostRow, Placement, WorkloadRow
+from ...moves.migration.state_machine import took_effect
+from ...names import LABEL_MANAGED, LABEL_MOVE, LABEL_PROJECT, UP, has_leftover_name, selects, workload_of
+from . import adoption
+from .adoption import DesiredState
+from .pending_removals import PendingRemovals
+from .renames import Renames
+
+# A workload that was created and not started for this long is adopted as stopped.
+_CREATED_S = 5.0
+# Retry a container after this time if Docker refused something about it.
+_REFUSED_S = 10.0
+# Whether a workload is a stray copy takes four reads of the ring, so the answer counts for so long.
+_STRAY_S = 5.0
+
+
+class Reconciler:
+    """Keeps a cluster.last_pass.LastPass up to date.
+    ``time``: the TimeSlice of a pass. What is left when it ends is done in the next pass.
+
+    :param inspector: runner.reconcile.inspector.Inspector. :param gate: cluster.leases.start_gate.StartGate, asked before an exclusive workload is adopted.
+    :param takeovers: runner.reconcile.takeover.Takeovers. :param stops: runner.stops.Stops. :param ledger: data.ledger.Ledger.
+    :param recreate_s: seconds within which a removed workload may be recreated.
+    :param more_problems: () to {workload: problem} from other parts. :param dependents: as runner.controller.Runner.dependents.
+    """
+
+    def __init__(self, store, workloads, clock, adoption, inspector, gate, takeovers, stops, ledger, host, recreate_s, last_pass, more_problems, dependents):
+        self._stops = stops
+        self._ledger = ledger
+        self._store = store
+        self._workloads = workloads
+        self._clock = clock
+        self._adoption = adoption
+        self._desired_state = DesiredState(store, adoption, host)
+        self._inspector = inspector
+        self._gate = gate
+        self._takeovers = takeovers
+        self._host = host
+        self._pending_removals = PendingRemovals(clock, recreate_s)
+        self._created = {}
+        # {workload that was last on another host: ((its Workload, its row), until when the result of _stray counts, that result)}
+        self._strays = {}
+        self._arriving = []
+        self._refused_until = None
+        # Whether this host has refused to adopt a workload in this pass. Then it refuses all, without a request to the ring for each.
+        self._refuses = False
+        self.time = TimeSlice(clock)
+        self._renames = Renames(store, adoption, host, self.time)
+        self._last_pass = last_pass
+        self._more_problems = more_problems
+        self._dependents = dependents
+
+    def event(self, event, can_wait=False):
+        """Take note of an engine's event, and pass it on to the Stops. :param can_wait: the caller causes a pass later."""
+        name = workload_of(event.name, event.labels)
+        # The last pass may have missed the containers already, or have waited for their inspection.
+        is_seen = name in self._last_pass.view.statuses or name in self._last_pass.view.missing or name in self._last_pass.view.arriving
+        known = event.labels.get(LABEL_MANAGED) or LABEL_MOVE in event.labels or is_seen or name in self._workloads.replicated
+        by_hand = self._stops.is_signalled(event.id)
+        self._stops.event(event, bool(known))
+        # A workload without a label is known by its name only, and a rename event has the new name: let all of them through.
+        if event.action in STATE or not (known or event.action in ('rename', 'prune')):
+            return
+        if not can_wait:
+            self._last_pass.dirty = True
+        if event.action in ('start', 'update', 'rename'):
+            self._inspector.forget(event.id)
+        elif event.action == 'destroy' and known:
+            self._pending_removals.destroyed(event, name, by_hand)
+            self._inspector.forget(event.id)
+        elif event.action == 'prune':
+            self._pending_removals.pruned()
+
+    def run(self, listing=None):
+        """One pass. Raises as store and engine do; the next pass then does the rest. :param listing: is called in place of Workloads.list."""
+        self._last_pass.dirty, began = False, self._clock.monotonic()
+        self.time.begin()
+        try:
+            self._reconcile((listing or self._workloads.list)())
+            self._last_pass.last_run_at = began
+            self._last_pass.dirty = self._last_pass.dirty or self.time.is_cut
+        except Exception:
+            self._last_pass.dirty = True
+            raise
+
+    def _reconcile(self, summaries):
+        placements = self._placements()
+        managed, problems = managed_of(summaries, placements)
+        rows = {row.name: row for row in self._store.scan(WorkloadRow)}
+        statuses, renamed = {}, self._renames.release(summaries, rows, placements)
+        self._last_pass.dirty = self._last_pass.dirty or bool(renamed)
+        self._refused_until, self._arriving, self._refuses = None, [], False
+        for summary in managed:
+            if has_leftover_name(summary.name, summary.id):
+                statuses[summary.name] = LEFTOVER
+                continue
+            if summary.id in renamed or summary.is_changing:
+                self._arriving.append(summary.name)
+                continue
+            try:
+                self._reconcile_one(summary, rows, placements, statuses, problems)
+            except (EngineError, LabelError) as exc:
+                if isinstance(exc, EngineUnavailable) and not isinstance(exc, ContainerLocked):
+                    raise
+                # One container about which Docker refuses something must not keep the others from being adopted and released.
+                problems[summary.name] = str(exc)
+                self._refused_until = self._clock.monotonic() + _REFUSED_S
+        self._created = {ident: due for ident, due in self._created.items() if ident in {each.id for each in managed}}
+        self._strays = {name: each for name, each in self._strays.items() if statuses.get(name) == STRAY}
+        self._confirm_stops(rows, managed)
+        self._confirm_removals(rows, {each.name for each in managed} | set(problems))
+        self._confirm_released(rows, summaries)
+        missing = missing_in(rows, summaries, self._host)
+        self._inspector.retain(managed)
+        inspected = inspected_in(self._last_pass.view, self._inspector, managed, statuses, rows)
+        self._last_pass.view = Snapshot(rows, statuses, tuple(managed), with_unknown(problems, summaries), missing, arriving=tuple(self._arriving), **inspected)
+
+    def _reconcile_one(self, summary, rows, placements, statuses, problems):
+        """Bring one workload and its row together. Updates ``rows``, ``statuses`` and ``problems``."""
+        local = self._takeovers.as_deployed(self.local(summary), rows.get(summary.name), placements.get(summary.name))
+        name, status = local.name, adoption.status_of(local, rows.get(local.name), self._host, placements.get(local.name))
+        if status == ADOPT and self._is_failed_copy(local):
+            status = COPY
+        elif status == COPY and self._lost_its_first(summary, rows[name]) and not self._is_failed_copy(local):
+            local = replace(local, move='')
+            status = adoption.status_of(local, rows[name], self._host, placements.get(name))
+        was_elsewhere = adoption.was_elsewhere(local, rows.get(name), self._host, placements.get(name))
+        if status == ADOPT and was_elsewhere:
+            seen, until, stray = self._strays.get(name, (None, 0.0, ''))
+            if seen != (summary, rows[name]) or self._clock.monotonic() >= until:
+                if not self.time.take():
+                    self._arriving.append(name)
+                    return
+                stray = self._stray(local, summary, rows[name])
+                self._strays[name] = ((summary, rows[name]), self._clock.monotonic() + _STRAY_S, stray)
+            if stray:
+                status, problems[name] = STRAY, stray
+        if status in (ADOPT, VERSION, REPLACES):
+            # Store the creation request before the row names the workload. If this host died in between, no other host could create it.
+            found = self._inspector.of(summary)
+            local = replace(local, spec_hash=found.spec_hash if found is not None else None)
+            if status == REPLACES:
+                statuses[name] = status
+                # Without time the next pass goes on. Until then the guard blocks an exclusive one (runner/exclusive.py).
+                status = self._takeovers.take(summary, local, found, placements.get(name), rows, problems) if self.time.take() else status
+            elif status == ADOPT and self._refuses:
+                status = REFUSED
+            elif found is None or self._starts_soon(summary) or not self.time.take() or self._waits_for_lease(local, problems):
+                self._arriving.append(name)
+                return
+            else:
+                status = self._adopt(replace(local, has_failed=self._has_failed(summary)), rows, placements)
+        statuses[name] = status
+        if status == OURS:
+            self._update(local, summary, rows, problems)
+        elif status == DUPLICATE and (self._inspector.knows_rival(rows[name]) or self.time.take()):
+            problems.setdefault(name, advice(local, summary, rows[name], self._inspector.rival(rows[name]), self._has_own_data(summary, rows[name])))
+        elif status == REFUSED:
+            problems[name] = adoption.REFUSAL % (name, self._host, self._host)
+
+    def _update(self, local, summary, rows, problems):
+        """Update the row of a workload of this host: its label ``ringfleet.exclusive``, desired state and creation request."""
+        row = rows[local.name]
+        # During a move the copy has a temporary restart policy, which must not get into the stored creation request.
+        found = self._inspector.of(summary, row.spec_hash) if not row.move else None
+        if found is not None and (found.replaced or found.rebuilt):
+            problems.setdefault(local.name, found.replaced or found.rebuilt)
+        started = (row.desired_state == STOPPED and local.running) or any(each.name in row.stopped and each.state in UP for each in summary.containers)
+        is_new = found is not None and found.spec_hash not in ('', row.spec_hash)
+        if not (started or is_new or local.exclusive != row.exclusive) or not self.time.take():
+            return
+        if local.exclusive != row.exclusive:
+            self._update_exclusive(local, rows, problems)
+        elif started:
+            self._desired_state.write(rows, summary)
+        else:
+            now = self._store.read(WorkloadRow, local.name)
+            if now is not None and (now.owner, now.instance, now.move) == (self._host, local.instance, ''):
+                rows[local.name] = self._adoption.set_spec(now, found.spec_hash) or now
+
+    @staticmethod
+    def local(summary):
+        """LocalWorkload of a managed workload's Summary. :raises LabelError: a label does not parse."""
+        return replace(adoption.local_workload(summary, priority(summary.labels)), exclusive=is_exclusive(summary.labels),
+                       replaces=replaces(summary.labels))
+
+    def inspected(self, summary):
+        """The same after its creation request was stored. Raises as store and engine do."""
+        return replace(self.local(summary), spec_hash=self._inspector.inspect(summary).spec_hash)
+
+    def _starts_soon(self, summary):
+        """Whether ``docker run`` may be about to start a container that it just created. Adopted now, it would count as stopped by its user."""
+        if summary.state != 'created':
+            self._created.pop(summary.id, None)
+            return False
+        return self._clock.monotonic() < self._created.setdefault(summary.id, self._clock.monotonic() + _CREATED_S)
+
+    def _waits_for_lease(self, local, problems):
+        """Whether an exclusive workload waits for lease or guard. It is adopted after them: without an owner no host takes it over."""
+        reason = self._gate.admit(local.name, local.instance) if local.exclusive else ''
+        if reason:
+            problems[local.name] = 'Application %s is exclusive and not adopted yet: %s' % (local.name, reason)
+            self._last_pass.dirty = True
+        return bool(reason)
+
+    def _has_own_data(self, summary, row):
+        return has_own_data(summary, self._ledger.check_folders(summary.name, summary.id), row, self._host)
+
+    def _stray(self, local, summary, row):
+        """What to do about a workload that must leave its name to the host on which it was removed; '' if this host may adopt it."""
+        verdict = self._ledger.check(summary.name, summary.id, self._workloads.inspect(summary.id))
+        if self._ledger.is_second(verdict):
+            return 'Application %s is not adopted: %s' % (summary.name, texts.with_remedy(verdict, summary.name))
+        # A person who runs older data may want just that. It is reported, and replaces no copy.
+        is_own = has_own_data(summary, verdict, row, self._host)
+        return stray_advice(summary, row) if not is_own and is_stray(local, summary, self._inspector.rival(row)) else ''
+
+    def _has_failed(self, summary):
+        """Whether a workload that was just deployed is down although nobody has stopped it."""
+        return summary.state not in UP and any(map(self._stops.has_failed, self._workloads.inspect(summary.id)))
+
+    def _is_failed_copy(self, local):
+        """Whether a move that never took effect created a workload. It must not replace a workload that its user removed meanwhile."""
+        move = self._store.move(local.move) if local.move else None
+        return move is not None and not took_effect(move)
+
+    def _lost_its_first(self, summary, row):
+        """Whether the user removed the first container of a project of this host. The others still have the label of the move that brought them."""
+        return row.owner == self._host and not row.move and LABEL_PROJECT in summary.labels and summary.labels[LABEL_MOVE] != adoption.recovery_of(row)
+
+    def _update_exclusive(self, local, rows, problems):
+        """Copy the label to the row. They differ after an adoption by a release that did not know the label."""
+        row = self._store.read(WorkloadRow, local.name)
+        if row is not None and row.owner == self._host and row.instance == local.instance and not self._waits_for_lease(local, problems):
+            rows[local.name] = self._adoption.set_exclusive(row, local.exclusive) or row
+
+    def listed(self):
+        """(the managed Workloads, {name: this host's Placement}), read now."""
+        placements = self._placements()
+        return managed_of(self._workloads.list(), placements)[0], placements
+
+    def _placements(self):
+        return {each.name: each for each in self._store.placements(self._host)}
+
+    def _adopt(self, local, rows, placements):
+        """Adopt a workload or its new version. Returns its status. Reads the row again, because the scan may be outdated."""
+        row = self._store.read(WorkloadRow, local.name)
+        status = adoption.status_of(local, row, self._host, placements.get(local.name))
+        if status == ADOPT and self._state() in (DRAINED, LEFT):
+            self._refuses = True
+            return REFUSED
+        # Write the index before the owner: the index of a host must list at least all workloads that the host owns.
+        if status == ADOPT:
+            self._store.put_placement(Placement(self._host, local.name, local.instance, (row.epoch if row else 0) + 1))
+            row = self._adoption.adopt(local, row)
+        elif status == VERSION:
+            self._store.put_placement(Placement(self._host, local.name, local.instance, row.epoch))
+            row = self._adoption.new_version(local, row)
+        if row is None:
+            self._last_pass.dirty = True
+            self._adoption.drop_wrong_placement(local.name)
+            return status
+        rows[local.name] = row
+        return adoption.status_of(local, row, self._host)
+
+    def _state(self):
+        """The state of this host, or ''. Reads its row, because the known members may be outdated."""
+        own = self._store.read(HostRow, self._host)
+        return own.state if own is not None else ''
+
+    def record_stop(self, workload, name):
+        """Record that a container of a Workload stays stopped."""
+        self._desired_state.write(self._last_pass.view.rows, workload, (name,))
+        self._last_pass.dirty = True
+
+    def _confirm_stops(self, rows, managed):
+        there = {each.name: (workload, each) for workload in managed for each in workload.containers}
+        for name, ident in self._stops.unrecorded(only_certain=True).items():
+            if not self.time.take():
+                break
+            workload, container = there.get(name, (None, None))
+            if container is None or container.id != ident or container.state in UP or self._desired_state.write(rows, workload, (name,), self._dependents()):
+                self._stops.recorded(name)
+
+    def _confirm_removals(self, rows, names):
+        for name, removal in self._pending_removals.removals():
+            if not self.time.take():
+                break
+            row = self._store.read(WorkloadRow, name)
+            if row is not None and row.move:
+                # Wait for the end of the move, which may recreate the workload.
+                continue
+            ours = name not in names and row is not None and row.owner == self._host and row.instance in removal.idents
+            # A prune is meant to free disk space. A workload that had ended by itself, and should run, is missing and not released.
+            if ours and not (removal.pruned and not removal.by_hand and row.desired_state == RUNNING):
+                released = self._adoption.release(row)
+                if released is None:
+                    continue
+                rows[name] = released
+                self._store.drop_placement(self._host, name)
+            self._pending_removals.drop(name)
+
+    def _confirm_released(self, rows, summaries):
+        """A released workload is shown as long as its containers are here."""
+        present = {each.id for workload in summaries for each in workload.containers}
+        for row in list(rows.values()):
+            is_here = (row.owner, row.previous, row.desired_state) == ('', self._host, RELEASED)
+            if is_here and row.instance and row.instance not in present and self.time.take():
+                rows[row.name] = self._adoption.forget_instance(row) or row
+
+    def missing(self):
+        """Names of the missing workloads, without those whose removal was just seen: that may become a release."""
+        return tuple(name for name in self._last_pass.view.missing if not self._pending_removals.removing(name, self._last_pass.view.rows[name].instance))
+
+    def problems(self):
+        """{workload: problem} for all workloads that need attention."""
+        return {name: text for name, text in {**self._last_pass.view.problems, **self._more_problems()}.items() if selects('', name)}
+
+    def settled(self):
+        """Whether all events so far were handled."""
+        return not self._last_pass.dirty and not self._pending_removals.waiting() and not self._stops.unrecorded(only_certain=False)
+
+    def pending(self):
+        """Whether a pass is needed, because something that waited is due."""
+        now = self._clock.monotonic()
+        is_due = any(due is not None and due <= now for due in (self._refused_until, *self._created.values()))
+        return is_due or self._pending_removals.pending() or bool(self._stops.unrecorded(only_certain=True))

@@ -1,0 +1,229 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Inspects this host's workloads in worker threads: finds out which ones cannot move, and stores creation requests for the other hosts.
+
+A container is adopted only after its creation request is stored. Otherwise a host that dies in between would leave a container that no
+other host can create. Measuring a large writable layer takes minutes, so inspections must not run on the loop's thread.
+"""
+from __future__ import annotations
+
+import threading
+from dataclasses import dataclass, field, replace
+from fnmatch import fnmatchcase
+
+from ...cluster.name_conflict import is_same_project, rival_of
+from ...cluster.spec_store import keep, spec_of
+from ...data import texts
+from ...engine.labels import is_exclusive
+from ...errors import EngineError, EngineUnavailable, FilesError, NetworkError, NoSuchContainer, NoSuchImage, SpecTooLarge, StoreError
+from ...lib.notes import Notes
+from ...moves.migration.planner import pinned
+from ...names import is_replica
+from ...workloads.data import bound_to_host, data_in
+from ...workloads.workloads import ONE_OFF
+
+_FILES_S = 60.0
+# No event of a workload tells that an obstacle has gone, such as a backup container or a missing file.
+_PINNED_S = 120.0
+# Report a workload whose inspections have failed for so long.
+_FAILING_S = 30.0
+REPLICA_WITH_DATA = ('replica %s writes data that the other replicas do not have, and of which there is no copy (%s). Scale it to 1 after you have saved '
+                     'the data of each host. If it is only a cache, use the label ringfleet.volumes=empty')
+
+
+@dataclass(frozen=True)
+class Inspection:
+    """``pinned``: why the workload cannot move, () if it can. ``spec_hash``: of its stored creation request, '' if it cannot move.
+
+    ``files``: paths of its configuration. ``data``: why the workload cannot start elsewhere while this host is down.
+    ``devices``: those that another host must have. ``has_data``: whether it has data that a move copies. ``at``: when the inspection began, in
+    wall-clock milliseconds. ``replaced``: what is wrong if other data is in the place of its data, or ''.
+    ``rebuilt``: what is wrong if an image was built again and the engine has removed the one that it uses, or ''. ``names``: as in its creation request.
+    ``profile``: its network.surroundings.survey.Profile.
+    """
+    pinned: tuple = ()
+    spec_hash: str = ''
+    files: tuple = ()
+    data: tuple = ()
+    at: int = 0
+    devices: tuple = ()
+    replaced: str = ''
+    has_data: bool = False
+    rebuilt: str = ''
+    names: dict = field(default_factory=dict)
+    profile: object = None
+
+
+class Inspector:
+    """Inspects each workload after every start of this watcher, and again after every change of its containers or configuration files.
+
+    :param clock: ``monotonic()`` seconds and ``wall()`` milliseconds. :param jobs: as lib.workers.Workers. :param done: called after each inspection.
+    :param surroundings: network.surroundings.controller.Surroundings. :param ledger: data.ledger.Ledger.
+    """
+
+    def __init__(self, store, workloads, clock, key, jobs, done, surroundings, ledger):
+        self._ledger = ledger
+        self.surroundings = surroundings
+        self._store = store
+        self._workloads = workloads
+        self._clock = clock
+        self._key = key
+        self._jobs = jobs
+        self._done = done
+        self._lock = threading.Lock()
+        # {ids of the containers of a workload: its Inspection}
+        self._found = {}
+        # Counts the changes of each container, so that an inspection that began before a change is thrown away.
+        self._changes = {}
+        # {ids of the containers of a workload: when its files or obstacles are checked next}
+        self._due = {}
+        # {name of a duplicate: (hash of the specification on the other host, its Rival)}
+        self._rivals = {}
+        # {name of a workload: (when its inspections began to fail, when the last one did, the error)}
+        self._failures = Notes()
+
+    def problems(self):
+        """A sentence about each workload that Docker keeps from being inspected. A new one is not adopted meanwhile."""
+        return ['application %s cannot be inspected, so other hosts cannot start its present version: %s' % (name, error)
+                for name, (first, last, error) in self._failures.all().items() if last - first >= _FAILING_S]
+
+    def rival(self, row):
+        """The cluster.name_conflict.Rival that a row names. Raises as the store does."""
+        if not self.knows_rival(row):
+            self._rivals[row.name] = (row.spec_hash, rival_of(self._store, self._key, row))
+        return self._rivals[row.name][1]
+
+    def knows_rival(self, row):
+        """Whether ``rival`` needs no request to the ring."""
+        known = self._rivals.get(row.name)
+        return known is not None and known[0] == row.spec_hash
+
+    def may_replace(self, workload, row, found):
+        """Whether a Workload may take the place of the one that a row names: with data, it would replace a full database by an empty one.
+
+        :param found: its Inspection, or None while it is under way.
+        """
+        rival = self.rival(row)
+        return not (rival.has_data or found is not None and found.has_data) and is_same_project(workload.labels, rival) is not False
+
+    def of(self, workload, stored=''):
+        """The Inspection of a Workload, or None while it is under way.
+
+        :param stored: hash of the creation request that its row names; the same request is not stored again.
+        """
+        key = _key(workload)
+        if key not in self._found:
+            self._jobs.start('inspect ' + workload.id, lambda: self._inspect(workload, stored))
+        found = self._found.get(key)
+        if found is not None and not found.pinned and self._clock.monotonic() >= self._due.get(key, 0.0):
+            self._due[key] = self._clock.monotonic() + _FILES_S
+            self._jobs.start('compare files ' + workload.id, lambda: self._compare_files(workload, found))
+        elif found is not None and found.pinned and self._clock.monotonic() >= self._due.setdefault(key, self._clock.monotonic() + _PINNED_S):
+            self._due[key] = self._clock.monotonic() + _PINNED_S
+            self._jobs.start('inspect ' + workload.id, lambda: self._inspect(workload, stored))
+        return found
+
+    def _compare_files(self, workload, found):
+        """Inspect a workload again if its files have changed, or its image was built again. The engine has no events for that."""
+        if self._workloads.files_changed_since(found.files, found.at * 10 ** 6) or self._is_rebuilt(workload, found) != bool(found.rebuilt) \
+                or self._workloads.files.has_other_names(found.names, [path for each in workload.containers for path in each.mounts]):
+            self.forget(workload.id)
+            self._done()
+
+    def forget(self, ident):
+        """A container changed: inspect its workload again."""
+        with self._lock:
+            self._found = {key: each for key, each in self._found.items() if ident not in key}
+            self._changes[ident] = self._changes.get(ident, 0) + 1
+
+    def forget_writers(self, idents):
+        """These containers have written to what was configuration so far: inspect their workloads again."""
+        for ident in idents:
+            self.forget(ident)
+        if idents:
+            self._done()
+
+    def retain(self, workloads):
+        """Forget all but these Workloads."""
+        self._failures.retain({each.name for each in workloads})
+        keys = {_key(each) for each in workloads}
+        idents = {ident for key in keys for ident in key}
+        with self._lock:
+            self._found = {key: each for key, each in self._found.items() if key in keys}
+            self._changes = {ident: each for ident, each in self._changes.items() if ident in idents}
+            self._due = {key: each for key, each in self._due.items() if key in keys}
+
+    def inspect(self, workload, stored=''):
+        """Inspect a Workload now. Raises as store and engine do, unless the error concerns this workload alone."""
+        began, profile = self._clock.wall(), None
+        try:
+            containers = self._workloads.inspect(workload.id)
+            profile = self.surroundings.profile(workload, containers)
+            return replace(self._inspection(workload, containers, stored, began), profile=profile)
+        except (EngineUnavailable, NoSuchContainer):
+            raise
+        except SpecTooLarge as exc:
+            return Inspection((exc.message,), profile=profile)
+        except NoSuchImage as exc:
+            return Inspection((str(exc).rstrip('.'),), profile=profile)
+        except (EngineError, FilesError, NetworkError) as exc:
+            return Inspection(('it cannot be inspected: %s' % exc.message,), profile=profile)
+
+    def _inspection(self, workload, containers, stored, began):
+        other = self._wrong_data(workload, containers)
+        # A one-off container dies with its host. The planner of a move looks for it.
+        reasons = tuple(each for each in pinned(self._workloads, workload, containers) if not fnmatchcase(each, ONE_OFF % '*'))
+        if reasons:
+            return Inspection(reasons, replaced=other, has_data=bool(self._workloads.mounts(containers).data))
+        spec = spec_of(self._workloads, self._key, workload, containers)
+        if spec.digest != stored:
+            keep(self._store, self._key, workload.name, spec)
+        return Inspection((), spec.digest, tuple(spec.request['paths']), bound_to_host(spec.request, is_exclusive(workload.labels)), began,
+                          self._workloads.devices(containers), other, bool(data_in(spec.request)), self._rebuilt(workload.name, containers),
+                          spec.request.get('names', {}))
+
+    def _wrong_data(self, workload, containers):
+        """What is wrong with the data of a workload, or ''."""
+        if is_replica(workload.name) and (data := self._workloads.mounts(containers).data):
+            return REPLICA_WITH_DATA % (workload.name, ', '.join(map(str, data)))
+        return texts.with_remedy(self._ledger.settle(workload.name, workload.id, containers), workload.name)
+
+    def _is_rebuilt(self, workload, found):
+        # Docker lists the name of an image only while it has that image. With containerd, an inspection of an image takes up to 0.1 s.
+        if not any(each.image.startswith('sha256:') for each in workload.containers):
+            return False
+        try:
+            return bool(self._workloads.used_images.forgotten(self._workloads.inspect(workload.id)))
+        except EngineError:
+            # The workload is gone, or the engine is unreachable.
+            return bool(found.rebuilt)
+
+    def _rebuilt(self, name, containers):
+        """What is wrong if the engine has removed an image that containers still use, or ''."""
+        images = self._workloads.used_images.forgotten(containers)
+        return images and ('Application %s cannot move to hosts without its image: %s was built again, and Docker has removed the old one. '
+                           'Run "docker compose up -d" to use the new one' % (name, images))
+
+    def _inspect(self, workload, stored):
+        key = _key(workload)
+        changes = [self._changes.get(ident, 0) for ident in key]
+        try:
+            found = self.inspect(workload, stored)
+        except (NoSuchContainer, StoreError):
+            # The workload is gone, or the ring is unreachable. The next pass starts another inspection.
+            return
+        except EngineError as exc:
+            now = self._clock.monotonic()
+            self._failures.put(workload.name, (self._failures.get(workload.name, (now,))[0], now, str(exc)))
+            return
+        self._failures.drop(workload.name)
+        with self._lock:
+            if [self._changes.get(ident, 0) for ident in key] == changes:
+                self._found[key] = found
+        self._done()
+
+
+def _key(workload):
+    # With the name, because a creation request is stored under it.
+    return (workload.name, *(each.id for each in workload.containers))

@@ -1,0 +1,257 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Brings the configuration files of a Compose project to the host where it runs, before a command
+of Compose creates containers there. Data and placeholders never leave their host.
+"""
+
+from __future__ import annotations
+
+import base64
+import posixpath
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import asdict, replace
+from fnmatch import fnmatchcase
+from typing import Any
+
+from ...data.transfer.ssh import SshTransfer
+from ...errors import FilesError, NoSuchContainer, NotPermitted
+from ...model import HostRow
+from ...names import application_of, check_workload_name
+from ...rpc.registry import method
+from ...settings import Settings
+from ...workloads.data import VOLUME
+from ...workloads.file_versions import hidden, is_below
+from ...workloads.host_files import FOLDER, LARGE, LIMIT, HostFiles
+from ...workloads.mounts import is_wide, project_files, without
+from ...workloads.workloads import Workloads
+from .merge import Merged, merge
+
+_FOLDER = 'com.docker.compose.project.working_dir'
+_FILES = 'com.docker.compose.project.config_files'
+# Largest size of a mounted folder, in bytes. All of it is read at each deployment.
+_LARGEST = 100 << 20
+
+
+class ProjectFiles:
+    """The project folders of this host."""
+
+    def __init__(self, *, host: str, new_id: Callable[[], str], records: HostFiles,
+                 settings: Settings, transfer: SshTransfer, workloads: Workloads) -> None:
+        self._host = host
+        self._new_id = new_id
+        self._settings = settings
+        self._transfer = transfer
+        self._workloads = workloads
+        self._files = records
+
+    # -- on the host where Compose runs -----------------------------------------------------------
+
+    def send(
+        self, row: HostRow, name: str, folder: str, named: list[str], used: list[str], check: bool
+    ) -> dict[str, Any]:
+        """Bring the files of a project to another host. Returns Merged as a dictionary, and what
+        stays here with changes: ``large``, paths that are too large, and ``data``, paths to which
+        containers write there.
+
+        :param named: the Compose files. :param used: what the project mounts of its host.
+        :param check: only compare.
+        :raises FilesError: files that the project needs have changed on both hosts.
+        """
+        paths, large = self._paths(name, folder, named, used)
+        here = {
+            path: digest
+            for path, digest in self._files.digests(paths).items()
+            if self._is_inside(path, folder)
+        }
+        large += [path for path, digest in here.items() if digest == LARGE]
+        here = {path: digest for path, digest in here.items() if digest != LARGE}
+        common = self._files.noted([folder]) if not is_wide(folder) else self._files.noted(paths)
+        mine = self._data(name)
+        for path in [each for each in common if each not in here]:
+            # What is missing with its whole folder was hardly deleted on purpose.
+            parent = self._files.kind(posixpath.dirname(path))
+            if self._files.digest(path) or parent != FOLDER or is_below(path, mine):
+                del common[path]
+        asked = sorted({*here, *common})
+        there = self._ask(row, name, asked)
+        data = [path for path in asked if is_below(path, there['data'])]
+        changed = [path for path in data if path in here and here[path] != common.get(path)]
+        found = merge(
+            {path: digest for path, digest in here.items() if path not in data},
+            {path: digest for path, digest in common.items() if path not in data},
+            there['digests'],
+            [*named, *used],
+            named,
+        )
+        outdated = [path for path in found.refuse if here[path] == common.get(path)]
+        if outdated:
+            raise FilesError(
+                '%s has been changed on %s, and this host has an older version' % (
+                    ', '.join(outdated), row.host),
+                'Compose would undo that change. Copy the file from %s to this host, or run the '
+                'command there.' % row.host)
+        if found.refuse:
+            raise _refusal(name, row.host, found.refuse)
+        if not check and (found.write or found.remove):
+            self._write(row, name, folder, found, there['digests'])
+        if not check:
+            equal = {path: digest for path, digest in here.items() if path not in found.keep}
+            self._files.note(equal, found.remove)
+        roots = [path for path in there['data'] if any(is_below(each, (path,)) for each in changed)]
+        return {**asdict(found), 'large': large, 'data': roots}
+
+    def send_mounted(self, row: HostRow, name: str, changed: dict[str, str],
+                     common: dict[str, str], check: bool) -> Merged:
+        """Bring files that an application mounts from outside its project to another host.
+
+        :param changed: {path: digest}. :param common: as for merge.merge. Other arguments and
+            errors as for ``send``.
+        """
+        large = [path for path, digest in changed.items() if digest == LARGE]
+        if large:
+            raise FilesError('%s is too large to be sent' % large[0], 'Copy it with rsync.')
+        there = self._ask(row, name, sorted(changed))
+        here = {path: each for path, each in changed.items() if not is_below(path, there['data'])}
+        found = replace(merge(here, common, there['digests'], here), remove=())
+        if found.refuse:
+            raise _refusal(name, row.host, found.refuse)
+        if not check:
+            # A link may lead out of its mount, and to another file on that host.
+            self._write(row, name, '/', found, there['digests'])
+            self._files.note({path: here[path] for path in here if path not in found.keep})
+        return found
+
+    def _ask(self, row: HostRow, name: str, paths: list[str]) -> dict[str, Any]:
+        """The answer of ``compare`` on another host. :raises NotPermitted: as ``check_open``."""
+        there: dict[str, Any] = self._transfer.call(row, 'compose.files', name=name,
+                                                         paths=paths)
+        check_open(row.host, there.get('compose_from', ['*']), self._host)
+        return there
+
+    def _write(
+        self, row: HostRow, name: str, folder: str, found: Merged, there: dict[str, str]
+    ) -> None:
+        requests = [(each, ()) for each in self._portions(found.write)]
+        for written, removed in [*requests, ((), found.remove)] if found.remove else requests:
+            self._transfer.call(
+                row,
+                'compose.write',
+                name=name,
+                folder=folder,
+                archive=base64.b64encode(self._files.pack(written)).decode('ascii'),
+                before={path: there.get(path, '') for path in (*written, *removed)},
+                remove=list(removed),
+            )
+
+    def _portions(self, paths: Iterable[str]) -> Iterator[tuple[str, ...]]:
+        """The paths in groups that fit into one archive each."""
+        found: list[str] = []
+        size = 0
+        for path in paths:
+            size += self._files.size(path)
+            if found and size > LIMIT:
+                yield tuple(found)
+                found, size = [], self._files.size(path)
+            found.append(path)
+        if found:
+            yield tuple(found)
+
+    def _paths(
+        self, name: str, folder: str, named: list[str], used: list[str]
+    ) -> tuple[list[str], list[str]]:
+        """The paths in the folder that a move would copy, and those that are too large."""
+        data = set(self._data(name))
+        labels = {_FOLDER: folder, _FILES: ','.join(named)}
+        found, _rest = project_files([{'Config': {'Labels': labels}}], self._files, data)
+        mounted = [
+            each
+            for path in used
+            if is_below(path, (folder,))
+            for each in without(path, data, self._files)
+            if not is_below(each, found)
+        ]
+        large = [path for path in mounted if self._files.disk_usage(path) > _LARGEST]
+        return sorted({*found, *mounted} - set(large)), large
+
+    def _is_inside(self, path: str, folder: str) -> bool:
+        """Whether a file is part of the folder, also after symbolic links are resolved."""
+        return is_below(self._files.real(path), (self._files.real(folder).rstrip('/'),))
+
+    # -- on the host where the project runs -------------------------------------------------------
+
+    @method('compose.files')
+    def compare(self, name: str, paths: list) -> dict[str, Any]:  # type: ignore[type-arg]
+        """The digests of these files on this host, the paths with data, and who may send."""
+        data = self._data(check_workload_name(name))
+        found = {path: self._files.digest(path) for path in paths if not is_below(path, data)}
+        return {
+            'digests': {path: digest for path, digest in found.items() if digest},
+            'data': data,
+            'compose_from': list(self._settings.compose_from),
+        }
+
+    @method('compose.write')
+    def write(
+        self, name: str, folder: str, archive: str, before: dict,  # type: ignore[type-arg]
+        remove: list  # type: ignore[type-arg]
+    ) -> dict[str, Any]:
+        """Write files of a project, and put others aside.
+
+        :param before: {path: digest} of the files that may be replaced, '' for new ones.
+        :raises FilesError: one of them is another file by now, is data, or is outside the folder.
+        """
+        data = self._data(check_workload_name(name))
+        for path, digest in before.items():
+            if is_below(path, data) or not self._is_inside(path, folder):
+                raise FilesError('%s is no configuration file of %s' % (path, name))
+            if self._files.digest(path) != digest:
+                raise FilesError('%s has just been changed' % path, 'Try again.')
+        self._files.note({path: digest for path, digest in before.items() if digest})
+        self._files.unpack(base64.b64decode(archive))
+        for path in remove:
+            self._files.rename(path, hidden(path, self._new_id()))
+        self._files.note({}, remove)
+        return {}
+
+    # -- both -------------------------------------------------------------------------------------
+
+    def _data(self, name: str) -> list[str]:
+        """Paths of this host with data of a project, or with placeholders for it."""
+        workloads = self._workloads
+        found = set(workloads.data.written.by_containers())
+        found.update(workloads.data.placeholders.known().get(name, {}).get('paths', ()))
+        for workload in workloads.list():
+            if application_of(workload.name) == name:
+                found.update(self._mounted_data(workload.id))
+        return sorted(found)
+
+    def _mounted_data(self, ident: str) -> Iterable[str]:
+        workloads = self._workloads
+        try:
+            containers = workloads.inspect(ident)
+            mounts = workloads.mounts(containers)
+        except NoSuchContainer:
+            # A person removed it just now.
+            return ()
+        local = [each.path for each in mounts.data if each.kind != VOLUME and not each.read_only]
+        return local + [mount['Source'] for each in containers for mount in each.get('Mounts') or ()
+                        if mount.get('RW') and mounts.of_the_host.get(mount.get('Source'))]
+
+
+def check_open(host: str, compose_from: Iterable[str], asking: str) -> None:
+    """:raises NotPermitted: the setting of a host excludes the one that asks."""
+    if not any(fnmatchcase(asking, each) for each in compose_from):
+        raise NotPermitted(
+            'Docker on %s is not open to %s' % (host, asking),
+            'The setting compose_from names the hosts that may use it.',
+        )
+
+
+def _refusal(name: str, host: str, paths: tuple[str, ...]) -> FilesError:
+    shown = ', '.join(paths[:3]) + (' and %d more' % (len(paths) - 3) if len(paths) > 3 else '')
+    return FilesError(
+        'Files of %s have been changed on %s, and differently here: %s' % (name, host, shown),
+        'Copy what you need of that version, and rename the file on %s. Then run the command again.'
+        % host,
+    )

@@ -1,0 +1,42 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What each workload does now, as its owner reports it in its heartbeats."""
+from __future__ import annotations
+
+from typing import Any
+
+from ...cluster.detector.heartbeats import Heartbeats
+from ...cluster.load.condition import EXITED, MISSING, RESTARTING, UNKNOWN
+from ...cluster.membership import Membership
+from ...engine.health import UNHEALTHY
+from ...model import RUNNING
+
+MOVING = 'moving'
+# States of workloads that should run and do not.
+TROUBLED = (EXITED, MISSING, RESTARTING, UNHEALTHY, UNKNOWN)
+
+
+def states_by_host(members: Membership, heartbeats: Heartbeats) -> dict[str, dict[str, str]]:
+    """{host: {workload: its state}} of the workloads that do not just run, by the heartbeats.
+
+    Hosts of a version that does not report states have none.
+    """
+    found = {row.host: heartbeats.heartbeat_of(row.host) for row in members.hosts()}
+    return {host: each.load.states for host, each in found.items() if each is not None}
+
+
+def state_of(workload: dict[str, Any], states: dict[str, str]) -> str:
+    """The state of a workload that should run; otherwise its desired state, '' without an owner.
+
+    :param workload: as in the answer of workload.info. :param states: those that its owner reports.
+    """
+    if not workload['owner'] or workload['desired_state'] != RUNNING:
+        return workload['desired_state'] if workload['desired_state'] != RUNNING else ''
+    if workload['not_reporting']:
+        return UNKNOWN
+    if workload['move']:
+        return MOVING
+    if workload['missing']:
+        return MISSING
+    return states.get(workload['name']) or states.get('*') or RUNNING

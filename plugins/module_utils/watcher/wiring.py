@@ -1,0 +1,1218 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Builds all parts of a watcher, and registers their tasks, methods, problems and metrics.
+
+Parts are built from the lowest folder to the highest, and get what they need through their
+constructors. A lambda stands where a part needs an answer from one that is built later.
+"""
+# A bound method would need its part at once.
+# pylint: disable=unnecessary-lambda
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Callable, Iterable
+from dataclasses import replace
+from functools import partial
+from typing import cast
+
+from ..cluster.arming import Arming
+from ..cluster.config import ClusterConfig
+from ..cluster.detector.controller import HeartbeatRounds
+from ..cluster.detector.detector import FailureDetector
+from ..cluster.detector.heartbeats import Heartbeats
+from ..cluster.detector.loss_vote import too_few
+from ..cluster.detector.outage import LastOutage
+from ..cluster.detector.probes import Routes
+from ..cluster.drain_request import Drains
+from ..cluster.events import OF_HOSTS, ClusterEvents
+from ..cluster.hints.exchange import Hints
+from ..cluster.hints.message import HEARTBEATS, HOSTS, MOVES, NEWS, WORKLOADS
+from ..cluster.hints.notice import Notice
+from ..cluster.hints.store import HintingStore
+from ..cluster.host_attributes import HostAttributes
+from ..cluster.host_states import LEFT, MEMBERS
+from ..cluster.last_pass import LastPass
+from ..cluster.leases.expiry_watch import ExpiryWatch
+from ..cluster.leases.failsafe import Failsafe
+from ..cluster.leases.failsafe_time import FailsafeTime
+from ..cluster.leases.fencing import Fencing
+from ..cluster.leases.lease import Lease
+from ..cluster.leases.lease_rules import short_terms
+from ..cluster.leases.start_gate import StartGate
+from ..cluster.leases.without_docker import WithoutDocker
+from ..cluster.load.applications import Applications
+from ..cluster.load.controller import LoadMonitor
+from ..cluster.load.engine_watch import EngineWatch
+from ..cluster.load.host import HostSampler
+from ..cluster.load.inhibition import Inhibition
+from ..cluster.load.sampler import Sampler
+from ..cluster.locks.api import LockApi
+from ..cluster.lookups import Lookups
+from ..cluster.maintenance_api import MaintenanceApi
+from ..cluster.membership import Membership
+from ..cluster.owner_check import ReplicaCheck
+from ..cluster.ring import monitor as ring_monitor
+from ..cluster.ring.monitor import Monitor, Ports
+from ..cluster.ring.peers import KEY as RING_KEY
+from ..cluster.ring.peers import Guards
+from ..cluster.ring.splits import Report
+from ..cluster.ring.view import canonical
+from ..cluster.scheduler.cooldown import DOWN
+from ..cluster.scheduler.decision_log import DecisionLog
+from ..cluster.snapshot import Snapshot
+from ..cluster.versions import HostVersions
+from ..cluster.workload_status import OURS
+from ..data.api import DataApi
+from ..data.full_disks import FullDisks
+from ..data.ledger import Ledger
+from ..data.observer import Observer
+from ..data.old.moved_data import MovedData
+from ..data.old.proven_deletion import ProvenDeletion
+from ..data.sender import Sender
+from ..data.standby.api import StandbyApi
+from ..data.standby.changed_copies import ChangedCopies
+from ..data.standby.controller import StandbyCopier
+from ..data.standby.quiesce import Quiescer
+from ..data.standby.received import ReceivedCopies
+from ..data.upkeep import Upkeep
+from ..engine.interface import Engine
+from ..errors import StoreError
+from ..failover.api import FailoverApi
+from ..failover.controller import FailoverController
+from ..failover.copy_delay import CopyDelay
+from ..failover.dead_docker import DeadDocker
+from ..failover.drill.controller import TASK as DRILL_TASK
+from ..failover.drill.controller import Drills
+from ..failover.drill.participant import Participant
+from ..failover.drill.script import Script
+from ..failover.drill.tour import Tour
+from ..failover.drill.traces import Traces
+from ..failover.drill.waiting import Waiting
+from ..failover.early_plans import EarlyPlans
+from ..failover.forecast import Forecast
+from ..failover.lost_data import LostData
+from ..failover.pending import PendingWorkloads
+from ..failover.power.agents import Agents
+from ..failover.power.controller import PowerFencing
+from ..failover.power.silence import Silence
+from ..failover.preparation import Preparation
+from ..failover.prepared_containers import PreparedContainers, WithoutPrepared
+from ..failover.rehearsal.check import Check
+from ..failover.rehearsal.controller import Rehearsal
+from ..failover.rehearsal.creation import Creations
+from ..failover.rehearsal.refusals import KEY as REFUSALS_KEY
+from ..failover.rehearsal.refusals import FleetRefusals, Refusals
+from ..failover.rehearsal.remembering import RememberingEngine
+from ..failover.reschedule import Rescheduler
+from ..failover.room import Room
+from ..guard.orders import ContactTerms
+from ..lib.fingerprint import without_figures
+from ..lib.observability.hooks import FAILOVER_DONE, HOST_RETURNED, Hooks
+from ..lib.observability.own_problems import OwnProblems
+from ..lib.observability.prometheus import Metrics
+from ..lib.workers import Workers
+from ..model import HostLoad, MovePlan
+from ..moves.balance.api import RebalanceApi
+from ..moves.balance.controller import Balancer
+from ..moves.drain.api import DrainApi
+from ..moves.drain.controller import DrainController
+from ..moves.exit.api import ExitApi
+from ..moves.exit.blocked_nodes import BlockedNodes
+from ..moves.giving_away import GivingAway
+from ..moves.images.controller import ImagePrefetcher
+from ..moves.images.peer_pull import PeerPull
+from ..moves.images.prefetch_receiver import PrefetchReceiver
+from ..moves.images.prefetch_sender import PrefetchSender
+from ..moves.migration.aborts.late_changes import LateChanges
+from ..moves.migration.admission import Admission
+from ..moves.migration.api import MigrationApi
+from ..moves.migration.cluster_snapshot import ClusterSnapshot
+from ..moves.migration.context import Recorder, Requests, Watch
+from ..moves.migration.controller import MigrationController
+from ..moves.migration.copy_data import DataCopier, Destinations
+from ..moves.migration.data.arriving import ArrivingData
+from ..moves.migration.data.creation import Creation
+from ..moves.migration.data.last_copy import LastCopies
+from ..moves.migration.data.project_folder import ProjectFolders
+from ..moves.migration.planner import Planner
+from ..moves.migration.request import readable_plan
+from ..moves.migration.source import Source
+from ..moves.migration.state_machine import DONE, UNHEALTHY
+from ..moves.migration.target import Target
+from ..moves.replacement.controller import Replacements
+from ..names import DRILL
+from ..network.mesh.api import PortApi
+from ..network.mesh.claims import Claims
+from ..network.mesh.controller import Mesh
+from ..network.shared.bookkeeper import Bookkeeper, SealedBook
+from ..network.shared.controller import SharedNetworks
+from ..network.surroundings.controller import Surroundings
+from ..network.tunnel.controller import Tunnel
+from ..network.tunnel.fleet import KnownFleet
+from ..replicas.api import ReplicaApi
+from ..replicas.controller import Replicas
+from ..replicas.coordinator import Coordinator
+from ..replicas.local.agent import Agent
+from ..replicas.local.containers import Containers
+from ..replicas.local.conversion import Conversion
+from ..replicas.relocation import Relocation
+from ..replicas.sets import Sets
+from ..replicas.versions import VersionStore
+from ..rpc.peers import PeerRequests
+from ..rpc.registry import Registry
+from ..runner.controller import Runner
+from ..runner.empty_starts import EmptyStarts
+from ..runner.exclusive import LeaseController
+from ..runner.passes import Passes
+from ..runner.reconcile.adopt_release import AdoptRelease
+from ..runner.reconcile.adoption import Adoption
+from ..runner.reconcile.api import WorkloadApi
+from ..runner.reconcile.controller import Reconciler
+from ..runner.reconcile.duplicates import Duplicates
+from ..runner.reconcile.garbage_collector import GarbageCollector
+from ..runner.reconcile.inspector import Inspector
+from ..runner.reconcile.recreate_missing import MissingWorkloads
+from ..runner.reconcile.takeover import Takeovers
+from ..runner.start_alone import StartAlone
+from ..runner.starter import Starter
+from ..runner.stops import Stops
+from ..runner.unhealthy import Unhealthy
+from ..runner.waiting_starts import WaitingStarts
+from ..store import last_repair
+from ..store.host_values import HostValues
+from ..store.instrumented import InstrumentedStore
+from ..store.interface import Store
+from ..store.partitioner import token_of
+from ..store.recent_rows import RecentRows
+from ..version import VERSION
+from ..workloads.workloads import Workloads
+from . import gauges, summary
+from .compose.api import ComposeApi
+from .compose.files import ProjectFiles
+from .compose.renewed import RenewedFiles
+from .loop import Loop
+from .outside import Outside
+from .status.api import UNCOPIED, StatusApi
+from .status.fleet_api import FleetApi
+from .status.logs import Logs
+from .status.page import Page
+from .status.task_failures import TaskFailures
+
+# The period of a task that only hints or other tasks start.
+_RARELY_S = 3600.0
+# While hints arrive from all hosts, the list of open moves is read only this often, in case one
+# was lost twice.
+_LOST_HINT_S = 3.0
+_LEASE_S = 0.25
+# The first versions with the tunnel and shared networks, and with pulls of images without a name.
+_NETWORKS_SINCE, _WITHOUT_NAME_SINCE = '1.3.0', '1.7.0'
+
+
+class Watcher:
+    """The parts of one watcher. No part gets this object.
+
+    :param wake: starts the next cycle of the loop at once.
+    """
+
+    # The parts to which lambdas refer before they are built.
+    applications: Applications
+    failover: FailoverController
+    host_versions: HostVersions
+    mesh: Mesh
+    migrations: MigrationController
+    missing: MissingWorkloads
+    reconciler: Reconciler
+    rehearsal: Rehearsal
+    relocation: Relocation
+    replacements: Replacements
+    replicas: Replicas
+    ring: Monitor
+    runner: Runner
+    sets: Sets
+    shared_networks: SharedNetworks
+    stops: Stops
+    unhealthy: Unhealthy
+    duplicates: Duplicates
+    inspector: Inspector
+    engine_watch: EngineWatch
+    detector: FailureDetector
+    standby: StandbyCopier
+    images: ImagePrefetcher
+
+    def __init__(self, outside: Outside, wake: Callable[[], None]) -> None:
+        self._outside, self._wake = outside, wake
+        self._tolerance: list[int] = []
+        self._build_base(outside)
+        self._build_cluster(outside)
+        self._build_leases(outside)
+        self._build_network(outside)
+        self._build_data(outside)
+        self._build_starts()
+        self._build_moves()
+        self._build_runner()
+        self._build_failover(outside)
+        self._build_replicas()
+        self._build_commands()
+        self._register_tasks()
+        self._register_methods()
+        self._register_problems()
+        self._register_status()
+        self._register_metrics()
+
+    def new_id(self) -> str:
+        """A new unique id. Ids sort by their time of creation."""
+        return self._outside.new_id(self.clock)
+
+    def hurry(self, *tasks: str) -> None:
+        """Run tasks of the loop at once."""
+        for task in tasks:
+            self.loop.hurry(task)
+        self._wake()
+
+    # -- the parts --------------------------------------------------------------------------------
+
+    def _build_base(self, outside: Outside) -> None:
+        self.settings, self.me, self.version = outside.settings, outside.me, VERSION
+        self.host: str = outside.settings.host
+        self.key, self.clock, self.log = outside.key, outside.clock, outside.log
+        self.new_pool, self.new_lock, self.for_each = outside.pool, outside.lock, outside.for_each
+        self.records, self.free_disk = outside.host_files, outside.free_disk
+        self.transfer, self.netfilter = outside.transfer, outside.netfilter
+        self.engine_events = outside.engine_events
+        self.metrics, self.own_problems = Metrics(), OwnProblems()
+        self.loop = Loop(self.clock, self.metrics, self.log)
+        # Methods for this host's socket, and methods that other hosts call.
+        self.api, self.peer_api = Registry(), Registry()
+        self.hooks = Hooks(
+            self.settings.hook_command, self.host, self.clock, self.new_pool('hooks', 2),
+            outside.run_command, self.metrics.hook_ran, self.log)
+        self.hints = Hints(self.host, self.key, outside.datagrams, self.clock)
+        self.notice = Notice(self.key, self.host, outside.post.publish, self.new_lock())
+        # These wrappers pass on all methods that they do not change.
+        self.store = cast(
+            Store,
+            HintingStore(
+                InstrumentedStore(outside.store, self.clock, self.metrics), self.hints,
+                lambda ident: self.migrations.unlisted(ident)))
+        self.prepared = PreparedContainers(outside.engine, self.records, self.new_lock)
+        self.engine = cast(Engine, WithoutPrepared(outside.engine, self.prepared))
+        self.workloads = Workloads(
+            self.engine, self.records, self.for_each, self.clock, self.host, self.new_lock,
+            self._connects_hosts)
+
+    def _build_cluster(self, outside: Outside) -> None:
+        self.last_pass = LastPass(self._wake)
+        self.events = ClusterEvents(
+            self.store, self.clock, self.host, self.new_id, self.hints.broadcast)
+        self.drains, self.config = Drains(self.store), ClusterConfig(self.store)
+        self.members = Membership(self.store, self.clock, self.events, self.me, self.drains)
+        self._attributes = HostAttributes(self.settings, self.engine)
+        self._probes = self.new_pool('probes', 4)
+        self.routes = Routes(self.settings.guard_port, self.clock, outside.probe)
+        self.heartbeats = Heartbeats(
+            self.store, self.api, self.clock, self.settings, self.me.boot_id, self.version,
+            self._observations, self.hints)
+        self.detector = FailureDetector(
+            self.heartbeats, self.routes, self.members, self.clock, self.settings, token_of,
+            LastOutage(self.records, self.clock, self.log),
+            lambda address: self.ring.is_apart(address))
+        self.rounds = HeartbeatRounds(
+            self._probes, clock=self.clock, detector=self.detector, heartbeats=self.heartbeats,
+            hints=self.hints, host=self.host, hurry=self.hurry, members=self.members,
+            routes=self.routes, settings=self.settings)
+        self.host_versions = HostVersions(
+            heartbeats=self.heartbeats, host=self.host, members=self.members)
+        self.arming = Arming(self.host, self.store, self.members, self.config, self.detector)
+        ports = Ports(
+            canonical(self.settings.address), self.settings.storage_port, self.settings.native_port)
+        self.ring = Monitor(
+            ports, outside.ring_node,
+            Guards(
+                probe=outside.probe, detector=self.detector, for_each=self.for_each,
+                heartbeats=self.heartbeats, host=self.host, key=self.key, members=self.members,
+                routes=self.routes, settings=self.settings),
+            self._publish_ring, self.clock.monotonic, self.log)
+        sampler = Sampler(self.engine, outside.cgroups, self.clock, self.host)
+        self.load = LoadMonitor(
+            HostSampler(outside.cgroups), sampler, self._view, self.clock,
+            Inhibition(self.clock, self._work, self.store),
+            lambda ident: self.unhealthy.restarted(ident))
+        self.engine_watch = EngineWatch(
+            lambda: self._view().rows.values(), self.store, self.clock, self.host)
+        self.applications = Applications(
+            self._view, lambda: self.reconciler.missing(), sampler.health, self.clock,
+            is_docker_silent=lambda: bool(self.engine_watch.silent_s()),
+            explained=lambda: set(self._more_problems()) | self.runner.explained(),
+            missing_reasons=lambda: self.missing.reasons(), ran=lambda ident: self.stops.ran(ident),
+            hint=lambda name: self.replacements.hint(name))
+        self.lookups = Lookups(
+            has_replicas=lambda name: name in self.sets.known, engine_watch=self.engine_watch,
+            heartbeats=self.heartbeats, host=self.host, last_pass=self.last_pass,
+            members=self.members, settings=self.settings, store=self.store,
+            workloads=self.workloads)
+        self.replica_check = ReplicaCheck(
+            self.store, self.workloads, self.heartbeats, self.clock, self.host)
+
+    def _build_leases(self, outside: Outside) -> None:
+        self.fencing = Fencing(outside.post, self.me.boot_id, self.clock)
+        self.lease = Lease(
+            self.store, self.clock, self.settings, self.fencing,
+            lambda: too_few(self.members.hosts()) if self.members.hosts() else None,
+            self.last_pass.look_again, self.log, self._contact_terms)
+        self.lease_watch = ExpiryWatch(
+            take_over_moves=lambda lost, former: self.failover.take_over_moves(lost, former),
+            arming=self.arming, clock=self.clock, detector=self.detector, events=self.events,
+            host=self.host, lease=self.lease, members=self.members, settings=self.settings,
+            store=self.store)
+        self.start_gate = StartGate(
+            self.host, self.store, self.workloads, self.lease, self.fencing, self.log)
+        self.without_docker = WithoutDocker(
+            self.fencing, processes=outside.processes,
+            interrupt=lambda idents: self.stops.interrupt(idents), clock=self.clock, host=self.host,
+            last_pass=self.last_pass, new_lock=self.new_lock, new_pool=self.new_pool,
+            records=self.records, store=self.store, workloads=self.workloads)
+        jobs = self.new_pool('failsafe', 4)
+        self.failsafe_time = FailsafeTime(self.records, jobs, self.log)
+        self.failsafe = Failsafe(
+            self.settings, self.clock, self.key, self.members, self.lease, self.lease_watch,
+            self.routes, self.notice, jobs, self.failsafe_time.add)
+
+    def _build_network(self, outside: Outside) -> None:
+        def are_routed() -> bool:
+            return self.replicas.are_routed()
+
+        self.surroundings = Surroundings(
+            outside.local_host, passed_on=lambda: self.mesh.passed_on(),
+            not_passed_on=lambda: self.mesh.not_passed_on(), clock=self.clock, hints=self.hints,
+            host=self.host, host_versions=self.host_versions, last_pass=self.last_pass, me=self.me,
+            members=self.members, records=self.records, settings=self.settings, store=self.store,
+            workloads=self.workloads)
+        self.claims = Claims(
+            self.store, self.last_pass, self.workloads, self.clock, self.surroundings.is_recorded,
+            partial(self.hints.broadcast, WORKLOADS))
+        self.mesh = Mesh(
+            self.netfilter, are_replicas_routed=are_routed, clock=self.clock, engine=self.engine,
+            host=self.host, last_pass=self.last_pass, me=self.me, members=self.members,
+            records=self.records, settings=self.settings, surroundings=self.surroundings,
+            workloads=self.workloads)
+        self.tunnel = Tunnel(
+            self.me, self.settings,
+            KnownFleet(
+                detector=self.detector, heartbeats=self.heartbeats, host=self.host,
+                last_pass=self.last_pass, members=self.members, settings=self.settings),
+            self.clock, outside.tunnel_device)
+        books = HostValues(
+            self.store, 'containers on shared networks of %s', SealedBook, self._hosts,
+            lambda host: self.shared_networks.number if host == self.host
+            else self._load_of(host).shared)
+        self.shared_networks = SharedNetworks(
+            bookkeeper=Bookkeeper(
+                books, engine=self.engine, heartbeats=self.heartbeats, host=self.host, key=self.key,
+                last_pass=self.last_pass, members=self.members, settings=self.settings,
+                store=self.store),
+            are_replicas_routed=are_routed, namespaces=outside.namespaces, clock=self.clock,
+            engine=self.engine, engine_watch=self.engine_watch, for_each=self.for_each,
+            heartbeats=self.heartbeats, hints=self.hints, host=self.host, hurry=self.hurry,
+            last_pass=self.last_pass, me=self.me, members=self.members, new_lock=self.new_lock,
+            records=self.records, settings=self.settings, tunnel=self.tunnel,
+            workloads=self.workloads)
+
+    def _build_data(self, outside: Outside) -> None:
+        self.ledger = Ledger(
+            self.host, self.store, Observer(self.records, self.workloads.data, self.clock),
+            self.members, self.host_versions.has_older, self.new_id, self.new_lock)
+        self.upkeep = Upkeep(self.host, self.ledger, self.workloads.data, self.last_pass)
+        self.sender = Sender(self.transfer, self.workloads.data, self.store, self.clock)
+        self.received = ReceivedCopies(
+            clock=self.clock, engine=self.engine, free_disk=self.free_disk, host=self.host,
+            key=self.key, records=self.records, settings=self.settings, store=self.store,
+            transfer=self.transfer, workloads=self.workloads)
+        # Held while an application is paused for a standby copy.
+        self.pausing = self.new_lock()
+        self._copying = self.new_pool('standby', 4)
+        self.standby = StandbyCopier(
+            self._copying,
+            changed_copies=ChangedCopies(
+                engine=self.engine, host=self.host, received=self.received),
+            quiescer=Quiescer(
+                outside.freezer, outside.cgroups, clock=self.clock, engine=self.engine,
+                records=self.records, settings=self.settings, workloads=self.workloads),
+            clock=self.clock, detector=self.detector, engine=self.engine, for_each=self.for_each,
+            host=self.host, host_versions=self.host_versions, key=self.key,
+            last_pass=self.last_pass, ledger=self.ledger, log=self.log, members=self.members,
+            pausing=self.pausing, records=self.records, sender=self.sender, settings=self.settings,
+            store=self.store, workloads=self.workloads)
+        self.moved_data = MovedData(
+            open_moves=lambda: self.migrations.open, host=self.host,
+            host_versions=self.host_versions, hurry=self.hurry, last_pass=self.last_pass,
+            ledger=self.ledger, log=self.log, members=self.members, settings=self.settings,
+            store=self.store, workloads=self.workloads)
+        self.deletion = ProvenDeletion(
+            plan_of_move=lambda ident: readable_plan(self.store.move(ident)), clock=self.clock,
+            engine=self.engine, host=self.host, host_versions=self.host_versions,
+            ledger=self.ledger, log=self.log, new_id=self.new_id, received=self.received,
+            records=self.records, replica_check=self.replica_check, settings=self.settings,
+            store=self.store, workloads=self.workloads)
+        self.disks = FullDisks(self.records.room, self._watched_paths, self.settings.disk_reserve)
+
+    def _build_starts(self) -> None:
+        self.stops = Stops(self.records, self.clock, self.fencing.fenced, self.log)
+        self.starter = Starter(
+            self.host, self.store, self.engine, self.workloads, self.records, self.ledger,
+            self.start_gate, self.stops, self.for_each)
+
+    def _build_moves(self) -> None:
+        self.scheduler = ClusterSnapshot(
+            self.store, self.members, self.heartbeats, self.config.weights, self.clock)
+        self.decisions = DecisionLog(
+            self.store, self.clock, self.new_id, self.host, self.new_pool('decisions', 2))
+        self.giving_away = GivingAway(
+            self.without_docker, clock=self.clock, engine=self.engine,
+            engine_watch=self.engine_watch, host=self.host, key=self.key, lease=self.lease,
+            ledger=self.ledger, log=self.log, members=self.members, records=self.records,
+            sender=self.sender, settings=self.settings, start_gate=self.start_gate,
+            store=self.store, workloads=self.workloads)
+        self.recent = store = RecentRows(self.store, self.clock)
+        self.requests = Requests(store=store, key=self.key)
+        self.projects = ProjectFolders(
+            clock=self.clock, free_disk=self.free_disk, host=self.host, members=self.members,
+            records=self.records, requests=self.requests, sender=self.sender,
+            settings=self.settings, workloads=self.workloads)
+        self.copier = DataCopier(
+            ledger=self.ledger, members=self.members, records=self.records, sender=self.sender,
+            workloads=self.workloads)
+        self.source_record = Recorder(
+            'source', store=store, clock=self.clock, host=self.host, members=self.members)
+        self.arriving = ArrivingData(
+            store=store, clock=self.clock, engine=self.engine, host=self.host, ledger=self.ledger,
+            received=self.received, records=self.records, requests=self.requests,
+            workloads=self.workloads)
+        source = Source(
+            store=store, ended=self._move_ended,
+            watch=Watch(
+                clock=self.clock, engine=self.engine, giving_away=self.giving_away, host=self.host,
+                settings=self.settings, workloads=self.workloads),
+            planner=Planner(
+                store=store, report=self.load.report, clock=self.clock,
+                giving_away=self.giving_away, host=self.host, key=self.key, ledger=self.ledger,
+                members=self.members, new_id=self.new_id, new_lock=self.new_lock,
+                pausing=self.pausing, projects=self.projects, records=self.records,
+                scheduler=self.scheduler, source_record=self.source_record, stops=self.stops,
+                surroundings=self.surroundings, workloads=self.workloads),
+            last_copies=LastCopies(
+                clock=self.clock, copier=self.copier, records=self.records, requests=self.requests,
+                workloads=self.workloads),
+            late_changes=LateChanges(
+                members=self.members, requests=self.requests, scheduler=self.scheduler,
+                stops=self.stops, workloads=self.workloads),
+            clock=self.clock, copier=self.copier, decisions=self.decisions, engine=self.engine,
+            events=self.events, giving_away=self.giving_away, host=self.host, ledger=self.ledger,
+            members=self.members, mesh=self.mesh, pausing=self.pausing, projects=self.projects,
+            records=self.records, requests=self.requests, scheduler=self.scheduler,
+            sender=self.sender, settings=self.settings, shared_networks=self.shared_networks,
+            source_record=self.source_record, start_gate=self.start_gate, starter=self.starter,
+            stops=self.stops, transfer=self.transfer, workloads=self.workloads)
+        target = Target(
+            store=store,
+            watch=Watch(
+                clock=self.clock, engine=self.engine, giving_away=self.giving_away, host=self.host,
+                settings=self.settings, workloads=self.workloads),
+            target_record=Recorder(
+                'target', store=store, clock=self.clock, host=self.host, members=self.members),
+            admission=self._new_admission(self.engine, self.workloads),
+            creation=Creation(
+                store=store, arriving=self.arriving, host=self.host, ledger=self.ledger,
+                projects=self.projects, requests=self.requests, workloads=self.workloads),
+            arriving=self.arriving, clock=self.clock, engine=self.engine, events=self.events,
+            host=self.host, ledger=self.ledger, members=self.members, mesh=self.mesh,
+            prepared=self.prepared, projects=self.projects, received=self.received,
+            requests=self.requests, shared_networks=self.shared_networks,
+            start_gate=self.start_gate, starter=self.starter, transfer=self.transfer,
+            workloads=self.workloads)
+        self.destinations = Destinations(
+            store=store, host=self.host, key=self.key, projects=self.projects,
+            received=self.received, workloads=self.workloads)
+        self.migrations = MigrationController(
+            self.new_pool('moves', 32), self.log, partial(self.hurry, 'moves'),
+            lambda: self.detector.alerted, store=store, source=source, target=target,
+            relocate=lambda move, plan: self.relocation.advance(move, plan), clock=self.clock,
+            destinations=self.destinations, host=self.host, members=self.members,
+            received=self.received, stops=self.stops)
+        self.peer_requests = PeerRequests(
+            self.store, self.clock, self.peer_api, self.host, self.new_pool('requests', 4),
+            self.log)
+        self.peer_pull = PeerPull(
+            self.store, self.engine, self.clock, self.transfer, self.members.hosts,
+            lambda: self.detector.backups().get(self.host, ()), self.new_id, self.settings,
+            partial(self.host_versions.all_have, _WITHOUT_NAME_SINCE))
+        self.images = ImagePrefetcher(
+            self.new_pool('images', 2),
+            new_sender=lambda wanted: PrefetchSender(
+                wanted, self._is_moving, store=self.store, engine=self.engine, host=self.host,
+                transfer=self.transfer, workloads=self.workloads),
+            receiver=PrefetchReceiver(
+                self._is_moving, store=self.store, clock=self.clock, engine=self.engine,
+                free_disk=self.free_disk, host=self.host, new_id=self.new_id,
+                settings=self.settings, transfer=self.transfer),
+            clock=self.clock, detector=self.detector, last_pass=self.last_pass, log=self.log,
+            members=self.members, settings=self.settings)
+        self.replacements = Replacements(
+            self.new_pool('replacements', 2), rival=lambda row: self.inspector.rival(row),
+            clock=self.clock, host=self.host, host_versions=self.host_versions, key=self.key,
+            last_pass=self.last_pass, log=self.log, members=self.members, new_id=self.new_id,
+            records=self.records, start_gate=self.start_gate, store=self.store,
+            workloads=self.workloads)
+        self.drain = DrainController(
+            replica_blocker=lambda name: self.replicas.blocker(name), clock=self.clock,
+            config=self.config, decisions=self.decisions, drains=self.drains, events=self.events,
+            hurry=self.hurry, last_pass=self.last_pass, load=self.load, members=self.members,
+            migrations=self.migrations, new_id=self.new_id, scheduler=self.scheduler,
+            settings=self.settings, store=self.store)
+        self.balance = Balancer(
+            clock=self.clock, config=self.config, decisions=self.decisions, hurry=self.hurry,
+            load=self.load, migrations=self.migrations, new_id=self.new_id,
+            scheduler=self.scheduler, settings=self.settings, store=self.store)
+        self.blocked_nodes = BlockedNodes(
+            self.store, self.members, self.netfilter, self.settings.address,
+            (self.settings.storage_port, self.settings.native_port))
+
+    def _new_admission(self, engine: Engine, workloads: Workloads) -> Admission:
+        return Admission(
+            engine=engine, workloads=workloads, store=self.recent, host_load=self.load.host,
+            clock=self.clock, free_disk=self.free_disk, host=self.host, mesh=self.mesh,
+            settings=self.settings, shared_networks=self.shared_networks,
+            surroundings=self.surroundings)
+
+    def new_admission(self) -> Admission:
+        """An Admission without reservations, which asks Docker each question only once."""
+        engine = cast(Engine, RememberingEngine(self.engine))
+        return self._new_admission(
+            engine, Workloads(engine, self.records, None, self.clock, self.host))
+
+    def _build_runner(self) -> None:
+        look_again = self.last_pass.look_again
+        adoption = Adoption(self.store, self.events, self.host)
+        self.inspector = Inspector(
+            self.store, self.workloads, self.clock, self.key, self.new_pool('inspections', 2),
+            look_again, self.surroundings, self.ledger)
+        self.takeovers = Takeovers(
+            self.store, self.workloads, self.clock, adoption, self.inspector, self.start_gate,
+            self.stops, self.new_pool('takeovers', 4), self.host, look_again, self.log)
+        self.reconciler = Reconciler(
+            self.store, self.workloads, self.clock, adoption, self.inspector, self.start_gate,
+            self.takeovers, self.stops, self.ledger, self.host, self.settings.recreate_s,
+            self.last_pass, self._more_problems, lambda: self.runner.dependents())
+        self.runner = Runner(
+            self.host, self.last_pass, self.workloads, self.starter, self.stops,
+            self.reconciler.record_stop, lambda: self.members.registered, self.clock,
+            self.new_pool('starts', 8), self.log)
+        self.leases = LeaseController(
+            self.fencing, clock=self.clock, engine=self.engine, hooks=self.hooks, host=self.host,
+            last_pass=self.last_pass, lease=self.lease, runner=self.runner,
+            start_gate=self.start_gate, stops=self.stops, store=self.store)
+        self.adopt_release = AdoptRelease(
+            self.store, self.workloads, self.clock, adoption, self.reconciler, self.leases,
+            self.ledger, self.host, self.last_pass)
+        self.garbage = GarbageCollector(
+            self.new_pool('leftover copies', 4), clock=self.clock, host=self.host,
+            last_pass=self.last_pass, ledger=self.ledger, log=self.log, migrations=self.migrations,
+            reconciler=self.reconciler, replica_check=self.replica_check, settings=self.settings,
+            store=self.store, workloads=self.workloads)
+        self.duplicates = Duplicates(
+            self.new_pool('duplicates', 4), before_stop=self.replacements.before_stop,
+            clock=self.clock, host=self.host, key=self.key, last_pass=self.last_pass,
+            ledger=self.ledger, log=self.log, replica_check=self.replica_check, stops=self.stops,
+            store=self.store, workloads=self.workloads)
+        self.missing = MissingWorkloads(
+            self.peer_pull.bring, self.new_pool('missing workloads', 4), clock=self.clock,
+            engine=self.engine, host=self.host, key=self.key, last_pass=self.last_pass,
+            ledger=self.ledger, log=self.log, reconciler=self.reconciler, settings=self.settings,
+            starter=self.starter, store=self.store, workloads=self.workloads)
+        self.unhealthy = Unhealthy(
+            self._view, self.load.health, self.new_pool('restarts', 2), clock=self.clock,
+            config=self.config, host=self.host, log=self.log, records=self.records,
+            starter=self.starter, stops=self.stops, store=self.store, workloads=self.workloads)
+        self.empty_starts = EmptyStarts(
+            inspector=self.inspector, ledger=self.ledger, log=self.log, records=self.records,
+            stops=self.stops, workloads=self.workloads)
+        self.waiting_starts = WaitingStarts(
+            self.workloads.list, self.engine.inspect, self.stops.was_running)
+        listeners = (
+            self.leases.event, self.unhealthy.event, self.load.event, self.ledger.observer.event,
+            lambda event: self.replicas.event(event), self.migrations.event, self.standby.event,
+            self.duplicates.event)
+        self.passes = Passes(
+            self.waiting_starts, listeners, are_replicas_starting=self._are_replicas_starting,
+            clock=self.clock, config=self.config, engine_events=self.engine_events,
+            engine_watch=self.engine_watch, hurry=self.hurry, last_pass=self.last_pass,
+            migrations=self.migrations, reconciler=self.reconciler, settings=self.settings,
+            shared_networks=self.shared_networks, stops=self.stops, store=self.store,
+            unhealthy=self.unhealthy, workloads=self.workloads)
+
+    def _build_failover(self, outside: Outside) -> None:
+        self.refusals = FleetRefusals(
+            HostValues(
+                self.store, REFUSALS_KEY, Refusals, self._hosts,
+                lambda host: self.rehearsal.number if host == self.host
+                else self._load_of(host).rehearsed))
+        self.rehearsal = Rehearsal(
+            creations=Creations(
+                clock=self.clock, engine=self.engine, key=self.key, records=self.records,
+                version=self.version, workloads=self.workloads),
+            are_replicas_starting=self._are_replicas_starting,
+            new_check=lambda specs, creations: Check(
+                specs, creations, clock=self.clock, detector=self.detector, host=self.host,
+                key=self.key, members=self.members, migrations=self.migrations,
+                new_admission=self.new_admission, store=self.store),
+            clock=self.clock, detector=self.detector, engine=self.engine,
+            engine_watch=self.engine_watch, host=self.host, last_pass=self.last_pass,
+            members=self.members, migrations=self.migrations, records=self.records,
+            refusals=self.refusals, settings=self.settings, store=self.store)
+        self.pending_workloads = PendingWorkloads(
+            own_reasons=lambda: self.failover.reasons, arming=self.arming, config=self.config,
+            detector=self.detector, members=self.members, settings=self.settings, store=self.store)
+        self.early_plans, self.room = EarlyPlans(
+            clock=self.clock, detector=self.detector, members=self.members,
+            new_forecast=self.new_forecast, new_id=self.new_id,
+            store=self.store), Room(config=self.config, detector=self.detector,
+                                    members=self.members, refusals=self.refusals,
+                                    scheduler=self.scheduler,
+                                    store=self.store)
+        self.failover = FailoverController(
+            placing=self._new_rescheduler(True),
+            copy_delay=CopyDelay(
+                clock=self.clock, detector=self.detector, members=self.members,
+                settings=self.settings),
+            arming=self.arming, clock=self.clock, decisions=self.decisions, detector=self.detector,
+            events=self.events, hooks=self.hooks, hurry=self.hurry, last_pass=self.last_pass,
+            lease_watch=self.lease_watch, members=self.members, migrations=self.migrations,
+            new_pool=self.new_pool, pending_workloads=self.pending_workloads, room=self.room,
+            settings=self.settings, store=self.store)
+        self.preparation = Preparation(
+            clock=self.clock, engine=self.engine, free_disk=self.free_disk, hints=self.hints,
+            key=self.key, last_pass=self.last_pass, lease=self.lease, log=self.log,
+            new_pool=self.new_pool, prepared=self.prepared, routes=self.routes,
+            settings=self.settings, store=self.store, workloads=self.workloads)
+        self.lost_data = LostData(
+            placing=self._new_rescheduler(False), arming=self.arming, clock=self.clock,
+            giving_away=self.giving_away, host=self.host, host_versions=self.host_versions,
+            last_pass=self.last_pass, log=self.log, members=self.members,
+            reconciler=self.reconciler, settings=self.settings, stops=self.stops)
+        self.dead_docker = DeadDocker(
+            placing=self._new_rescheduler(False), arming=self.arming, clock=self.clock,
+            engine_watch=self.engine_watch, giving_away=self.giving_away, host=self.host,
+            host_versions=self.host_versions, members=self.members, settings=self.settings,
+            store=self.store, without_docker=self.without_docker)
+        self.fence_agents = Agents(
+            execute=outside.execute, fence=outside.fence, clock=self.clock, detector=self.detector,
+            heartbeats=self.heartbeats, host=self.host, key=self.key, members=self.members,
+            new_pool=self.new_pool, routes=self.routes, settings=self.settings, store=self.store)
+        self.power = PowerFencing(
+            self.fence_agents,
+            silence=Silence(
+                self.fence_agents, probe=outside.probe, clock=self.clock, hints=self.hints,
+                members=self.members, new_pool=self.new_pool, settings=self.settings,
+                store=self.store),
+            arming=self.arming, clock=self.clock, config=self.config, detector=self.detector,
+            failover=self.failover, host=self.host, hurry=self.hurry, lease_watch=self.lease_watch,
+            log=self.log, members=self.members, new_pool=self.new_pool, room=self.room,
+            routes=self.routes, store=self.store)
+        self.participant = Participant(
+            outside.busybox, outside.http_get,
+            traces=Traces(
+                engine=self.engine, events=self.events, host=self.host, last_pass=self.last_pass,
+                ledger=self.ledger, members=self.members, records=self.records,
+                settings=self.settings, standby=self.standby, store=self.store,
+                workloads=self.workloads),
+            engine=self.engine, for_each=self.for_each, free_disk=self.free_disk, host=self.host,
+            hurry=self.hurry, last_pass=self.last_pass, netfilter=self.netfilter,
+            new_lock=self.new_lock, records=self.records, settings=self.settings,
+            standby=self.standby, store=self.store)
+        self.drills = Drills(
+            self.participant,
+            new_script=lambda hosts, port: Script(
+                hosts, port,
+                wait=Waiting(
+                    clock=self.clock, hurry=self.hurry, new_id=self.new_id, store=self.store),
+                new_tour=lambda wait, facts, port: Tour(
+                    wait, facts, port, api=self.api, config=self.config, detector=self.detector,
+                    members=self.members, new_id=self.new_id, store=self.store),
+                arming=self.arming, host=self.host, host_versions=self.host_versions,
+                lookups=self.lookups, members=self.members),
+            arming=self.arming, clock=self.clock, engine_watch=self.engine_watch, host=self.host,
+            hurry=self.hurry, last_pass=self.last_pass, log=self.log, lookups=self.lookups,
+            new_id=self.new_id, new_lock=self.new_lock, store=self.store)
+
+    def _new_rescheduler(self, in_loop: bool) -> Rescheduler:
+        return Rescheduler(
+            in_loop, clock=self.clock, decisions=self.decisions, detector=self.detector,
+            early_plans=self.early_plans, failsafe_time=self.failsafe_time, hurry=self.hurry,
+            members=self.members, new_id=self.new_id, refusals=self.refusals,
+            scheduler=self.scheduler, settings=self.settings, store=self.store)
+
+    def new_forecast(self, accept: tuple[str, ...]) -> Forecast:
+        """A Forecast from the ring as it is now. Raises as the store does."""
+        return Forecast(
+            accept, is_spare_replica=self.replicas.is_spare, arming=self.arming, config=self.config,
+            detector=self.detector, members=self.members, refusals=self.refusals,
+            scheduler=self.scheduler, settings=self.settings, store=self.store)
+
+    def _build_replicas(self) -> None:
+        self.sets = Sets(
+            self.store, self.clock, self.new_lock(), self.heartbeats.announce,
+            lambda name: self._view().statuses.get(name) == OURS)
+        self.version_store = VersionStore(
+            engine=self.engine, for_each=self.for_each, key=self.key, last_pass=self.last_pass,
+            store=self.store, surroundings=self.surroundings, workloads=self.workloads)
+        self.conversion = Conversion(
+            note_plans=lambda: self.replicas.note_plans(), clock=self.clock, engine=self.engine,
+            host=self.host, host_versions=self.host_versions, key=self.key,
+            last_pass=self.last_pass, sets=self.sets, store=self.store,
+            version_store=self.version_store, workloads=self.workloads)
+        self.relocation = Relocation(
+            store=self.recent, ended=self._move_ended, clock=self.clock, host=self.host,
+            sets=self.sets, source_record=self.source_record)
+        self.replicas = Replicas(
+            clock=self.clock, detector=self.detector, engine_watch=self.engine_watch,
+            heartbeats=self.heartbeats, host=self.host, hurry=self.hurry, last_pass=self.last_pass,
+            lookups=self.lookups, members=self.members, mesh=self.mesh, migrations=self.migrations,
+            new_agent=self.new_agent, new_coordinator=self.new_coordinator, new_lock=self.new_lock,
+            new_pool=self.new_pool, sets=self.sets, settings=self.settings,
+            shared_networks=self.shared_networks, workloads=self.workloads)
+
+    def new_agent(self, name: str, jobs: Workers, route: Callable[[], None],
+                  wake: Callable[[], None]) -> Agent:
+        """What tends the replica of an application on this host."""
+        return Agent(
+            self.sets, name, jobs, route, wake,
+            new_containers=lambda name: Containers(
+                name, clock=self.clock, engine=self.engine, host=self.host, key=self.key,
+                last_pass=self.last_pass, log=self.log, mesh=self.mesh,
+                new_admission=self.new_admission, peer_pull=self.peer_pull,
+                shared_networks=self.shared_networks, starter=self.starter, store=self.store,
+                workloads=self.workloads),
+            clock=self.clock, conversion=self.conversion, engine=self.engine, host=self.host,
+            last_pass=self.last_pass, mesh=self.mesh, settings=self.settings, store=self.store,
+            version_store=self.version_store, workloads=self.workloads)
+
+    def new_coordinator(self, name: str) -> Coordinator:
+        """What places the replicas of an application."""
+        return Coordinator(
+            self.sets, name, clock=self.clock, config=self.config, host=self.host, key=self.key,
+            last_pass=self.last_pass, load=self.load, scheduler=self.scheduler, store=self.store)
+
+    def _build_commands(self) -> None:
+        self.project_files = ProjectFiles(
+            host=self.host, new_id=self.new_id, records=self.records, settings=self.settings,
+            transfer=self.transfer, workloads=self.workloads)
+        self.renewed = RenewedFiles(
+            self.project_files, host=self.host, key=self.key, last_pass=self.last_pass,
+            lookups=self.lookups, records=self.records, store=self.store, workloads=self.workloads)
+        self.compose = ComposeApi(
+            self.project_files, self.renewed, host=self.host, key=self.key,
+            last_pass=self.last_pass, ledger=self.ledger, lookups=self.lookups,
+            records=self.records, replicas=self.replicas, settings=self.settings, store=self.store,
+            workloads=self.workloads)
+        self.page, self.logs = Page(
+            api=self.api, clock=self.clock, key=self.key, new_lock=self.new_lock,
+            settings=self.settings), Logs(engine=self.engine, host=self.host,
+                                          last_pass=self.last_pass, lookups=self.lookups,
+                                          replicas=self.replicas,
+                                          transfer=self.transfer, workloads=self.workloads)
+
+    # -- what they do -----------------------------------------------------------------------------
+
+    def _register_tasks(self) -> None:
+        """Periods are in seconds. Tasks that are due together run in this order."""
+        every, apart, only = self.loop.every, self.loop.apart, self.members.only
+        settings, after_pass = self.settings, partial(self.loop.after, 'workloads')
+
+        def aside(period: float | Callable[[], float], name: str,
+                  call: Callable[[], object]) -> None:
+            """A slow task runs on a worker thread."""
+            every(period, name, call, self.new_pool(name, 1))
+
+        apart('heartbeats', self.rounds.tend)
+        apart('direct heartbeats', self.rounds.beat)
+        apart('own problems', self.own_problems.update)
+        apart('lease', self._renew_lease)
+        apart('failsafe', self.failsafe.run)
+        apart('mesh', self.mesh.run)
+        apart('tunnel', self.tunnel.run)
+
+        every(lambda: 5.0 if self.members.registered else 1.0, 'members', self._refresh_members)
+        every(5.0, 'events', self._receive_events)
+        every(1.0, 'hook', self.hooks.run)
+        aside(_RARELY_S, 'news', self._read_news)
+        every(
+            lambda: settings.probe_s if len(self.members.hosts()) > 1 else 1.0, 'routes',
+            self._measure_routes)
+        aside(ring_monitor.PERIOD_S, 'ring', self.ring.run)
+        every(settings.sample_s, 'sample', self._sample, self.new_pool('sampling', 1))
+        every(1.0, 'leases', only(self.lease_watch.run))
+        every(1.0, 'fenced', self.leases.report_fenced)
+        every(20.0, 'firewall and units', self.surroundings.look, self.new_pool('surroundings', 1))
+
+        every(self.passes.period_s, 'workloads', self.passes.run)
+        after_pass('exclusive', self.leases.run)
+        after_pass('starts', self.runner.run)
+        after_pass('record of containers', self.without_docker.note)
+        after_pass('released containers', self.without_docker.release)
+        after_pass('surroundings', self.surroundings.run)
+        after_pass('takeovers', lambda: self.takeovers.run(self._view()))
+        after_pass('leftover copies', self.garbage.run)
+        after_pass('duplicates', self.duplicates.run)
+        after_pass('missing workloads', self.missing.run)
+        after_pass('running containers', self._note_running)
+        after_pass('published ports', self.claims.run)
+        after_pass('changed endpoints', partial(self.loop.hurry, 'shared networks'))
+        after_pass('replacements', self.replacements.run)
+        after_pass('changes of moved data', self.moved_data.check)
+        every(
+            2.0, 'writes',
+            lambda: self.inspector.forget_writers(self.workloads.data.written.take()))
+        every(2.0, 'unhealthy containers', only(self.unhealthy.run))
+        aside(1.0, 'shared networks', only(self.shared_networks.run))
+
+        every(
+            lambda: settings.poll_busy_s if self.migrations.open or self.detector.alerted else 10.0,
+            'moves', self._poll_moves)
+        every(
+            lambda: self.images.period_s or _RARELY_S, 'images',
+            lambda: settings.prefetch_s and self.images.run())
+        aside(5.0, 'ledger', only(self.upkeep.run))
+        every(5.0, 'standby copies', only(self.standby.run))
+        every(300.0, 'old standby copies', only(self.standby.clean), self._copying)
+        aside(5.0, 'empty starts', self.empty_starts.run)
+        aside(60.0, self.moved_data.TASK, self.moved_data.run)
+        every(20.0, 'old data', only(self.deletion.run), self.new_pool('proven deletion', 1))
+        aside(30.0, 'disks', self.disks.check)
+
+        aside(3.0, 'rehearsal', only(self.rehearsal.run))
+        every(self.replicas.period_s, 'replicas', only(self.replicas.run))
+        every(1.0, 'failover', only(self.failover.run))
+        aside(_RARELY_S, 'early plans', only(self.early_plans.run))
+        every(1.0, 'prepared containers', self.preparation.clean)
+        aside(10.0, 'lost data', only(self.lost_data.run))
+        aside(5.0, 'dead Docker', only(self.dead_docker.run))
+        every(1.0, 'pending workloads', self._report_pending)
+        every(
+            lambda: 60.0 if self.members.registered else 1.0, 'tolerance',
+            only(self._count_tolerance))
+        every(5.0, 'fence agents', only(self.fence_agents.run))
+        every(self.power.period_s, 'power fencing', only(self.power.run))
+        every(1.0, 'drain', only(self.drain.run))
+        aside(10.0, 'blocked ring nodes', self.blocked_nodes.run)
+        every(10.0, 'balance', only(self.balance.run))
+        aside(30.0, 'renewed files', self.renewed.check)
+        aside(self.drills.period_s, DRILL_TASK, only(self.drills.run))
+        every(1.0, 'metrics', self.metrics.measure)
+
+        self.hints.on(HOSTS, partial(self.hurry, 'members', 'drain', 'replicas', 'shared networks'))
+        self.hints.on(WORKLOADS, self.last_pass.look_again)
+        self.hints.on(NEWS, self.rounds.expect_news)
+        self.hints.on(HEARTBEATS, partial(self.hurry, 'news'))
+        self.hints.on_subject(MOVES, self.migrations.hinted)
+
+    def _register_methods(self) -> None:
+        register = self.api.register
+        register(
+            MaintenanceApi(
+                clock=self.clock, lookups=self.lookups, members=self.members,
+                settings=self.settings))
+        register(LockApi(clock=self.clock, lookups=self.lookups, store=self.store))
+        register(
+            StartAlone(
+                self.fencing, host=self.host, log=self.log, settings=self.settings,
+                starter=self.starter, store=self.store, workloads=self.workloads))
+        register(
+            WorkloadApi(
+                self.adopt_release, clock=self.clock, last_pass=self.last_pass, ledger=self.ledger,
+                lookups=self.lookups, new_id=self.new_id, settings=self.settings, store=self.store,
+                workloads=self.workloads))
+        register(PortApi(self.mesh, self.netfilter, self.host))
+        register(
+            MigrationApi(
+                clock=self.clock, decisions=self.decisions, for_each=self.for_each,
+                host_versions=self.host_versions, hurry=self.hurry, last_pass=self.last_pass,
+                lookups=self.lookups, members=self.members, migrations=self.migrations,
+                new_id=self.new_id, scheduler=self.scheduler, settings=self.settings,
+                store=self.store))
+        register(
+            StandbyApi(
+                clock=self.clock, engine=self.engine, host=self.host, last_pass=self.last_pass,
+                ledger=self.ledger, lookups=self.lookups, members=self.members,
+                standby=self.standby, store=self.store))
+        register(
+            DataApi(
+                self.new_pool('old data', 2), inspect_again=self.inspector.forget, clock=self.clock,
+                engine=self.engine, host=self.host, hurry=self.hurry, last_pass=self.last_pass,
+                ledger=self.ledger, log=self.log, lookups=self.lookups, members=self.members,
+                received=self.received, records=self.records, settings=self.settings,
+                standby=self.standby, store=self.store, workloads=self.workloads))
+        register(
+            ReplicaApi(
+                self.replicas, clock=self.clock, host=self.host, host_versions=self.host_versions,
+                hurry=self.hurry, key=self.key, lookups=self.lookups,
+                new_coordinator=self.new_coordinator, store=self.store))
+        register(
+            FailoverApi(
+                lookups=self.lookups, new_forecast=self.new_forecast, settings=self.settings,
+                store=self.store, surroundings=self.surroundings))
+        register(
+            DrainApi(
+                is_spare_replica=self.replicas.is_spare, clock=self.clock, config=self.config,
+                drains=self.drains, events=self.events, heartbeats=self.heartbeats,
+                hints=self.hints, hurry=self.hurry, last_pass=self.last_pass, lookups=self.lookups,
+                members=self.members, scheduler=self.scheduler, settings=self.settings,
+                store=self.store))
+        register(
+            ExitApi(
+                clock=self.clock, detector=self.detector, drains=self.drains, events=self.events,
+                lookups=self.lookups, members=self.members,
+                pending_workloads=self.pending_workloads, settings=self.settings, store=self.store))
+        register(
+            RebalanceApi(
+                clock=self.clock, config=self.config, hurry=self.hurry, lookups=self.lookups,
+                new_id=self.new_id, scheduler=self.scheduler, settings=self.settings,
+                store=self.store))
+        register(
+            StatusApi(
+                api=self.api, applications=self.applications, clock=self.clock,
+                detector=self.detector, engine_watch=self.engine_watch, for_each=self.for_each,
+                heartbeats=self.heartbeats, host=self.host, last_pass=self.last_pass,
+                lease=self.lease, lease_watch=self.lease_watch, leases=self.leases,
+                lookups=self.lookups, loop=self.loop, members=self.members,
+                own_problems=self.own_problems, reconciler=self.reconciler, refusals=self.refusals,
+                replicas=self.replicas, routes=self.routes, scheduler=self.scheduler,
+                settings=self.settings, store=self.store, transfer=self.transfer,
+                version=self.version, workloads=self.workloads))
+        register(
+            FleetApi(
+                arming=self.arming, clock=self.clock, config=self.config, lookups=self.lookups,
+                pending_workloads=self.pending_workloads, settings=self.settings))
+        for each in (self.garbage, self.renewed, self.compose, self.drills, self.page, self.logs):
+            register(each)
+        self.api.add('load.host', self._announced)
+        self.api.add(
+            'load.reports', lambda: self.load.reports_to_share(self.heartbeats.shared or {}))
+        for part in (
+                self.adopt_release, self.peer_pull, self.deletion, self.preparation,
+                self.project_files, self.participant):
+            self.peer_api.register(part)
+        self.peer_api.add(
+            UNCOPIED, lambda name: self.lookups.changed_files(self.lookups.row_of(name)),
+            {'name': str})
+
+    def _register_problems(self) -> None:
+        """Their texts reach every host with the heartbeat, and "ringfleet status" shows them."""
+        checks: list[Callable[[], Iterable[str]]] = [
+            self.ring.problems,
+            lambda: summary.overdue_repair(
+                self._outside.ring_node.complete_at(), self.clock.wall()),
+            self.engine_watch.problems,
+            lambda: [] if self.engine_watch.silent_s() else self.applications.problems(),
+            self.waiting_starts.problems, self.inspector.problems, self.unhealthy.problems,
+            lambda: self.reconciler.problems().values(),
+            self.leases.problems, self.claims.problems, self.shared_networks.problems,
+            self._tunnel_problems, self.upkeep.problems, self.standby.changed.problems,
+            lambda: self.standby.problems().values(),
+            self.disks.problems, self.rehearsal.creations.problems, self.replicas.problems,
+            self.dead_docker.problems, self.power.problems, self.renewed.problems,
+            lambda: ['cannot switch %s off, so check its ringfleet_fence: %s' % each
+                     for each in self.fence_agents.results() if each[1]],
+            self.drills.problems,
+            partial(summary.unchecked, self.last_pass, self.loop, self.engine_watch),
+            TaskFailures(self.loop.failures, self.engine_watch.silent_s, self.clock).problems]
+        for check in checks:
+            self.own_problems.watch(check)
+
+    def _register_status(self) -> None:
+        status = self.loop.status
+        status(partial(summary.of_fleet, self.members, self.config))
+        status(partial(summary.of_liveness, self.detector, self.heartbeats))
+        status(lambda: [self.leases.message()])
+        status(lambda: summary.of_workloads(self._view(), self.reconciler, self.missing.reasons()))
+        status(self.mesh.conflicts)
+        status(
+            lambda: ['moves open: %s' % ', '.join(self.migrations.open)] if self.migrations.open
+            else [])
+        status(lambda: [self.images.message()])
+        status(lambda: sorted(self.standby.problems().values()))
+        status(
+            lambda: ['pending: %s (%s)' % item for item in sorted(self.failover.pending.items())])
+        status(lambda: [self.drain.message])
+        # The numbers of an overloaded host change every round and would fill the log.
+        status(lambda: [self.balance.message], without_figures)
+
+    def _register_metrics(self) -> None:
+        watch = self.metrics.watch
+        watch(partial(gauges.of_fleet, self.members, self.config, self.clock))
+        watch(
+            partial(
+                gauges.of_liveness, self.members, self.detector, self.heartbeats, self.hints,
+                self.clock))
+        watch(partial(gauges.of_docker, self.engine_watch, self.applications))
+        watch(partial(gauges.of_leases, self.members, self.lease_watch))
+        watch(lambda: gauges.of_workloads(self._view()))
+        watch(partial(gauges.of_moves, self.migrations, self.clock))
+        watch(partial(gauges.of_images, self.images))
+        watch(partial(gauges.of_standby, self.standby, self.clock))
+        watch(partial(gauges.of_rehearsals, self.rehearsal, self.host))
+        watch(partial(gauges.of_replicas, self.replicas))
+        watch(partial(gauges.of_failovers, self.failover, self.arming, self._tolerance))
+        watch(partial(gauges.of_fence_agents, self.fence_agents))
+        watch(partial(gauges.of_watcher, self.loop, self.host, self.version))
+
+    # -- tasks that only join parts ---------------------------------------------------------------
+
+    def _refresh_members(self) -> None:
+        facts = self._attributes.known()
+        if not self.members.has_registered(facts):
+            self.members.register(facts)
+            if self.members.returned():
+                self.hooks.tell(HOST_RETURNED, self.host, reason='it was marked down')
+        self.transfer.admit(self.members.refresh())
+
+    def _receive_events(self) -> None:
+        events = self.events.receive()
+        if events:
+            self.metrics.heard(events)
+            self.last_pass.dirty = True
+        if any(each.kind in OF_HOSTS for each in events):
+            self.loop.hurry('members')
+
+    def _read_news(self) -> None:
+        # The next round reads them again, and reports the error.
+        with contextlib.suppress(StoreError):
+            self.heartbeats.read_news()
+            self.hurry('failover', 'replicas', 'shared networks')
+
+    def _measure_routes(self) -> None:
+        # On a worker, because a host that does not answer blocks until the timeout.
+        others = [row for row in self.members.hosts()
+                  if row.host != self.host and row.state in MEMBERS]
+        self._probes.start('routes', lambda: self.routes.measure(others))
+
+    def _sample(self) -> None:
+        # Until the applications are known, the reports of the former watcher stay.
+        is_known = self.last_pass.last_run_at is not None
+        self.load.sample()
+        self.applications.update()
+        if self.members.registered and is_known:
+            self.heartbeats.share()
+
+    def _renew_lease(self) -> float:
+        self.lease.run()
+        return _LEASE_S
+
+    def _note_running(self) -> None:
+        if not self.passes.is_behind:
+            self.runner.note_running()
+
+    def _poll_moves(self) -> None:
+        before, drained = self.migrations.open, self.migrations.plain_drains()
+        still_open = self.migrations.poll(_LOST_HINT_S if self.hints.hears_all() else 0.0)
+        for ident in set(before) - set(still_open):
+            self.passes.move_ended(drained.get(ident, ''))
+            self.loop.hurry('drain')
+        self.peer_requests.run(self.migrations.requests)
+        self.load.note_work()
+
+    def _move_ended(self, plan: MovePlan, outcome: str) -> None:
+        """:param plan: a MoveRequest instead if the move was refused."""
+        if plan.name == DRILL:
+            # Alerts count failovers and aborted moves.
+            return
+        self.metrics.move_ended(plan.trigger, outcome)
+        if outcome in (DONE, UNHEALTHY):
+            self.decisions.forget(plan.name)
+            if plan.trigger == DOWN:
+                self.hooks.tell(FAILOVER_DONE, plan.source, plan.name, plan.target, outcome)
+
+    def _report_pending(self) -> None:
+        rows = self._view().rows
+        self.hooks.pending({name: (rows[name].owner if name in rows else '', why)
+                            for name, why in self.failover.reasons.items()})
+
+    def _count_tolerance(self) -> None:
+        self._tolerance.clear()
+        self._tolerance.append(self.arming.tolerance().hosts)
+
+    # -- answers that come from several parts -----------------------------------------------------
+
+    def _view(self) -> Snapshot:
+        return self.last_pass.view
+
+    def _hosts(self) -> list[str]:
+        return [row.host for row in self.members.hosts()]
+
+    def _load_of(self, host: str) -> HostLoad:
+        heartbeat = self.heartbeats.heartbeat_of(host)
+        return heartbeat.load if heartbeat is not None else HostLoad()
+
+    def _is_moving(self) -> bool:
+        return bool(self.migrations.active)
+
+    def _are_replicas_starting(self) -> bool:
+        return self.replicas.are_starting()
+
+    def _connects_hosts(self) -> bool:
+        return bool(self.settings.tunnel_port) and self.host_versions.all_have(_NETWORKS_SINCE)
+
+    def _tunnel_problems(self) -> list[str]:
+        found = list(self.tunnel.problems())
+        # During an upgrade, the others cannot answer yet.
+        return found if found and self.host_versions.all_have(_NETWORKS_SINCE) else []
+
+    def _more_problems(self) -> dict[str, str]:
+        return {**self.runner.problems(), **self.duplicates.problems(),
+                **self.replacements.problems()}
+
+    def _work(self) -> tuple[str, ...]:
+        """What distorts the load of this host now. Meanwhile no load is judged."""
+        work = {'a move': self.migrations.active, 'a transfer of images': self.images.streams,
+                'a standby copy': self.standby.copying.all()}
+        return tuple(text for text, is_under_way in work.items() if is_under_way)
+
+    def _watched_paths(self) -> list[str]:
+        """Paths on the disks that must not fill up."""
+        return [self.engine.about()['root'], self.settings.state_dir,
+                *sorted(self.ledger.holdings.folders())]
+
+    def _publish_ring(self, report: Report | None) -> None:
+        self.notice.publish(RING_KEY, {RING_KEY: report.to_dict()} if report else {})
+
+    def _contact_terms(self, start: float) -> ContactTerms | None:
+        if not self._outside.fence:
+            return None
+        contact_s, renewal_s = short_terms(self.settings)
+        return ContactTerms(start + renewal_s, contact_s, tuple(
+            row.address for row in self.members.hosts()
+            if row.host != self.host and row.state != LEFT))
+
+    def _observations(self) -> dict[str, object]:
+        """The fields of the heartbeat about the other hosts."""
+        return {'routes': self.routes.all(), 'suspects': self.detector.suspects(),
+                'detector_suspended': self.detector.detector_suspended(),
+                'repaired_at': last_repair.repaired_at(self.settings.repaired_file)}
+
+    def _announced(self) -> HostLoad:
+        """The load for the heartbeat. Until a restarted watcher knows a value, it repeats the
+        former one. Otherwise the other hosts would remove their helpers and stop encrypting.
+        """
+        former, tunnel = self.heartbeats.former, self.tunnel
+        load: HostLoad = replace(
+            self.load.host(), problems=self.own_problems.for_heartbeat(),
+            states=self.applications.shared_states(),
+            rehearsed=self.rehearsal.number or former.rehearsed,
+            shared=self.shared_networks.number or former.shared, replicas=self.sets.announced(),
+            fence_agent=self.fence_agents.number)
+        if not tunnel.is_known:
+            return replace(
+                load, addresses=former.addresses, tunnel_key=former.tunnel_key,
+                refuses_tunnel=former.refuses_tunnel)
+        return replace(
+            load, addresses=tunnel.addresses, tunnel_key=tunnel.key, refuses_tunnel=tunnel.refuses)
