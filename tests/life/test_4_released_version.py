@@ -31,6 +31,8 @@ RELEASES = ("91df784", "f63470f")
 NO_TUNNEL = ("INPUT", "-p", "udp", "--dport", "9045:9046", "-j", "DROP")
 MIXED_S = 60 * float(os.environ.get("MIXED_MINUTES", "0"))
 APPLICATIONS = ("up-web", "up-files", "up-moved")
+# Only in versions with replicas and placeholders.
+REPLICATED = "up-twice"
 # A network on which each host has a container that the fleet does not manage.
 NETWORK, GUEST = "up-shared", "up-guest"
 # What the upgrade must not change in the row of an application.
@@ -51,7 +53,8 @@ def old_fleet(release: str, tmp_path: Path) -> Iterator[Fleet]:
     assert code == 0, output
     yield fleet
     fleet[3].sh("iptables", "-D", *NO_TUNNEL, check=False)
-    fleet.remove(*APPLICATIONS, GUEST)
+    fleet[1].sh("timeout", "60", "ringfleet", "scale", REPLICATED, "0", check=False)
+    fleet.remove(*APPLICATIONS, GUEST, REPLICATED)
     for host in fleet.hosts:
         host.relay.close()
 
@@ -78,6 +81,15 @@ def _start_applications(fleet: Fleet) -> None:
     fleet.until(lambda: fleet[1].sh("ringfleet", "lock", "up-web", "nightly backup", "--for", "5h"),
                 "the lock")
     fleet.until(lambda: len(_copies(fleet)) == 2, "the copies of the data", 300)
+
+
+def _replicas(fleet: Fleet) -> set[tuple[str, str, str]]:
+    return {each for each in fleet.copies(REPLICATED) if each[1] == "running"}
+
+
+def _placeholder(fleet: Fleet) -> str:
+    """Where the volume that up-moved has left behind leads."""
+    return fleet[3].docker("volume", "inspect", "-f", "{{.Options.device}}", "up-moved")
 
 
 def _copies(fleet: Fleet) -> set[tuple[str, str]]:
@@ -156,6 +168,12 @@ def test_an_upgrade_loses_nothing(old_fleet: Fleet, release: str) -> None:
     _start_applications(old_fleet)
     if release == "f63470f":
         old_fleet[3].sh("iptables", "-I", *NO_TUNNEL)
+    else:
+        old_fleet[1].run(REPLICATED, "--label", "ringfleet.replicas=2")
+        old_fleet.until(lambda: f"moved to {old_fleet[1].name}" in _placeholder(old_fleet), "the placeholder")
+        old_fleet.wait_for_adoption(f"{REPLICATED}@{old_fleet[1].name}")
+    # If the machine has cgroup v2, the old version cannot create the second one.
+    replicas = _replicas(old_fleet)
     before = old_fleet.until(lambda: _state(old_fleet), "answers of all hosts")
     assert before["put aside"]["up-moved"] == before["data"]["up-moved"] == "the data of up-moved\n"
     urls = [f"http://{hosts.address(number)}:8080/" for number in (1, 2, 3)]
@@ -174,6 +192,10 @@ def test_an_upgrade_loses_nothing(old_fleet: Fleet, release: str) -> None:
     assert old_fleet.until(lambda: _state(old_fleet), "answers of all hosts") == before
     old_fleet.until(lambda: all(_is_in_the_ledger(old_fleet, name) for name in APPLICATIONS[1:]), "the ledger")
     assert [each for each in old_fleet[1].call("fleet.status")["problems"] if "accept-data" in each] == []
+    if replicas:
+        old_fleet.until(lambda: len(_replicas(old_fleet)) == 2, "both replicas")
+        assert replicas <= _replicas(old_fleet)
+        assert f"moved to {old_fleet[1].name}" in _placeholder(old_fleet)
     assert (visitors.failed, min(visitors.visits.values()) > 0) == ([], True)
     old_fleet.until(lambda: _answers_by_name(old_fleet[2]), "an answer by name on another host")
     code, output = old_fleet.playbook("upgrade", drill=True)
