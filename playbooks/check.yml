@@ -1,5 +1,6 @@
 ---
-# Shows what a fleet could do for the applications of these Docker hosts. Needs nothing on them and changes nothing. See docs/check.md.
+# Shows what a fleet could do for the applications of these Docker hosts. Needs nothing on them and changes nothing.
+# See docs/install.md#check-your-applications-first.
 - name: Check the applications
   hosts: "{{ ringfleet_hosts | default('ringfleet') }}"
   gather_facts: false

@@ -1,5 +1,5 @@
 ---
-# Moves all managed containers off the hosts in ringfleet_target, one host after the other. See docs/maintenance.md#empty-a-host-for-maintenance.
+# Moves all managed containers off the hosts in ringfleet_target, one host after the other. See docs/operate.md#drain-a-host.
 - name: Check the variables and find a member that answers
   hosts: "{{ ringfleet_hosts | default('ringfleet') }}"
   gather_facts: false

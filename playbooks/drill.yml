@@ -1,5 +1,6 @@
 ---
-# Tries moves, ports, shared networks and a failover on the hosts in ringfleet_target, by default all. Leaves nothing behind. See docs/drill.md.
+# Tries moves, ports, shared networks and a failover on the hosts in ringfleet_target, by default all. Leaves nothing behind.
+# See docs/install.md#test-the-hosts-with-a-drill.
 - name: Check the variables and find a member that answers
   hosts: "{{ ringfleet_hosts | default('ringfleet') }}"
   gather_facts: false

@@ -1,5 +1,5 @@
 ---
-# Removes the host in ringfleet_target from the fleet permanently. See docs/exit.md.
+# Removes the host in ringfleet_target from the fleet permanently. See docs/operate.md#remove-a-host.
 - name: Check the variables and find a member that answers
   hosts: "{{ ringfleet_hosts | default('ringfleet') }}"
   gather_facts: false

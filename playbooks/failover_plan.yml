@@ -1,5 +1,6 @@
 ---
-# Shows what would happen if a host failed now, and fails if the fleet cannot tolerate it. Changes nothing. See docs/failover.md.
+# Shows what would happen if a host failed now, and fails if the fleet cannot tolerate it. Changes nothing.
+# See docs/failures.md#check-before-it-happens.
 - name: Check the variables and find a member that answers
   hosts: "{{ ringfleet_hosts | default('ringfleet') }}"
   gather_facts: false

@@ -1,5 +1,5 @@
 ---
-# Makes Docker hosts members of the fleet. A host that fails does not stop the others. See docs/join.md.
+# Makes Docker hosts members of the fleet. A host that fails does not stop the others. See docs/install.md#create-or-extend-the-fleet.
 - name: Check the variables of the fleet
   hosts: "{{ ringfleet_hosts | default('ringfleet') }}"
   gather_facts: false

@@ -1,5 +1,5 @@
 ---
-# Balances the load across the hosts with a few moves per run. See docs/balance.md#use-a-new-or-empty-host.
+# Balances the load across the hosts with a few moves per run. See docs/placement.md#use-a-new-or-empty-host.
 - name: Check the variables and find a member that answers
   hosts: "{{ ringfleet_hosts | default('ringfleet') }}"
   gather_facts: false

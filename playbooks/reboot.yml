@@ -1,5 +1,5 @@
 ---
-# Reboots the hosts in ringfleet_target, by default all members, one after the other. See docs/maintenance.md#reboot-all-hosts-one-after-the-other.
+# Reboots the hosts in ringfleet_target, by default all members, one after the other. See docs/operate.md#reboot-all-hosts.
 - name: Check the variables and find a member that answers
   hosts: "{{ ringfleet_hosts | default('ringfleet') }}"
   gather_facts: false

@@ -1,5 +1,5 @@
 ---
-# Saves the page about the fleet as a file on the controller. See docs/page.md.
+# Saves the page about the fleet as a file on the controller. See docs/monitor.md#the-live-page.
 - name: Check the variables and find a member that answers
   hosts: "{{ ringfleet_hosts | default('ringfleet') }}"
   gather_facts: false

@@ -1,5 +1,5 @@
 ---
-# Removes ringfleet from all hosts in one run. The containers keep running. See docs/uninstall.md.
+# Removes ringfleet from all hosts in one run. The containers keep running. See docs/install.md#uninstall.
 - name: Check the variables and the confirmation
   hosts: "{{ ringfleet_hosts | default('ringfleet') }}"
   gather_facts: false

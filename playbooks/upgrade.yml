@@ -1,5 +1,5 @@
 ---
-# Upgrades the hosts in ringfleet_target, by default all members, to the version of this collection, one after the other. See docs/maintenance.md#upgrade.
+# Upgrades the hosts in ringfleet_target, by default all members, to the version of this collection, one after the other. See docs/operate.md#upgrade.
 - name: Check the variables and find a member that answers
   hosts: "{{ ringfleet_hosts | default('ringfleet') }}"
   gather_facts: false

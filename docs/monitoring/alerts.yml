@@ -1,5 +1,5 @@
 ---
-# Prometheus alert rules for the metrics of ringfleet's watchers; see ../metrics.md. Every host reports on every other host. Most expressions
+# Prometheus alert rules for the metrics of ringfleet's watchers; see ../monitor.md. Every host reports on every other host. Most expressions
 # aggregate these reports, so that an alert about the fleet fires once and not once for each host.
 groups:
   - name: ringfleet

@@ -22,7 +22,7 @@ from chaos.world import ChaosError, World
 
 WATCHER = "ringfleet-watcher.service"
 NODE = "ringfleet-node.service"
-# A leftover copy may run this long after its host thaws: about a second by docs/exclusive.md, longer on a loaded machine.
+# A leftover copy may run this long after its host thaws: about a second by docs/failures.md, longer on a loaded machine.
 THAW_S = 2.5
 FOLDER = f"/etc/systemd/system/{WATCHER}.d"
 DROP_IN = f"{FOLDER}/chaos.conf"

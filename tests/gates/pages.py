@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The table of settings in docs/settings.md, made from the code. ``python -m gates.pages`` writes it."""
+"""The table of settings in docs/reference.md, made from the code. ``python -m gates.pages`` writes it."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.settings import KEY
 
 from gates.part import ROOT
 
-PAGE = ROOT / "docs" / "settings.md"
+PAGE = ROOT / "docs" / "reference.md"
 HEAD = "| Setting | Default | |\n|---|---|---|\n"
 
 

@@ -61,14 +61,14 @@ def test_the_architecture_has_every_folder_on_its_level() -> None:
 
 
 def test_the_diagram_of_host_states_has_those_of_the_product() -> None:
-    text = (ROOT / "docs" / "maintenance.md").read_text(encoding="utf-8").partition("### States of a host")[2].partition("\n#")[0]
+    text = (ROOT / "docs" / "operate.md").read_text(encoding="utf-8").partition("### States of a host")[2].partition("\n#")[0]
     assert {state for change in re.findall(r"(\w+) --> (\w+)", text) for state in change} == set(STATES)
 
 
 def test_reasons_on_the_page_are_those_of_the_product() -> None:
     """Words in capitals stand for values."""
     source = "".join(path.read_text(encoding="utf-8") for path in (ROOT / "plugins" / "module_utils").rglob("*.py"))
-    rows = re.findall(r"^\| (`[^|]* [^|]*`) \|", (ROOT / "docs" / "compose.md").read_text(encoding="utf-8").partition("## What keeps")[2], re.MULTILINE)
+    rows = re.findall(r"^\| (`[^|]* [^|]*`) \|", (ROOT / "docs" / "troubleshooting.md").read_text(encoding="utf-8").partition("## What keeps")[2], re.MULTILINE)
     reasons = [reason for row in rows for reason in re.findall(r"`([^`]+)`", row)]
     assert reasons
     assert [reason for reason in reasons if re.sub(r"%[sd]", "%", re.sub(r"\b[A-Z]+\b|\b4\b", "%", reason)) not in re.sub(r"%[sd]", "%", source)] == []

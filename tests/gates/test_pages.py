@@ -20,5 +20,5 @@ def test_the_page_of_settings_is_up_to_date() -> None:
 
 
 def test_the_page_of_labels_has_each_label_once() -> None:
-    text = (ROOT / "docs" / "labels.md").read_text(encoding="utf-8")
+    text = (ROOT / "docs" / "reference.md").read_text(encoding="utf-8")
     assert sorted(re.findall(r"^\| `(ringfleet\.[\w.]+)", text, re.MULTILINE)) == sorted(USER_LABELS)

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Deploys the examples of docs/https.md on the lab."""
+"""Deploys the examples of docs/network.md#https on the lab."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The metrics that are read from the parts of a watcher. docs/metrics.md lists them."""
+"""The metrics that are read from the parts of a watcher. docs/monitor.md lists them."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The examples of docs/https.md with real reverse proxies and a real ACME server, under load.
+"""The examples of docs/network.md#https with real reverse proxies and a real ACME server, under load.
 
 Only the images and the address of the certificate authority differ from the examples."""
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""All ring nodes lose their data. A new ring takes over the running containers, as docs/ring.md says."""
+"""All ring nodes lose their data. A new ring takes over the running containers, as docs/operate.md says."""
 from __future__ import annotations
 
 STEPS = 'systemctl stop ringfleet-watcher ringfleet-node && mv /var/lib/ringfleet/node /var/lib/ringfleet/node.lost'

@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The command "ringfleet compose up -d" must refuse when the Compose file of this host is older than that of the project's host.
 
-The project has moved from h1 to h2. Somebody changes compose.yaml on h2 and deploys there, as docs/compose.md allows: a new major version of the
+The project has moved from h1 to h2. Somebody changes compose.yaml on h2 and deploys there, as docs/deploy.md allows: a new major version of the
 database, or another volume. Later a pipeline runs "ringfleet compose up -d" on h1. Compose reads the old file of h1, so it puts the former image or
-volume back. The command only says "Not sent, because h2 has its own version", and docs/any-host.md says "That version stays".
+volume back. The command only says "Not sent, because h2 has its own version", and docs/deploy.md says "That version stays".
 """
 
 from __future__ import annotations

@@ -4,7 +4,7 @@
 """After a move, the old host must not keep the old database under its real name.
 
 Somebody once ran "docker compose run db psql" or "docker compose run web migrate" without --rm. The ended container still has the volume.
-The project moves. docs/data.md and docs/compose.md: the old host renames its data, "so that nothing can start with it by mistake", lists it in
+The project moves. docs/data.md and docs/deploy.md: the old host renames its data, "so that nothing can start with it by mistake", lists it in
 "ringfleet data", and gets a placeholder, so that a backup job there fails. It must not go on saving the data of the day of the move.
 """
 

@@ -16,7 +16,7 @@ from simulator.fixtures.project import FOLDER, SHOP, states, up
 from simulator.fleet import Fleet
 
 ROWS = '/var/lib/docker/volumes/shop_db/_data/rows'
-# The first service has the label ringfleet.managed, as in docs/compose.md.
+# The first service has the label ringfleet.managed, as in docs/deploy.md.
 SERVICES = {'web': ('web:1', '', {}), 'db': ('db:1', '', dict(SHOP['db'][2], Binds=['shop_db:/var/lib/db']))}
 
 

@@ -5,7 +5,7 @@
 
 h1 fails, the database continues on h2 and gets new orders. h1 returns, with its stopped containers and its old volume. For an upgrade, somebody
 runs "down" for the project, and a minute later "ringfleet compose up -d" on h1, where they always deploy.
-docs/any-host.md: "A project that you have removed returns to its last host, because its volumes may be there."
+docs/deploy.md: "A project that you have removed returns to its last host, because its volumes may be there."
 docs/data.md: "You start it with other data: ... Its copies on other hosts stay as they are."
 """
 

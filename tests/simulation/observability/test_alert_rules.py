@@ -70,11 +70,11 @@ def test_a_rule_has_a_summary_and_links_to_a_remedy(rule):
 
 
 def test_every_alert_is_documented():
-    assert [rule['alert'] for rule in ALERTS if rule['alert'] not in (DOCS / 'metrics.md').read_text(encoding='utf-8')] == []
+    assert [rule['alert'] for rule in ALERTS if rule['alert'] not in (DOCS / 'monitor.md').read_text(encoding='utf-8')] == []
 
 
 def test_every_metric_is_documented(exported):
-    text = (DOCS / 'metrics.md').read_text(encoding='utf-8')
+    text = (DOCS / 'monitor.md').read_text(encoding='utf-8')
     names = {re.sub(r'_(bucket|sum|count)$', '', name) for name in exported if name.startswith('ringfleet_')}
     assert sorted(name for name in names if '`%s' % name not in text) == []
 

@@ -3,10 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A database that crashes right after its deployment must be a problem in "ringfleet status".
 
-The user deploys a new version of a database that is alone in its project, with restart "no", as docs/exclusive.md asks. It ends with status 1
+The user deploys a new version of a database that is alone in its project, with restart "no", as docs/failures.md asks. It ends with status 1
 before the watcher has stored it, for example with "database files are incompatible with server" or a wrong setting. Or Docker cannot start it,
 because its port is taken. Nobody has stopped it.
-docs/command.md: "it should run and does not. After a minute it is a problem in ringfleet status on every host".
+docs/reference.md: "it should run and does not. After a minute it is a problem in ringfleet status on every host".
 """
 
 from __future__ import annotations

@@ -4,7 +4,7 @@
 """The command in ringfleet.standby.before must run before each copy, also when no file has changed.
 
 Redis, or any program that keeps its state in memory, writes it to disk only when it is told to: ringfleet.standby.before=redis-cli save.
-docs/standby.md: the fleet runs it "before and after each copy". So a failover should lose at most one period, and a copy that is shown as
+docs/data.md: the fleet runs it "before and after each copy". So a failover should lose at most one period, and a copy that is shown as
 some minutes old should not have data that is an hour old.
 
 The fleet has two hosts and a witness. With two backup hosts the fault is hidden, because the dump for one counts as a change for the other.

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """An application without volumes writes into its container, and has the label ringfleet.standby=5m.
 
-docs/standby.md: "the fleet copies volumes, data folders and everything else that the containers have written". No copy is ever made, and nothing says so.
+docs/data.md: "the fleet copies volumes, data folders and everything else that the containers have written". No copy is ever made, and nothing says so.
 If the host fails, the application starts elsewhere at once, without anything that it wrote.
 """
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Standby copies that fail must show in "ringfleet status" on every host.
 
-docs/watching.md: "ringfleet status on any host shows every problem". Here the copies to h3 fail for an hour, so only one of the two copies is of use.
+docs/monitor.md: "ringfleet status on any host shows every problem". Here the copies to h3 fail for an hour, so only one of the two copies is of use.
 """
 
 from __future__ import annotations

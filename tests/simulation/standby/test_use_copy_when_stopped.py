@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The command "ringfleet use-copy" must start the database, or refuse.
 
-The database was stopped for maintenance when its host died for good. Two hosts have a copy. docs/standby.md: "If the host never returns,
+The database was stopped for maintenance when its host died for good. Two hosts have a copy. docs/data.md: "If the host never returns,
 ringfleet use-copy shop starts the application with the newest copy." Nobody can run "docker start" on the dead host.
 """
 

@@ -17,7 +17,7 @@ import pytest
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 EXAMPLE = ROOT / "inventories" / "example"
-PAGES = [ROOT / "docs" / "join.md", *sorted(path for path in EXAMPLE.rglob("*.yml") if "ansible-vault" in path.read_text(encoding="utf-8"))]
+PAGES = [ROOT / "docs" / "install.md", *sorted(path for path in EXAMPLE.rglob("*.yml") if "ansible-vault" in path.read_text(encoding="utf-8"))]
 
 
 def commands(page: pathlib.Path) -> list[str]:

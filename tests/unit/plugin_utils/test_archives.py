@@ -135,7 +135,7 @@ def test_a_download_needs_a_checksum_and_a_path_must_exist(tmp_path: pathlib.Pat
         archives.fetch("/nonexistent", "", tmp_path)
 
 
-# The platforms in README.md. pip only looks the packages up in the index and downloads nothing.
+# The platforms in docs/install.md. pip only looks the packages up in the index and downloads nothing.
 @pytest.mark.parametrize(("series", "architecture"), [("3.10", "aarch64"), *(
     pytest.param(*each, marks=pytest.mark.extended) for each in (*((f"3.{minor}", "x86_64") for minor in range(10, 15)), ("3.13", "aarch64")))])
 def test_there_are_wheels_for_every_supported_platform(tmp_path: pathlib.Path, series: str, architecture: str) -> None:

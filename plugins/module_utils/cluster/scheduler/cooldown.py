@@ -27,7 +27,7 @@ AUTOMATIC = (CONTENTION, ANOMALY, REBALANCE)
 # The workload itself is fine, so it moves only for a sufficient gain, and is stopped for the move only if its labels allow that.
 FOR_BALANCE = (CONTENTION, REBALANCE)
 
-# With 10 points, large hosts with many small workloads stayed overloaded in a simulated day (docs/placement.md).
+# With 10 points, large hosts with many small workloads stayed overloaded in a simulated day (docs/contributing/measured.md#a-simulated-day).
 LEAST_GAIN = 0.05
 COOLDOWN_S = 600.0
 LONGEST_COOLDOWN_S = 4 * 3600.0

@@ -67,7 +67,7 @@ class StandbyApi:
         # Its own host may have other or older data, with which the fleet does not start it.
         if not is_lost and (row.owner != self._host or self._ledger.check(name, row.instance).may_start):
             raise MoveRefused('Host %s, which runs application %s, is not down' % (row.owner, name),
-                              remedy_if_away(self._members, host) or 'To open a copy beside the application, see docs/standby.md.')
+                              remedy_if_away(self._members, host) or 'To open a copy beside the application, see docs/data.md#this-is-not-a-backup.')
         copies = copies_of(self._store, name)
         if not copies.hosts:
             raise MoveRefused('There is no copy of the data of application %s' % name, 'It continues when %s returns.' % row.owner)

@@ -147,8 +147,6 @@ class Reconciler:
         elif status == COPY and self._lost_its_first(summary, rows[name]) and not self._is_failed_copy(local):
             local = replace(local, move='')
             status = adoption.status_of(local, rows[name], self._host, placements.get(name))
-        elif status == COPY and rows[name].owner not in ('', self._host) and not rows[name].move:
-            status = self._former_copy(local, rows[name], problems)
         was_elsewhere = adoption.was_elsewhere(local, rows.get(name), self._host, placements.get(name))
         if status == ADOPT and was_elsewhere:
             seen, until, stray = self._strays.get(name, (None, 0.0, ''))
@@ -248,14 +246,6 @@ class Reconciler:
         """Whether a move that never took effect created a workload. It must not replace a workload that its user removed meanwhile."""
         move = self._store.move(local.move) if local.move else None
         return move is not None and not took_effect(move)
-
-    def _former_copy(self, local, row, problems):
-        """The status of what a move has created and the index no longer names, as on a host that was rolled back."""
-        move = self._store.move(local.move)
-        if move is None and local.running:
-            # After the loss of the ring, it may be the real one.
-            problems[local.name] = 'Application %s also runs here, although %s owns it. Remove the one that has the older data' % (local.name, row.owner)
-        return LEFTOVER if move is not None and took_effect(move) else COPY
 
     def _lost_its_first(self, summary, row):
         """Whether the user removed the first container of a project of this host. The others still have the label of the move that brought them."""

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a workload mounts is configuration, data, something that every host has, or a reason to stay. The limits are those of docs/compose.md."""
+"""What a workload mounts is configuration, data, something that every host has, or a reason to stay. The limits are those of docs/deploy.md."""
 
 from __future__ import annotations
 
