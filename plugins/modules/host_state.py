@@ -255,6 +255,13 @@ from ..module_utils.host_state.host import Host
 from ..module_utils.host_state.state import ensure
 
 
+class UnloggedModule(AnsibleModule):
+    """Ansible logs a list as its repr, where it does not recognise a secret that has line breaks."""
+
+    def log(self, msg, log_args=None):
+        """Write nothing to the system log."""
+
+
 def items(**options):
     """The spec of a list of dictionaries."""
     return {'type': 'list', 'elements': 'dict', 'default': [], 'options': options}
@@ -264,7 +271,7 @@ def main():
     text, optional = {'type': 'str', 'required': True}, {'type': 'str', 'default': ''}
     names = {'type': 'list', 'elements': 'str', 'default': []}
     root = {'type': 'str', 'default': 'root'}
-    module = AnsibleModule({
+    module = UnloggedModule({
         'users': items(name=text, home=text, shell={'type': 'str', 'default': '/usr/sbin/nologin'}),
         'folders': items(path=text, owner=root, group=root, mode={'type': 'str', 'default': '0755'}),
         'archives': items(path=text, source=text, checksum=optional, strip_components={'type': 'int', 'default': 0},

@@ -30,6 +30,15 @@ def session(fleet, tmp_path_factory):
     cluster.shutdown()
 
 
+def test_the_keys_of_a_host_are_not_in_its_system_log(fleet):
+    for host in fleet.hosts:
+        journal = host.sh('journalctl', '--all', '--no-pager')
+        login = json.loads(host.sh('cat', '/etc/ringfleet/secret.json'))
+        assert 'Invoked with' in journal
+        assert [name for name in ('store_password', 'seal_key') if login[name] in journal] == []
+        assert 'PRIVATE KEY' not in journal
+
+
 def test_a_secret_never_appears_in_plaintext(fleet, name, session):
     fleet[1].run(name, '-e', 'PASSWORD=%s' % SECRET, '--label', 'token=%s' % SECRET, '--health-cmd', 'true',
                  '--health-interval', '1s')
