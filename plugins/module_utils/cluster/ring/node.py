@@ -53,7 +53,11 @@ class SystemdNode:
             # The watcher reports this. A failed unit would alert the host's monitoring for good.
             _systemctl('reset-failed', _VIEW_UNIT)
             return None
-        return parse(_VIEW_FILE.read_text(encoding='utf-8', errors='replace'))
+        try:
+            return parse(_VIEW_FILE.read_text(encoding='utf-8', errors='replace'))
+        except FileNotFoundError:
+            # The former watcher had started the unit, which still wrote to the deleted file.
+            return None
 
     def accepts(self, address: str, port: int) -> bool:
         """See Node."""
