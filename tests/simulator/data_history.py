@@ -72,9 +72,13 @@ class DataHistory:
         return max(int(each or 0) for each in found)
 
     def _write(self):
-        """Only the newest data gets new rows, so that a larger number always descends from a smaller one."""
+        """Only the newest data gets new rows, so that a larger number always descends from a smaller one.
+
+        After a host was rolled back, an older generation may have the same rows. Status then tells people to remove it.
+        """
         host = self._owner()
-        if ledger.runs(host) and int(ledger.rows_of(host) or 0) >= max(map(self._has, self._hosts)):
+        if ledger.runs(host) and int(ledger.rows_of(host) or 0) >= max(map(self._has, self._hosts)) and not any(
+                "its data here is older than" in each for each in ledger.problems(host)):
             self._newest += 1
             host.host_files.write(ledger.ROWS, str(self._newest))
 
