@@ -1,7 +1,7 @@
 ---
 namespace: ringfleet
 name: core
-version: 1.8.0
+version: 1.9.0
 readme: README.md
 authors:
   - the ringfleet.core authors (https://github.com/ringfleet)

@@ -866,7 +866,7 @@ releases:
         - Surroundings - an application stays on its host if it uses a program there,
           or if a systemd unit, a cron job or Portainer starts it. No host takes it
           on which its private files would belong to another user. The label ``ringfleet.ignore``
-          overrules that. See ``docs/surroundings.md``.
+          overrules that. See ``docs/deploy.md``.
       minor_changes:
         - Command - ``move`` says what it does and that it still waits. ``status``
           shows each problem once. ``why`` names the files that a move would lose
@@ -946,4 +946,48 @@ releases:
         data replaces no standby copy.
     fragments:
       - ledger.yml
+    release_date: '2026-12-31'
+  1.9.0:
+    changes:
+      major_changes:
+        - History - every application with ``ringfleet.standby`` has restore points,
+          which restic stores. They begin with the upgrade and take up to a fifth of
+          each disk with Docker's volumes. The setting ``history_percent`` changes
+          that. See ``docs/backup.md``.
+      minor_changes:
+        - Command - ``history``, ``backup``, ``restore``, ``rollback`` and ``password``
+          are new.
+        - History - ``ringfleet_offsite`` names a repository outside the fleet. The
+          playbook ``recover`` brings all applications back from it.
+        - History - the page has a time line, and there are metrics and an alert for
+          the age of the newest point.
+        - Manual - it has 15 pages, among them new ones on backups and on security.
+        - Standby copies - the shortest period is 10 s, and the default of ``max_age``
+          is at least four minutes.
+      release_summary: Applications can go back in time. Restore points bring back
+        a dropped table, the version before a bad deployment, or everything after the
+        loss of all hosts.
+      security_fixes:
+        - Playbooks - ``join`` and ``upgrade`` wrote a host's password for the ring, the
+          key for stored configuration, the options of its fence agent and its TLS key
+          to that host's system log. See ``docs/security.md`` for what to do.
+    modules:
+      - description: Make a restore point of an application now.
+        name: backup
+        namespace: ''
+      - description: Decide about the data of an application, or about old data.
+        name: data
+        namespace: ''
+      - description: Show the restore points and deployments of applications.
+        name: history_info
+        namespace: ''
+      - description: Start or end the maintenance of a host.
+        name: maintenance
+        namespace: ''
+      - description: Take an application back to a restore point.
+        name: restore
+        namespace: ''
+      - description: Run the former version of an application again.
+        name: rollback
+        namespace: ''
     release_date: '2026-12-31'

@@ -896,8 +896,10 @@ import_redirection:
 action_groups:
   ringfleet:
     - event_info
+    - backup
     - cleanup
     - compose
+    - data
     - decision_info
     - drain
     - drill
@@ -906,13 +908,17 @@ action_groups:
     - fleet_health
     - fleet_info
     - fleet_page
+    - history_info
     - host_info
     - join
     - leave
     - load_info
+    - maintenance
     - migrate
     - move_info
     - rebalance
+    - restore
+    - rollback
     - scale
     - target_info
     - workload

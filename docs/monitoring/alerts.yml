@@ -241,6 +241,16 @@ groups:
           description: >-
             Without repairs, deleted rows may reappear. See docs/troubleshooting.md#a-repair-is-overdue.
 
+      - alert: RingfleetRestorePointOld
+        expr: min by (workload) (ringfleet_restore_point_age_seconds) > 26 * 3600
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: The newest restore point of workload {{ $labels.workload }} is more than a day old.
+          description: >-
+            What it has written since cannot be restored. See docs/troubleshooting.md#there-is-no-new-restore-point.
+
       - alert: RingfleetCopyFailed
         expr: max by (workload) (ringfleet_standby_copy_failed) == 1
         for: 1h

@@ -7,7 +7,9 @@ from __future__ import annotations
 
 import copy
 
+from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
+from ansible.utils.display import Display
 
 from ansible_collections.ringfleet.core.plugins.plugin_utils.archives import cache_folder, fetch
 
@@ -25,9 +27,16 @@ class ActionModule(ActionBase):
         if found.get("missing"):
             folder = self._make_tmp_path()
             try:
-                for archive in args["archives"]:
+                for archive in list(args["archives"]):
                     if archive["path"] in found["missing"]:
-                        local = fetch(archive["source"], archive.get("checksum", ""), cache_folder(args.get("cache", "")))
+                        try:
+                            local = fetch(archive["source"], archive.get("checksum", ""), cache_folder(args.get("cache", "")))
+                        except AnsibleError as error:
+                            if not archive.get("optional"):
+                                raise
+                            Display().warning(f"{archive['path']} is not installed: {error.message}")
+                            args["archives"].remove(archive)
+                            continue
                         archive["file"] = self._transfer_file(str(local), self._connection._shell.join_path(folder, local.name))
                 found = self._host_state(args, task_vars)
             finally:

@@ -171,6 +171,14 @@ class DrillRefused(RingfleetError):
     """A drill cannot begin, or its result is not known."""
 
 
+class HistoryError(RingfleetError):
+    """A restore point cannot be made, found or restored."""
+
+
+class NoRepository(HistoryError):
+    """There is no repository of restic at a location."""
+
+
 class ExitRefused(RingfleetError):
     """A host cannot leave the fleet, because it still has workloads or the others cannot work without it."""
 

@@ -23,6 +23,8 @@ LABEL_REPLACE = 'com.docker.compose.replace'
 LABEL_ONEOFF = 'com.docker.compose.oneoff'
 # Docker Compose: set on the container of a hook such as pre_start, which stays if it has failed.
 LABEL_HOOK = 'com.docker.compose.hook'
+# Docker Compose: a hash of the service as it was deployed.
+LABEL_CONFIG_HASH = 'com.docker.compose.config-hash'
 LABEL_COMPOSE_VERSION = 'com.docker.compose.version'
 LABEL_LOG_ERRORS = 'ringfleet.log.errors'
 LABEL_REQUIRE = 'ringfleet.require'
@@ -47,10 +49,11 @@ LABEL_STANDBY = 'ringfleet.standby'
 LABEL_STANDBY_MAX_AGE = 'ringfleet.standby.max_age'
 LABEL_STANDBY_BEFORE = 'ringfleet.standby.before'
 LABEL_STANDBY_AFTER = 'ringfleet.standby.after'
+LABEL_HISTORY = 'ringfleet.history'
 # All labels that users may set. Every other ringfleet.* label except those that ringfleet sets is reported as unknown.
 USER_LABELS = (LABEL_MANAGED, LABEL_MODE, LABEL_LOG_ERRORS, LABEL_REQUIRE, LABEL_PREFER, LABEL_AVOID, LABEL_REBALANCE, LABEL_PRIORITY,
                LABEL_EXCLUSIVE, LABEL_RESTART, LABEL_RESTART_UNHEALTHY, LABEL_ON_CONFLICT, LABEL_VOLUMES, LABEL_DOCKER, LABEL_MESH, LABEL_STANDBY,
-               LABEL_STANDBY_MAX_AGE, LABEL_STANDBY_BEFORE, LABEL_STANDBY_AFTER, LABEL_REPLICAS, LABEL_IGNORE)
+               LABEL_STANDBY_MAX_AGE, LABEL_STANDBY_BEFORE, LABEL_STANDBY_AFTER, LABEL_REPLICAS, LABEL_IGNORE, LABEL_HISTORY)
 
 # Part of the names of data that was put aside (workloads/aside.py).
 ASIDE = '.ringfleet-'

@@ -75,3 +75,19 @@ def replica_count(text: str) -> int | None:
     if re.fullmatch('[0-9]{1,4}', bare) and int(bare) <= MOST_REPLICAS:
         return int(bare)
     return ALL if bare in ('all', 'global') else None
+
+
+def age(seconds: float) -> str:
+    """A duration in the largest unit that gives at least 2: 90 s, 2 min, 5 h, 3 days."""
+    for unit, size in (('days', 86400), ('h', 3600), ('min', 60)):
+        if seconds >= 2 * size:
+            return '%d %s' % (seconds // size, unit)
+    return '%d s' % seconds
+
+
+def size_text(count: float) -> str:
+    """A number of bytes with its unit, such as ``1.5 GB``."""
+    units, unit = ('bytes', 'KB', 'MB', 'GB', 'TB'), 0
+    while count >= 1000 and unit < len(units) - 1:
+        count, unit = count / 1000.0, unit + 1
+    return '%.*f %s' % (1 if unit and count < 100 else 0, count, units[unit])

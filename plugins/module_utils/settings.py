@@ -96,6 +96,8 @@ KEYS = {
     'prefetch_s': Key(float, 60.0, 0.0, 'seconds between checks that images are on the backups, 0 to copy none ahead'),
     'leftover_grace_s': Key(float, 3600.0, 60.0, 'seconds for which a stopped leftover copy is kept before it is removed'),
     'data_grace_s': Key(float, 604800.0, 60.0, 'seconds for which the data of an application that has moved away is kept'),
+    'history_percent': Key(float, 20.0, 0.0, "share of the disk with Docker's volumes that restore points may take, 0 for no history"),
+    'ring': Key(str, 'ringfleet', about='name of the ring, by which fleets that share a repository of restore points tell theirs apart'),
     'copy_kib_s': Key(int, 0, 0, 'bandwidth limit in KiB/s for copying data to another host, 0 for none'),
     'event_ttl_s': Key(int, 7200, 60, 'seconds for which events are kept'),
     'log_level': Key(str, 'INFO', about='DEBUG, INFO, WARNING or ERROR'),
@@ -115,11 +117,12 @@ else:
 
 @dataclass(frozen=True)
 class Secrets:
-    """The password of the store, the sealing key (32 bytes), and the fence agent of this host. Must never be logged."""
+    """The password of the store, the sealing key (32 bytes), the fence agent of this host, and the variable ringfleet_offsite. Must never be logged."""
     store_user: str
     store_password: str
     seal_key: bytes
     fence: dict = None
+    offsite: dict = None
 
     def __repr__(self):
         return 'Secrets(store_user=%r, ...)' % self.store_user
@@ -218,6 +221,8 @@ def from_dict(data, where='configuration'):
         check_host_name(values['host'])
     if values.get('log_level') not in ('DEBUG', 'INFO', 'WARNING', 'ERROR'):
         problems.append('log_level: is %r, must be DEBUG, INFO, WARNING or ERROR' % (values.get('log_level'),))
+    if not problems and values['history_percent'] > 100:
+        problems.append('history_percent: is %g, must be at most 100' % values['history_percent'])
     if not problems and values['suspect_after_s'] < 4 * values['heartbeat_s']:
         problems.append('suspect_after_s: is %g, must be at least four times heartbeat_s, which is %g' % (values['suspect_after_s'], values['heartbeat_s']))
     if not problems:
@@ -262,4 +267,4 @@ def load_secrets(path):
         raise ConfigError('%s: seal_key is not valid base64' % path, 'Run ringfleet.core.join again.') from exc
     if len(key) != 32:
         raise ConfigError('%s: seal_key has %d bytes, must have 32' % (path, len(key)), 'Run ringfleet.core.join again.')
-    return Secrets(data['store_user'], data['store_password'], key, data.get('fence'))
+    return Secrets(data['store_user'], data['store_password'], key, data.get('fence'), data.get('offsite'))

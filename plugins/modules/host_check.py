@@ -124,6 +124,11 @@ busybox:
   returned: success
   type: bool
   version_added: 1.6.0
+restic:
+  description: Whether the host has a restic of its own that is new enough for restore points.
+  returned: success
+  type: bool
+  version_added: 1.9.0
 joined:
   description: Whether the host is a member of the ring.
   returned: success
@@ -190,7 +195,7 @@ from ..module_utils.host_state.host import HostError
 from ..module_utils.host_state.preflight import gather, problems, warnings
 from ..module_utils.rpc.client import Client
 
-RETURNED = ('busybox', 'joined', 'node_running', 'seeds', 'hostname', 'system', 'architecture', 'python', 'java', 'ssh_unit')
+RETURNED = ('busybox', 'restic', 'joined', 'node_running', 'seeds', 'hostname', 'system', 'architecture', 'python', 'java', 'ssh_unit')
 
 
 def check(wanted, warn):

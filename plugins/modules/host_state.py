@@ -94,6 +94,16 @@ options:
         description: Compile the Python files in the archive.
         type: bool
         default: false
+      program:
+        description: The source is no tar archive, but a program of this name, compressed with bzip2.
+        type: str
+        default: ""
+        version_added: 1.9.0
+      optional:
+        description: Only warn if the controller cannot get the archive.
+        type: bool
+        default: false
+        version_added: 1.9.0
       link:
         description:
           - Symbolic link to the folder. When it changes, the previous folder stays and older ones with the same prefix are removed.
@@ -275,7 +285,8 @@ def main():
         'users': items(name=text, home=text, shell={'type': 'str', 'default': '/usr/sbin/nologin'}),
         'folders': items(path=text, owner=root, group=root, mode={'type': 'str', 'default': '0755'}),
         'archives': items(path=text, source=text, checksum=optional, strip_components={'type': 'int', 'default': 0},
-                          python={'type': 'bool', 'default': False}, link=optional, file=optional),
+                          python={'type': 'bool', 'default': False}, link=optional, file=optional, program=optional,
+                          optional={'type': 'bool', 'default': False}),
         'cache': optional,
         'links': items(path=text, target=text),
         'ssh_keys': dict(items(path=text, comment=optional), no_log=False),

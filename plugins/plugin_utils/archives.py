@@ -82,7 +82,7 @@ def fetch(source: str, checksum: str, cache: pathlib.Path) -> pathlib.Path:
                 _save_first(sources_of(source), partial)
             except OSError as error:
                 raise AnsibleError(f"The controller cannot download {source}: {error}. Download it elsewhere, and set the variable to the path of the file. "
-                                   "For the archive of Cassandra, that is ringfleet_cassandra_archive") from error
+                                   "That is ringfleet_cassandra_archive for Cassandra, and ringfleet_restic_archive for restic") from error
             _verify(partial, source, checksum)
             partial.rename(path)
     return path

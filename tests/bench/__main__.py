@@ -12,8 +12,8 @@ from contextlib import nullcontext
 from dataclasses import dataclass
 
 from bench import (
-    ambassadors, balance, corpus, corpus_moves, decide, downtime, drain, failover, false_loss, fencing, fleet, freezes, join, move, proxy, release,
-    replicas, sampling, scale, score, standby, through, watcher,
+    ambassadors, balance, corpus, corpus_moves, decide, downtime, drain, failover, false_loss, fencing, fleet, freezes, history, join, move, proxy,
+    release, replicas, sampling, scale, score, standby, through, watcher,
 )
 
 
@@ -36,6 +36,9 @@ BENCHMARKS = {
     "move": Benchmark(move.run, needs_hosts=True),
     "downtime": Benchmark(downtime.run, needs_hosts=True),
     "standby": Benchmark(standby.run, needs_hosts=True),
+    "restore": Benchmark(history.downtimes, needs_hosts=True),
+    "lost-writes": Benchmark(history.lost_writes, needs_hosts=True),
+    "history": Benchmark(history.listing, needs_hosts=False),
     "decide": Benchmark(decide.run, needs_hosts=True),
     "failover": Benchmark(failover.run, needs_hosts=True),
     "drain": Benchmark(drain.run, needs_hosts=True),

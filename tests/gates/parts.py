@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""All parts of the tests, and the plans that run them: ``make fast``, ``make test`` and the five shares of the rest."""
+"""All parts of the tests, and the plans that run them: ``make fast``, ``make test`` and the six shares of the rest."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from gates.tests import Pytest
 # Worker processes for tests that share no state, lab or fixed port.
 CORES = os.cpu_count() or 1
 _UPGRADE = "tests/life/test_4_released_version.py::test_an_upgrade_loses_nothing"
-# The shares that run simulated variants beside the lab. The first share leaves no CPU time for them, and the last one needs idle hosts.
+# The shares that run simulated variants beside the lab. The first share leaves no CPU time for them, and the fifth needs idle hosts.
 SLICES = 3
 
 
@@ -100,6 +100,9 @@ SHARES = (
         Part("exit", "a host leaves the fleet and joins again", lab.molecule("exit", "converge")),
         Part("witness", "two hosts and a witness: each of them is lost", lab.molecule("witness", "converge")),
         _on_lab("quick-start", "the quick start of the README", "tests/life/test_3_quick_start.py"),
+    )),
+    Plan("share 6", setup=(_LAB,), on_lab=(
+        _on_lab("history", "restores, rollbacks and the loss of all hosts, with restic and S3", "tests/history"),
     )),
 )
 # In no share, because CI has no registry.

@@ -18,7 +18,8 @@ PLUGINS = ROOT / "plugins"
 MODULES = sorted(path for path in (PLUGINS / "modules").glob("*.py") if path.stem not in ("__init__", "workload_check", "fence_check"))
 UTILS = PLUGINS / "module_utils"
 # The files that a module may import. Whatever these import is allowed too.
-CLIENT_FILES = ("model.py", "errors.py", "rpc/client.py", "rpc/durations.py", "rpc/operations.py", "host_state/preflight.py", "host_state/state.py")
+CLIENT_FILES = ("model.py", "errors.py", "rpc/client.py", "rpc/durations.py", "rpc/history.py", "rpc/operations.py", "host_state/preflight.py",
+                "host_state/state.py")
 
 
 def allowed(plugins: Path) -> set[Path]:

@@ -37,9 +37,9 @@ def test_every_scenario_of_molecule_is_a_part():
     assert scenarios - {part.name for plan in parts.SHARES for part in plan.parts} == set()
 
 
-def test_every_share_has_its_turn_within_five_commits():
+def test_every_share_has_its_turn_within_as_many_commits():
     for first in range(700, 705):
-        assert {runner.turn(commits).name for commits in range(first, first + 5)} == {plan.name for plan in parts.SHARES}
+        assert {runner.turn(commits).name for commits in range(first, first + len(parts.SHARES))} == {plan.name for plan in parts.SHARES}
 
 
 def test_the_shares_run_every_slice_of_the_variants():

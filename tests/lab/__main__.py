@@ -8,7 +8,7 @@ from __future__ import annotations
 import argparse
 import sys
 
-from . import databases, engine, hosts, image, inventory, jars, proxies
+from . import databases, engine, hosts, image, inventory, jars, proxies, restic
 from .newest import dockerd
 from .shell import LabError, say
 
@@ -67,6 +67,7 @@ def _do(options: argparse.Namespace) -> None:
         print(databases.ensure())
     elif options.command == "images":
         hosts.prepare(3)
+        restic.archive()
         databases.ensure()
         proxies.ensure("traefik")
     elif options.command == "image":

@@ -7,8 +7,9 @@ from __future__ import annotations
 
 import json
 import pathlib
+import platform
 
-from . import hosts, jars
+from . import hosts, jars, restic
 from .shell import LAB_CACHE
 
 # Not confidential: it protects short-lived containers on one machine.
@@ -20,7 +21,7 @@ SETTINGS = {"settle_s": 2.0, "recreate_s": 10.0, "probe_s": 3.0, "maintenance_s"
 FILE = LAB_CACHE / ("inventory" if hosts.LAB == hosts.DEFAULT else f"inventory-{hosts.LAB}") / "hosts.yml"
 
 
-def build(names: list[str], archive: str, checksum: str) -> dict:
+def build(names: list[str], archive: str, checksum: str, restic_archive: str = "") -> dict:
     """The inventory of these hosts as data."""
     numbers = {name: int(name[len(hosts.PREFIX):]) for name in names}
     members = {name: {"ringfleet_address": hosts.address(number), "ringfleet_more_addresses": [hosts.address6(number)]} for name, number in numbers.items()}
@@ -31,6 +32,8 @@ def build(names: list[str], archive: str, checksum: str) -> dict:
         "ringfleet_secret": SECRET,
         "ringfleet_cassandra_archive": archive,
         "ringfleet_cassandra_checksum": f"sha256:{checksum}",
+        # An option of the role, because released versions refuse a variable of the fleet that they do not know.
+        "member_restic_releases": {platform.machine(): {"archive": restic_archive, "checksum": ""}},
         "ringfleet_virtual_ip": hosts.VIRTUAL_IP,
         "ringfleet_cache": str(LAB_CACHE / "controller"),
         "ringfleet_settings": SETTINGS,
@@ -44,7 +47,7 @@ def write(names: list[str]) -> pathlib.Path:
     """Write the inventory of these hosts as JSON, which is valid YAML, and return its path."""
     archive = jars.archive()
     FILE.parent.mkdir(parents=True, exist_ok=True)
-    text = json.dumps(build(names, str(archive), jars.sha256(archive)), indent=2) + "\n"
+    text = json.dumps(build(names, str(archive), jars.sha256(archive), str(restic.archive())), indent=2) + "\n"
     if not FILE.exists() or FILE.read_text() != text:
         FILE.write_text(text)
     return FILE

@@ -16,7 +16,7 @@ import urllib.request
 import pytest
 from gates.part import ROOT
 from integration.fleet import IMAGE, Fleet, sh
-from lab import hosts, inventory, jars
+from lab import hosts, inventory, jars, restic
 
 BLOCK = re.compile(r'^   ```(sh|yaml)\n(.*?)^   ```$', re.MULTILINE | re.DOTALL)
 
@@ -82,7 +82,7 @@ def test_the_quick_start_works_as_written(bare, run, tmp_path):
     (tmp_path / 'group_vars').mkdir()
     (tmp_path / 'group_vars' / 'ringfleet.yml').write_text(json.dumps({
         'ringfleet_cassandra_archive': str(archive), 'ringfleet_cassandra_checksum': 'sha256:%s' % jars.sha256(archive),
-        'ringfleet_cache': str(inventory.LAB_CACHE / 'controller')}), encoding='utf-8')
+        'ringfleet_restic_archive': str(restic.archive()), 'ringfleet_cache': str(inventory.LAB_CACHE / 'controller')}), encoding='utf-8')
     output = run(join)
     assert re.search(r'All is well: \d+ applications? on 3 hosts\.', output), output[-3000:]
     assert (tmp_path / 'ringfleet-secret').stat().st_mode & 0o777 == 0o600

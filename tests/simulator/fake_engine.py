@@ -225,7 +225,7 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
 
     def create(self, request, move, restart):
         config = {key: value for key, value in request['config'].items() if key != 'HostConfig'}
-        config['Labels'] = dict(config.get('Labels') or {}, **{LABEL_MOVE: move})
+        config['Labels'] = dict(config.get('Labels') or {}, **{LABEL_MOVE: move} if move else {})
         mode, known = request['config']['HostConfig'].get('NetworkMode') or 'default', self.networks()
         wanted = set(request.get('networks') or ()) | ({mode} if mode not in PREDEFINED_NETWORKS and not mode.startswith('container:') else set())
         missing = sorted(wanted - set(known) - {each['Id'] for each in known.values()})

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import hashlib
+import io
 import json
 import zlib
 
@@ -195,6 +196,29 @@ class FakeHostFiles:
 
     def read_text(self, path):
         return self.content.get(path, '')
+
+    write_private = edit
+
+    def exists(self, path):
+        return self.kind(path) != MISSING
+
+    @staticmethod
+    def roots(archive):
+        packed = json.loads(zlib.decompress(archive))
+        return sorted(path for path in packed if not is_below(path, set(packed) - {path}))
+
+    def sync_folders(self, *paths):
+        """Files in memory need no disk."""
+
+    def opened(self, path):
+        if path not in self.content:
+            raise FilesError('%s cannot be read' % path)
+        return io.BytesIO(self.content[path].encode())
+
+    def extract(self, archive, folder):
+        for files in json.loads(zlib.decompress(archive)).values():
+            for path, text in files.items():
+                self.edit(folder + path, text)
 
     def was_changed(self, path, at_ns):
         return self.changed_since(path, at_ns)

@@ -49,6 +49,10 @@ class FakeResources:
             source, destination, *options = each.split(':')
             found.append((source, destination))
             read_only.update([destination] if 'ro' in options else ())
+        for each in host_config.get('Mounts') or ():
+            if each['Type'] in ('bind', 'volume'):
+                found.append((each.get('Source') or id_of(ident + each['Target']), each['Target']))
+                read_only.update([each['Target']] if each.get('ReadOnly') else ())
         anonymous = set(config.get('Volumes') or ()) - {each[1] for each in found}
         anonymous = {path for path in anonymous if path.rstrip('/') not in (host_config.get('Tmpfs') or ())}
         found.extend((id_of(ident + path), path) for path in sorted(anonymous))

@@ -31,6 +31,7 @@ from simulator.fake_host import FakeFreezer, FakeHost
 from simulator.fake_host_files import FakeHostFiles
 from simulator.fake_namespaces import FakeNamespaces
 from simulator.fake_netfilter import FakeNetfilter
+from simulator.fake_restic import FakeRestic
 from simulator.fake_ring_node import FakeRingNode
 from simulator.fake_transfer import FakeTransfer, one_after_the_other
 from simulator.fake_tunnel import FakeTunnel
@@ -156,6 +157,8 @@ class SimulatedHost:
         self.drill = FakeDrill(self)
         self.engine.on_volume_removed = lambda name: self.host_files.delete('/var/lib/docker/volumes/%s' % name)
         self.hook = FakeCommand()
+        # ``offsite``: its data.history.access.Offsite, used at the next boot().
+        self.restic, self.offsite = FakeRestic(self.host_files, fleet.repositories), None
         self.boot()
 
     def boot(self):
@@ -164,7 +167,7 @@ class SimulatedHost:
         self.host_files.forget_watches()
         settings = settings_module.from_dict(dict({
             'host': self.name, 'address': self.address, 'contact_points': [self.address], 'settle_s': 2.0,
-            'disk_reserve': 0, 'prefetch_s': 0}, **self.settings))
+            'disk_reserve': 0, 'prefetch_s': 0, 'history_percent': 0}, **self.settings))
         self.store = self.make_store()
         self.datagrams = FakeDatagrams(self)
         self._rests_until = 0.0
@@ -190,7 +193,7 @@ class SimulatedHost:
             Guarded(self.guard.files, self.fuse), self.host_files, self.netfilter, StrictLog(logging.getLogger('simulator.%s' % self.name), {}),
             self.hook.run, FakeProcesses(self.engine), self.namespaces, self.tunnel, self.datagrams, self.run_agent, self.fence,
             self.ring_node, self.local_host, Guarded(self.freezer, self.fuse), self.new_id, one_after_the_other,
-            busybox=lambda: self.drill.files, http_get=self.drill.get)
+            busybox=lambda: self.drill.files, http_get=self.drill.get, restic=Guarded(self.restic, self.fuse), offsite=self.offsite)
 
     def probe(self, address, port):
         """Like detector.probes.probe."""
@@ -255,7 +258,7 @@ class Fleet:
     def __init__(self, size=3):
         self.time = VirtualTime()
         self.tables = Tables()
-        self.files = {}
+        self.files, self.repositories = {}, {}
         self.hosts = {}
         self.pace = Pace(self)
         for number in range(1, size + 1):

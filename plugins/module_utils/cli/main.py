@@ -16,7 +16,7 @@ from ..errors import RingfleetError, WatcherUnavailable
 from ..notation import duration_s
 from ..rpc.client import SOCKET, Client, deploying
 from ..version import VERSION
-from . import act, data, show
+from . import act, data, history, show
 from .completion import SCRIPT, words
 
 HEALTHY, UNHEALTHY, INVALID, NO_ANSWER, INTERRUPTED = 0, 1, 2, 3, 130
@@ -67,6 +67,15 @@ COMMANDS = {
     'moves': (show.moves, [_option('-a', '--all', action='store_true', help='show moves that have ended, too')]),
     'ports': (show.ports, []),
     'copies': (show.copies, []),
+    'history': (history.history, [_option('name', nargs='?', default='', metavar='APPLICATION')]),
+    'backup': (history.backup, [_NAME]),
+    'restore': (history.restore, [
+        _NAME, _YES, _DRY_RUN, _option('--to', nargs='+', default=[], metavar='WHEN', help='a point, "latest", or a time such as "2 hours ago" (UTC)'),
+        _option('--as', dest='copy', default='', metavar='NAME', help='start it on this host beside the application, cut off from everything'),
+        _option('--into', default='', metavar='FOLDER', help='only write its files into a new folder of this host'),
+        _option('--try', dest='is_trial', action='store_true', help='start it cut off, wait until it is healthy, and remove it')]),
+    'rollback': (history.rollback, [_NAME, _YES, _DRY_RUN, _option('--with-data', action='store_true', help='also go back to the data before the deployment')]),
+    'password': (history.password, [_option('--offsite', action='store_true', help='that of the repository outside the fleet')]),
     'data': (data.data, []),
     'delete-data': (data.delete_data, [_COPY, _YES]),
     'accept-data': (data.accept_data, [_NAME, _YES]),

@@ -60,7 +60,9 @@ def copies(answer):
              each['folder'], 'yes' if each['usable'] else 'no') for each in answer['copies']]
     if not rows:
         return 'There are no copies. The label ringfleet.standby=15m on an application asks for them.'
-    return Table(('APPLICATION', 'COPY ON', 'AGE', 'MB', 'PAUSED FOR', 'FOLDER', 'USABLE'), rows)
+    stretched = {each['name']: each['stretched_s'] for each in answer['copies'] if each.get('stretched_s')}
+    return Table(('APPLICATION', 'COPY ON', 'AGE', 'MB', 'PAUSED FOR', 'FOLDER', 'USABLE'), rows, after='\n'.join(
+        '%s is copied only every %d s, so that pauses take at most 2 %% of its time.' % each for each in sorted(stretched.items())))
 
 
 def ports(answer):

@@ -28,7 +28,8 @@ class StandbyCopy(FromDict):
     copied, at the wall-clock millisecond ``taken_at`` of its host. ``size``: bytes. ``pause_ms``: how long the workload was paused for it. ``lineage``:
     the identity of the data, '' if an older version made the copy. ``seals``: its history. ``generation``: its number, or 0 (data/entries.py).
     ``is_superseded``: a person has accepted other data since. ``is_changed``: somebody has changed the copy itself. ``deployment``: a hash of the images,
-    commands, variables and data of the workload, '' if an older version made the copy.
+    commands, variables and data of the workload, '' if an older version made the copy. ``is_asked``: a person wants it to become a restore point.
+    ``stretched_s``: seconds until the next copy if its pause was too long for the period in the label, otherwise 0.
     """
     number: int = 0
     slot: int = 0
@@ -43,6 +44,8 @@ class StandbyCopy(FromDict):
     is_changed: bool = False
     deployment: str = ''
     generation: int = 0
+    is_asked: bool = False
+    stretched_s: int = 0
 
     @property
     def good_size(self):

@@ -119,12 +119,13 @@ class DataApi:
         return {'host': self._host, 'copy': copy}
 
     @method('data.accept')
-    def accept(self, name: str) -> dict[str, Any]:
+    def accept(self, name: str, check: bool = False) -> dict[str, Any]:
         """Take the data that an application of this host has now as the right one, although it is
         not that of the ledger, or although a failover has left writes behind.
 
         Its copies on other hosts follow at once. :raises UnknownWorkload: there is none.
         :raises MoveRefused: it belongs to another host.
+        :param check: only answer whether that is ``needed``.
         """
         row = self._store.read(WorkloadRow, check_workload_name(name))
         here = [each.id for each in self._workloads.list()
@@ -136,6 +137,10 @@ class DataApi:
         instance = here[0] if here else row.instance
         containers = self._workloads.inspect(instance) if here else []
         forks = self._ledger.entry(name).forks
+        if check:
+            verdict = self._ledger.check_content(name, instance, containers if here else None)
+            return {'host': self._host, 'name': name,
+                    'needed': bool(forks or verdict.unused or not verdict.is_right)}
         if forks and here and self._ledger.check_content(name, instance, containers).is_right:
             self._ledger.dismiss(name, forks)
         else:

@@ -149,7 +149,7 @@ class DockerEngine(Engine):
         return None if stat['mode'] & _DIRECTORY else replace(change, modified_ns=ns_of(stat['mtime']))
 
     def create(self, request, move, restart):
-        config = dict(request['config'], Labels=dict(request['config'].get('Labels') or {}, **{LABEL_MOVE: move}))
+        config = dict(request['config'], Labels=dict(request['config'].get('Labels') or {}, **{LABEL_MOVE: move} if move else {}))
         config['HostConfig'] = dict(config['HostConfig'], RestartPolicy=restart)
         endpoints = request.get('networks') or {}
         with _translated(NoSuchImage):

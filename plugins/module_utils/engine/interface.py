@@ -135,7 +135,7 @@ class Engine(ABC):
     def create(self, request, move, restart):
         """Create a container from a creation request, and attach it to its networks. Returns its id.
 
-        :param move: id of the move, stored as a label of the new container. :param restart: Docker's restart policy at first.
+        :param move: id of the move, stored as a label of the new container unless it is ''. :param restart: Docker's restart policy at first.
         :raises EngineError: also if the engine only warns that the container would lack a limit or its network.
         """
 

@@ -29,6 +29,7 @@ from ..names import (
     LABEL_STANDBY_MAX_AGE,
     USER_LABELS,
 )
+from . import history_label
 
 # Restart policies of exclusive containers, named as in Docker. The watcher applies them, because Docker knows nothing of leases.
 NO, ON_FAILURE, ALWAYS, UNLESS_STOPPED = 'no', 'on-failure', 'always', 'unless-stopped'
@@ -41,9 +42,9 @@ _RATE = re.compile(r'^(\d{1,6})\s*/\s*([a-zA-Z]+)\s+(\S.*)$', re.DOTALL)
 _INTEGER = re.compile(r'\s*[+-]?\d{1,4}\s*')
 # Priorities range from -PRIORITY_LIMIT to PRIORITY_LIMIT.
 PRIORITY_LIMIT = 1000
-_LEAST_STANDBY_S, _USUAL_STANDBY_S = 60, 900
-# By default a copy of data may be this number of periods old for a failover.
-_MAX_PERIODS = 4
+_LEAST_STANDBY_S, _USUAL_STANDBY_S = 10, 900
+# By default a copy of data may be this number of periods old for a failover. A shorter period counts as a minute, to which it may be stretched.
+_MAX_PERIODS, STRETCHED_S = 4, 60
 _LONGEST_WINDOW_S = 3600
 # The words of the label ringfleet.ignore (network/surroundings/dependencies.py).
 IGNORABLE = ('address', 'files', 'firewall', 'owner', 'starter')
@@ -110,18 +111,18 @@ def is_exclusive(labels):
 def standby_s(labels):
     """Seconds between two copies of the data on other hosts, 0 for no copies. The value ``true`` stands for 15 minutes.
 
-    :raises LabelError: if the value is no duration of at least a minute.
+    :raises LabelError: if the value is no duration of at least 10 s.
     """
     text = str(labels.get(LABEL_STANDBY, ''))
     period_s = _USUAL_STANDBY_S if is_true(text) else 0 if unquoted(text).lower() in _FALSE else _seconds(labels, LABEL_STANDBY)
     if 0 < period_s < _LEAST_STANDBY_S:
-        raise LabelError('Label %s=%s asks for too many copies' % (LABEL_STANDBY, labels[LABEL_STANDBY]), 'The shortest time is 1m.')
+        raise LabelError('Label %s=%s asks for too many copies' % (LABEL_STANDBY, labels[LABEL_STANDBY]), 'The shortest time is 10s.')
     return period_s
 
 
 def standby_max_age_s(labels):
     """How old a copy of the data may be for a failover, in seconds. :raises LabelError: if the value is no duration."""
-    return _seconds(labels, LABEL_STANDBY_MAX_AGE) or _MAX_PERIODS * standby_s(labels)
+    return _seconds(labels, LABEL_STANDBY_MAX_AGE) or _MAX_PERIODS * (standby_s(labels) and max(standby_s(labels), STRETCHED_S))
 
 
 def _seconds(labels, name):
@@ -187,8 +188,9 @@ def unknown(name, labels):
     """A message for each ``ringfleet.*`` label of the container ``name`` that ringfleet does not know, as a tuple."""
     found = ['Container %s has the unknown label %s, which has no effect. %s' % (name, label, _advice(label))
              for label in sorted(labels) if _OURS.match(label) and label not in (*USER_LABELS, LABEL_MOVE, LABEL_IMAGE_NAME)]
-    return (*found, *('Container %s has %r in its label %s, which has no effect. Use %s.' % (name, each, LABEL_IGNORE, ', '.join(IGNORABLE))
-                      for each in ignored(labels) if each not in IGNORABLE))
+    return (*found, *history_label.problems(labels),
+            *('Container %s has %r in its label %s, which has no effect. Use %s.' % (name, each, LABEL_IGNORE, ', '.join(IGNORABLE))
+              for each in ignored(labels) if each not in IGNORABLE))
 
 
 def ignored(labels):

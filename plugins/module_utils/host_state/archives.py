@@ -4,6 +4,7 @@
 """Unpacks archives into folders whose names identify the content, so that an existing folder is never unpacked again."""
 from __future__ import annotations
 
+import bz2
 import compileall
 import glob
 import os
@@ -34,7 +35,13 @@ def _unpack(wanted):
         raise HostError('The archive for %s is not on this host' % path)
     shutil.rmtree(partial, ignore_errors=True)
     os.makedirs(partial, mode=0o755)
-    run('tar', '--no-same-owner', '--strip-components', str(wanted['strip_components']), '-C', partial, '-xf', wanted['file'])
+    if wanted.get('program'):
+        # Minimal systems have no command for that.
+        with bz2.open(wanted['file']) as packed, open(os.path.join(partial, wanted['program']), 'wb') as program:
+            shutil.copyfileobj(packed, program)
+            os.fchmod(program.fileno(), 0o755)
+    else:
+        run('tar', '--no-same-owner', '--strip-components', str(wanted['strip_components']), '-C', partial, '-xf', wanted['file'])
     if wanted['python']:
         # The services that run this code cannot write to its folder.
         compileall.compile_dir(partial, quiet=2, stripdir=partial, prependdir=path)

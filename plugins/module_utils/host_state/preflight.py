@@ -56,6 +56,7 @@ def gather(wanted, root='/', watcher=None):
         'java': _java(path('usr/lib/jvm/*/bin/java')),
         'systemd': _numbers(r'^systemd (\d+)', _output('systemctl', '--version')) if os.path.isdir('/run/systemd/system') else None,
         'busybox': shutil.which('busybox') is not None,
+        'restic': (_numbers(r'^restic (\d+)\.(\d+)', _output('restic', 'version')) or ()) >= (0, 17),
         'docker_command': shutil.which('docker') is not None,
         'docker_api': _numbers(r'^(\d+)\.(\d+)$', _output('docker', 'version', '--format', '{{.Server.APIVersion}}')),
         'applications': applications(watcher) if becomes_witness else '',

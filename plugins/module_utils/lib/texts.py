@@ -4,13 +4,9 @@
 """Phrases about hosts and moves that the command, the status and the page share. Pure."""
 from __future__ import annotations
 
+from .. import notation
 
-def age(seconds):
-    """A duration in the largest unit that gives at least 2: 90 s, 2 min, 5 h, 3 days."""
-    for unit, size in (('days', 86400), ('h', 3600), ('min', 60)):
-        if seconds >= 2 * size:
-            return '%d %s' % (seconds // size, unit)
-    return '%d s' % seconds
+age, size_text = notation.age, notation.size_text
 
 
 def liveness(host):
@@ -37,11 +33,3 @@ def listed(names, most=5):
     """Names as an enumeration: "shop, wiki and 3 more"."""
     shown = list(names[:most]) + (['%d more' % (len(names) - most)] if len(names) > most else [])
     return ' and '.join([', '.join(shown[:-1]), shown[-1]] if len(shown) > 1 else shown)
-
-
-def size_text(count: float) -> str:
-    """A number of bytes with its unit, such as ``1.5 GB``."""
-    units, unit = ('bytes', 'KB', 'MB', 'GB', 'TB'), 0
-    while count >= 1000 and unit < len(units) - 1:
-        count, unit = count / 1000.0, unit + 1
-    return '%.*f %s' % (1 if unit and count < 100 else 0, count, units[unit])

@@ -20,6 +20,7 @@ from ..cluster.load.engine_watch import EngineWatch
 from ..cluster.membership import Membership
 from ..cluster.snapshot import Snapshot
 from ..cluster.workload_status import OURS
+from ..data.history.keeper import Keeper
 from ..data.standby.controller import StandbyCopier
 from ..failover.controller import FailoverController
 from ..failover.power.agents import Agents
@@ -147,6 +148,18 @@ def of_standby(standby: StandbyCopier, clock: Clock) -> Iterator[Gauge]:
     yield Gauge('ringfleet_standby_copy_failed',
                 'Whether the last copy of the data of a workload to this backup failed.',
                 ('workload', 'backup'), tuple((key, 1) for key in sorted(standby.problems())))
+
+
+def of_history(keeper: Keeper, clock: Clock) -> Iterator[Gauge]:
+    """The restore points of the applications whose standby copies this host has."""
+    now = clock.wall()
+    yield Gauge('ringfleet_restore_point_age_seconds',
+                'Time since the newest restore point on this host last had the data of a workload.',
+                ('workload',), tuple(((name,), max(0, now - at) / 1000.0)
+                                     for name, at in sorted(keeper.newest.all().items())))
+    counts = Counter(each.name for each in keeper.repository.points() if each.has_data)
+    yield Gauge('ringfleet_restore_points', 'Restore points with data of a workload on this host.',
+                ('workload',), tuple(((name,), count) for name, count in sorted(counts.items())))
 
 
 def of_rehearsals(rehearsal: Rehearsal, host: str) -> Iterator[Gauge]:

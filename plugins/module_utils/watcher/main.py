@@ -23,6 +23,7 @@ from ..cluster.detector.probes import probe
 from ..cluster.hints.udp import Datagrams
 from ..cluster.load.cgroup import Cgroups, read_text
 from ..cluster.ring.node import SystemdNode
+from ..data.history.access import offsite_of
 from ..data.transfer.data_server import DataServer
 from ..data.transfer.ssh import SshTransfer
 from ..engine.docker import DockerEngine
@@ -116,7 +117,7 @@ def _build(settings, secrets, log, wake, make_store):
                               events, me, free_disk, probe, post, HostFiles(settings.state_dir, WriteWatch()), Netfilter(cache), log, run_command,
                               Processes(), Namespaces(), Device(cache=cache), Datagrams(settings.address, settings.guard_port), execute, secrets.fence,
                               SystemdNode(settings.repaired_file),
-                              Host(cache), Freezer(settings.guard_orders_file, me.boot_id, USER)), wake)
+                              Host(cache), Freezer(settings.guard_orders_file, me.boot_id, USER), offsite=offsite_of(secrets.offsite)), wake)
     return watcher, on_bug
 
 
@@ -217,6 +218,7 @@ def check(settings):
         raise ConfigError('Missing files: %s' % ', '.join(missing), 'Run the playbook ringfleet.core.join, which creates them.')
     if secrets.fence:
         options_of(secrets.fence)
+    offsite_of(secrets.offsite)
     if settings.hook_command:
         path = settings.hook_command[0]
         if not os.path.isfile(path) or not os.access(path, os.X_OK):

@@ -8,13 +8,15 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from logging import Logger
 
 from ..cluster.detector.probes import Probe
 from ..cluster.hints.udp import Datagrams
 from ..cluster.load.cgroup import Cgroups
 from ..cluster.ring.node import Node
+from ..data.history.access import Offsite
+from ..data.history.restic import Restic
 from ..data.transfer.ssh import SshTransfer
 from ..engine.events import Events
 from ..engine.interface import Engine
@@ -75,3 +77,5 @@ class Outside:
     lock: Callable[[], Lock] = threading.Lock
     busybox: Callable[[], dict[str, bytes]] = busybox.files
     http_get: Callable[[str, int], str] = http_client.get
+    restic: Restic = field(default_factory=Restic)
+    offsite: Offsite | None = None

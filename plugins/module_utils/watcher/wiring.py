@@ -62,10 +62,20 @@ from ..cluster.ring.view import canonical
 from ..cluster.scheduler.cooldown import DOWN
 from ..cluster.scheduler.decision_log import DecisionLog
 from ..cluster.snapshot import Snapshot
+from ..cluster.standby_copies import StandbyCopies
 from ..cluster.versions import HostVersions
 from ..cluster.workload_status import OURS
 from ..data.api import DataApi
 from ..data.full_disks import FullDisks
+from ..data.history.access import Access
+from ..data.history.catalogue import Catalogue
+from ..data.history.fetch import Fetcher
+from ..data.history.holds import Holds
+from ..data.history.keeper import Keeper
+from ..data.history.offsite import OffsiteCopier
+from ..data.history.shelf import Shelf
+from ..data.history.sightings import Sightings
+from ..data.history.space import Space
 from ..data.ledger import Ledger
 from ..data.observer import Observer
 from ..data.old.moved_data import MovedData
@@ -158,6 +168,7 @@ from ..replicas.local.agent import Agent
 from ..replicas.local.containers import Containers
 from ..replicas.local.conversion import Conversion
 from ..replicas.relocation import Relocation
+from ..replicas.rollback import Rollback
 from ..replicas.sets import Sets
 from ..replicas.versions import VersionStore
 from ..rpc.peers import PeerRequests
@@ -175,6 +186,17 @@ from ..runner.reconcile.garbage_collector import GarbageCollector
 from ..runner.reconcile.inspector import Inspector
 from ..runner.reconcile.recreate_missing import MissingWorkloads
 from ..runner.reconcile.takeover import Takeovers
+from ..runner.restore.api import TASK as RESTORE_TASK
+from ..runner.restore.api import HistoryApi
+from ..runner.restore.first_start import FirstStart
+from ..runner.restore.former_data import FormerData
+from ..runner.restore.journal import Entry, Journal
+from ..runner.restore.operations import Operations
+from ..runner.restore.places import Places
+from ..runner.restore.restorer import Restorer
+from ..runner.restore.sandbox import Sandbox
+from ..runner.restore.switch import Switch
+from ..runner.restore.trials import Trials
 from ..runner.start_alone import StartAlone
 from ..runner.starter import Starter
 from ..runner.stops import Stops
@@ -240,6 +262,13 @@ class Watcher:
     detector: FailureDetector
     standby: StandbyCopier
     images: ImagePrefetcher
+    holds: Holds
+    keeper: Keeper
+    shelf: Shelf
+    trials: Trials
+    restorer: Restorer
+    operations: Operations
+    fetcher: Fetcher
 
     def __init__(self, outside: Outside, wake: Callable[[], None]) -> None:
         self._outside, self._wake = outside, wake
@@ -249,11 +278,13 @@ class Watcher:
         self._build_leases(outside)
         self._build_network(outside)
         self._build_data(outside)
+        self._build_history(outside)
         self._build_starts()
         self._build_moves()
         self._build_runner()
         self._build_failover(outside)
         self._build_replicas()
+        self._build_restores()
         self._build_commands()
         self._register_tasks()
         self._register_methods()
@@ -426,6 +457,7 @@ class Watcher:
         self.upkeep = Upkeep(self.host, self.ledger, self.workloads.data, self.last_pass)
         self.sender = Sender(self.transfer, self.workloads.data, self.store, self.clock)
         self.received = ReceivedCopies(
+            before_write=self._before_copy,
             clock=self.clock, engine=self.engine, free_disk=self.free_disk, host=self.host,
             key=self.key, records=self.records, settings=self.settings, store=self.store,
             transfer=self.transfer, workloads=self.workloads)
@@ -456,6 +488,39 @@ class Watcher:
             records=self.records, replica_check=self.replica_check, settings=self.settings,
             store=self.store, workloads=self.workloads)
         self.disks = FullDisks(self.records.room, self._watched_paths, self.settings.disk_reserve)
+
+    def _build_history(self, outside: Outside) -> None:
+        self.access = Access(self.key, self.settings.ring, outside.offsite, self.engine)
+        self.catalogue = Catalogue(
+            lambda name: self.shelf.listing(name), for_each=self.for_each, host=self.host,
+            members=self.members, transfer=self.transfer)
+        self.space = Space(
+            access=self.access, engine=self.engine, free_disk=self.free_disk, host=self.host,
+            records=self.records, settings=self.settings)
+        self.holds = Holds(
+            is_wanted=lambda ident: self.keeper.is_wanted(ident), new_lock=self.new_lock,
+            spare=self.space.spare, engine=self.engine, host=self.host, key=self.key, log=self.log,
+            records=self.records, store=self.store, transfer=self.transfer)
+        self.sightings = Sightings(self.host, self.last_pass, self.clock)
+        self.keeper = Keeper(
+            outside.restic, history=self.catalogue.read, new_id_of=self.new_id, access=self.access,
+            is_read=lambda: bool(self.operations.open() or self.fetcher.sending()),
+            last_pass=self.last_pass,
+            clock=self.clock, engine=self.engine, holds=self.holds, host=self.host, key=self.key,
+            log=self.log, received=self.received, records=self.records, settings=self.settings,
+            sightings=self.sightings, space=self.space, store=self.store)
+        self.offsite = OffsiteCopier(
+            outside.restic, self.keeper.repository, access=self.access, catalogue=self.catalogue,
+            clock=self.clock, host=self.host, log=self.log, records=self.records)
+        self.shelf = Shelf(
+            trials=lambda: self.trials.results(), access=self.access, holds=self.holds,
+            keeper=self.keeper, offsite=self.offsite, settings=self.settings)
+        self.fetcher = Fetcher(
+            self.keeper.repository, self.offsite.repository, self.new_pool('points', 2),
+            access=self.access, engine=self.engine, free_disk=self.free_disk, host=self.host,
+            members=self.members, new_id=self.new_id, records=self.records, sender=self.sender,
+            settings=self.settings, transfer=self.transfer)
+        self.journal = Journal(self.records)
 
     def _build_starts(self) -> None:
         self.stops = Stops(self.records, self.clock, self.fencing.fenced, self.log)
@@ -532,6 +597,7 @@ class Watcher:
             start_gate=self.start_gate, starter=self.starter, transfer=self.transfer,
             workloads=self.workloads)
         self.destinations = Destinations(
+            restoring=self.fetcher.path_for,
             store=store, host=self.host, key=self.key, projects=self.projects,
             received=self.received, workloads=self.workloads)
         self.migrations = MigrationController(
@@ -603,7 +669,8 @@ class Watcher:
         self.reconciler = Reconciler(
             self.store, self.workloads, self.clock, adoption, self.inspector, self.start_gate,
             self.takeovers, self.stops, self.ledger, self.host, self.settings.recreate_s,
-            self.last_pass, self._more_problems, lambda: self.runner.dependents())
+            self.last_pass, self._more_problems, lambda: self.runner.dependents(),
+            self.journal.switching)
         self.runner = Runner(
             self.host, self.last_pass, self.workloads, self.starter, self.stops,
             self.reconciler.record_stop, lambda: self.members.registered, self.clock,
@@ -803,6 +870,50 @@ class Watcher:
             self.sets, name, clock=self.clock, config=self.config, host=self.host, key=self.key,
             last_pass=self.last_pass, load=self.load, scheduler=self.scheduler, store=self.store)
 
+    def _build_restores(self) -> None:
+        first_start = FirstStart(
+            watch=Watch(
+                clock=self.clock, engine=self.engine, giving_away=self.giving_away, host=self.host,
+                settings=self.settings, workloads=self.workloads),
+            clock=self.clock, settings=self.settings, starter=self.starter,
+            workloads=self.workloads)
+        places = Places(
+            local=self.workloads.data, engine=self.engine, journal=self.journal,
+            records=self.records, transfer=self.transfer)
+        sandbox = Sandbox(
+            first_start=first_start, places=places, engine=self.engine, records=self.records,
+            workloads=self.workloads)
+        rollback = Rollback(
+            clock=self.clock, hurry=self.hurry, key=self.key, sets=self.sets, store=self.store)
+        self.former_data = FormerData(
+            is_wanted=self.keeper.is_wanted, spare=self.space.spare, access=self.access,
+            holds=self.holds, host=self.host, key=self.key, log=self.log, records=self.records,
+            store=self.store, transfer=self.transfer)
+        self.operations = Operations(self.new_pool('restores', 4), self.new_lock(), self.log)
+        self.restorer = Restorer(
+            switch=Switch(
+                accepted=self._restored, folder_of=lambda ident: self.restorer.point_folder(ident),
+                first_start=first_start, places=places, clock=self.clock, engine=self.engine,
+                host=self.host, journal=self.journal, key=self.key, last_pass=self.last_pass,
+                ledger=self.ledger, log=self.log, records=self.records, starter=self.starter,
+                stops=self.stops, store=self.store, workloads=self.workloads),
+            roll_out=rollback.roll_out, places=places, sandbox=sandbox, catalogue=self.catalogue,
+            engine=self.engine, fetcher=self.fetcher, host=self.host, journal=self.journal,
+            key=self.key, operations=self.operations, records=self.records, store=self.store)
+        self.trials = Trials(
+            free_memory=lambda: self.load.host().memory_free, new_id_of=self.new_id,
+            repository=self.keeper.repository, sandbox=sandbox, catalogue=self.catalogue,
+            clock=self.clock, host=self.host, last_pass=self.last_pass, operations=self.operations,
+            records=self.records, restorer=self.restorer, space=self.space, store=self.store)
+        self.history = HistoryApi(
+            self.new_pool('history of the page', 1), of_replicas=rollback.present,
+            access=self.access, catalogue=self.catalogue, clock=self.clock, host=self.host,
+            host_versions=self.host_versions, hurry=self.hurry, key=self.key, ledger=self.ledger,
+            lookups=self.lookups, members=self.members, new_id=self.new_id,
+            operations=self.operations, restorer=self.restorer, settings=self.settings,
+            standby=self.standby, store=self.store, transfer=self.transfer, trials=self.trials,
+            workloads=self.workloads)
+
     def _build_commands(self) -> None:
         self.project_files = ProjectFiles(
             host=self.host, new_id=self.new_id, records=self.records, settings=self.settings,
@@ -883,12 +994,19 @@ class Watcher:
             lambda: self.images.period_s or _RARELY_S, 'images',
             lambda: settings.prefetch_s and self.images.run())
         aside(5.0, 'ledger', only(self.upkeep.run))
-        every(5.0, 'standby copies', only(self.standby.run))
+        every(lambda: self.standby.period_s, 'standby copies', only(self.standby.run))
         every(300.0, 'old standby copies', only(self.standby.clean), self._copying)
         aside(5.0, 'empty starts', self.empty_starts.run)
         aside(60.0, self.moved_data.TASK, self.moved_data.run)
         every(20.0, 'old data', only(self.deletion.run), self.new_pool('proven deletion', 1))
         aside(30.0, 'disks', self.disks.check)
+        every(lambda: 0.2 if self.operations.open() else 10.0, RESTORE_TASK, self._run_restores)
+        if settings.history_percent and settings.docker_url:
+            every(3.0, 'versions', self.sightings.run)
+            aside(self.keeper.period_s, 'restore points', only(self.keeper.run))
+            aside(10.0, 'offsite', only(self.offsite.run))
+            aside(600.0, 'trials', only(self.trials.run))
+            aside(20.0, 'restored files', self.restorer.tidy)
 
         aside(3.0, 'rehearsal', only(self.rehearsal.run))
         every(self.replicas.period_s, 'replicas', only(self.replicas.run))
@@ -993,14 +1111,16 @@ class Watcher:
             FleetApi(
                 arming=self.arming, clock=self.clock, config=self.config, lookups=self.lookups,
                 pending_workloads=self.pending_workloads, settings=self.settings))
-        for each in (self.garbage, self.renewed, self.compose, self.drills, self.page, self.logs):
+        for each in (self.garbage, self.renewed, self.compose, self.drills, self.page, self.logs,
+                     self.history):
             register(each)
+        self.api.add('history.password', self.history.password)
         self.api.add('load.host', self._announced)
         self.api.add(
             'load.reports', lambda: self.load.reports_to_share(self.heartbeats.shared or {}))
         for part in (
                 self.adopt_release, self.peer_pull, self.deletion, self.preparation,
-                self.project_files, self.participant):
+                self.project_files, self.participant, self.shelf, self.fetcher, self.history):
             self.peer_api.register(part)
         self.peer_api.add(
             UNCOPIED, lambda name: self.lookups.changed_files(self.lookups.row_of(name)),
@@ -1023,7 +1143,7 @@ class Watcher:
             self.dead_docker.problems, self.power.problems, self.renewed.problems,
             lambda: ['cannot switch %s off, so check its ringfleet_fence: %s' % each
                      for each in self.fence_agents.results() if each[1]],
-            self.drills.problems,
+            self.drills.problems, self.keeper.problems, self.offsite.problems, self.trials.problems,
             partial(summary.unchecked, self.last_pass, self.loop, self.engine_watch),
             TaskFailures(self.loop.failures, self.engine_watch.silent_s, self.clock).problems]
         for check in checks:
@@ -1060,6 +1180,7 @@ class Watcher:
         watch(partial(gauges.of_moves, self.migrations, self.clock))
         watch(partial(gauges.of_images, self.images))
         watch(partial(gauges.of_standby, self.standby, self.clock))
+        watch(partial(gauges.of_history, self.keeper, self.clock))
         watch(partial(gauges.of_rehearsals, self.rehearsal, self.host))
         watch(partial(gauges.of_replicas, self.replicas))
         watch(partial(gauges.of_failovers, self.failover, self.arming, self._tolerance))
@@ -1131,6 +1252,21 @@ class Watcher:
             self.decisions.forget(plan.name)
             if plan.trigger == DOWN:
                 self.hooks.tell(FAILOVER_DONE, plan.source, plan.name, plan.target, outcome)
+
+    def _before_copy(self, name: str, copies: StandbyCopies, folder: str) -> None:
+        if self.settings.history_percent:
+            self.holds.before_write(name, copies, folder)
+            self.keeper.expect_copy()
+            self.hurry('restore points')
+
+    def _run_restores(self) -> None:
+        self.restorer.resume()
+        self.operations.run()
+
+    def _restored(self, entry: Entry) -> None:
+        self.standby.outdate(entry.name)
+        self.former_data.hold(entry)
+        self.hurry('restore points')
 
     def _report_pending(self) -> None:
         rows = self._view().rows

@@ -65,7 +65,7 @@ class Aside:
             with self._lock:
                 found = self.listed()
                 known = found.get(ident) or {'name': name, 'at': self._clock.wall(), 'paths': {}, 'volumes': {}, 'pending': []}
-                known['paths'].update({path: self._new_path(path, volume, ident) for path, volume in volumes.items()})
+                known['paths'].update({path: self.new_path(path, volume, ident) for path, volume in volumes.items()})
                 known['volumes'].update({path: volume for path, volume in volumes.items() if volume})
                 known['pending'] = sorted({*known['pending'], *volumes})
                 self._write(dict(found, **{ident: known}))
@@ -136,6 +136,13 @@ class Aside:
         forget_history(known['name'])
         return sorted(known['paths'])
 
+    def add(self, name, ident, paths, volumes):
+        """Record data that its caller has renamed to ``new_path``. It gets no placeholders. Arguments as in ``listed``."""
+        if paths:
+            with self._lock:
+                entry = {'name': name, 'at': self._clock.wall(), 'paths': paths, 'volumes': volumes, 'pending': [], 'replaced': True}
+                self._write({ident: entry, **self.listed()})
+
     def mark_unused(self, ident, move):
         """Note that a move copied this data here, and that no container has ever used it."""
         self._note(ident, unused=move)
@@ -181,7 +188,7 @@ class Aside:
         with self._lock:
             self._write({other: each for other, each in self.listed().items() if other != ident})
 
-    def _new_path(self, path, volume, ident):
+    def new_path(self, path, volume, ident):
         """Where data is kept: on the same disk, because it may be large."""
         if volume and _VOLUMES in path:
             return posixpath.join(path.rpartition(_VOLUMES)[0], 'ringfleet', ident[:12], volume['Name'])

@@ -85,6 +85,16 @@ fleet_variables:
     type: dict
     no_log: true
     description: the fence agent that switches this host off, and its options (default none)
+  ringfleet_offsite:
+    type: dict
+    no_log: true
+    description: "a repository of restic outside the fleet for restore points: repository, environment, password, append_only (default none)"
+  ringfleet_restic_archive:
+    type: str
+    description: "restic, compressed with bzip2, a path on the controller or a URL (default: the release 0.18.1, unless the host has 0.17 or newer)"
+  ringfleet_restic_checksum:
+    type: str
+    description: checksum of that archive, sha256:...; required for a URL
   ringfleet_drill:
     type: bool
     description: whether the playbooks join and upgrade end with a drill (default true)
@@ -168,6 +178,14 @@ fleet_playbook_variables:
       type: list
       elements: str
       description: "the hosts to upgrade, separated by commas, or a list (default: all members)"
+  recover:
+    ringfleet_applications:
+      type: list
+      elements: str
+      description: "the applications to bring back (default: all that nobody had removed)"
+    ringfleet_to:
+      type: str
+      description: the time to which they go back, such as "2 days ago" (default latest)
   rebalance:
     ringfleet_max_moves:
       type: int

@@ -30,6 +30,7 @@ member_cassandra_settings: {}
 member_repair_calendar: ""
 member_hook_command: []
 member_fence: {}
+member_offsite: {}
 member_watcher_settings: {}
 member_watcher_memory_max: 256M
 
@@ -49,6 +50,15 @@ member_packages:
   - requests==2.34.2
   - urllib3==2.8.0
   - wrapt==2.5.2
+member_restic_archive: ""
+member_restic_checksum: ""
+member_restic_releases:
+  x86_64:
+    archive: https://github.com/restic/restic/releases/download/v0.18.1/restic_0.18.1_linux_amd64.bz2
+    checksum: sha256:680838f19d67151adba227e1570cdd8af12c19cf1735783ed1ba928bc41f363d
+  aarch64:
+    archive: https://github.com/restic/restic/releases/download/v0.18.1/restic_0.18.1_linux_arm64.bz2
+    checksum: sha256:87f53fddde38764095e9c058a3b31834052c37e5826d2acf34e18923c006bd45
 member_wheels: ""
 member_cache: ""
 

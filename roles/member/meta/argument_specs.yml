@@ -151,6 +151,28 @@ argument_specs:
         description: The fence agent with which other hosts switch this one off, as the key C(agent), and its options.
         type: dict
         default: {}
+      member_offsite:
+        description: The repository of restic outside the fleet, with the keys C(repository), C(environment), C(password) and C(append_only).
+        type: dict
+        default: {}
+      member_restic_archive:
+        description: The program restic, compressed with bzip2, as a path on the controller or a URL. By default that in O(member_restic_releases).
+        type: str
+        default: ""
+      member_restic_checksum:
+        description: Its checksum, such as C(sha256:...). Required for a URL.
+        type: str
+        default: ""
+      member_restic_releases:
+        description: The archive and checksum of restic for each architecture.
+        type: dict
+        default:
+          x86_64:
+            archive: https://github.com/restic/restic/releases/download/v0.18.1/restic_0.18.1_linux_amd64.bz2
+            checksum: sha256:680838f19d67151adba227e1570cdd8af12c19cf1735783ed1ba928bc41f363d
+          aarch64:
+            archive: https://github.com/restic/restic/releases/download/v0.18.1/restic_0.18.1_linux_arm64.bz2
+            checksum: sha256:87f53fddde38764095e9c058a3b31834052c37e5826d2acf34e18923c006bd45
       member_watcher_settings:
         description: Further settings of the watcher, which checks them.
         type: dict

@@ -22,15 +22,7 @@
       - { path: "{{ member_guard_orders | dirname }}" }
       - { path: /var/lib/ringfleet/transfer, group: ringfleet, mode: "0750" }
       - { path: /var/lib/ringfleet/transfer/incoming, owner: ringfleet, group: ringfleet, mode: "0700" }
-    archives:
-      - path: "/opt/ringfleet/venv-{{ member_program.key }}"
-        source: "{{ member_program.path }}"
-        python: true
-        link: /opt/ringfleet/venv
-      - path: "{{ member_home }}"
-        source: "{{ member_cassandra_archive }}"
-        checksum: "{{ member_cassandra_checksum }}"
-        strip_components: 1
+    archives: "{{ member_archives + ([member_restic] if member_needs_restic else []) }}"
     links:
       - { path: "{{ member_home }}/lib/agent-jamm", target: "jamm-*.jar" }
     ssh_keys:
@@ -108,5 +100,14 @@
         start: false
   register: member_installed
   vars:
+    member_archives:
+      - path: "/opt/ringfleet/venv-{{ member_program.key }}"
+        source: "{{ member_program.path }}"
+        python: true
+        link: /opt/ringfleet/venv
+      - path: "{{ member_home }}"
+        source: "{{ member_cassandra_archive }}"
+        checksum: "{{ member_cassandra_checksum }}"
+        strip_components: 1
     # A host that joins an existing ring gets its seeds in start_node.yml.
     member_current_seeds: "{{ member_seeds if member_checked.joined or member_creates_ring else member_checked.seeds }}"

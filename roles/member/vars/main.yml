@@ -12,6 +12,19 @@ member_java: "{{ member_checked.java or {'path': '/usr/bin/java', 'version': 17}
 # The ring node is new to the ring, or was removed from it while the host was down.
 member_joins: "{{ not member_checked.joined or (member_removal | default({})).removed | default(false) }}"
 member_restarts: "{{ member_checked.joined and 'ringfleet-node.service' in member_installed.outdated }}"
+member_restic_release: "{{ member_restic_releases[member_checked.architecture] | default({'archive': '', 'checksum': ''}) }}"
+member_restic_source: "{{ member_restic_archive or member_restic_release.archive }}"
+member_restic_digest: "{{ member_restic_checksum or ('' if member_restic_archive else member_restic_release.checksum) }}"
+member_needs_restic: >-
+  {{ member_restic_source != '' and not member_witness and not member_checked.restic and member_watcher_settings.history_percent | default(1) | float > 0 }}
+member_restic:
+  path: "/opt/ringfleet/restic-{{ ((member_restic_digest or member_restic_source) | hash('sha256'))[:12] }}"
+  source: "{{ member_restic_source }}"
+  checksum: "{{ member_restic_digest }}"
+  program: restic
+  link: /opt/ringfleet/restic
+  # Without it, "ringfleet status" says what is missing.
+  optional: true
 member_nodetool: /opt/ringfleet/bin/ringfleet-nodetool
 # For this start only: /run is empty after the next boot.
 member_first_start: /run/systemd/system/ringfleet-node.service.d/first_start.conf
@@ -55,7 +68,7 @@ member_watcher_config: >-
       'storage_port': member_storage_port, 'native_port': member_native_port, 'ssh_port': member_ssh_port, 'guard_port': member_guard_port,
       'tunnel_port': member_tunnel_port, 'tunnel_encryption_port': member_tunnel_encryption_port, 'tunnel_range': member_tunnel_range,
       'metrics_address': member_metrics_address, 'metrics_port': member_metrics_port,
-      'hook_command': member_hook_command, 'ca_file': '/etc/ringfleet/tls/ca.pem'}
+      'hook_command': member_hook_command, 'ring': member_ring, 'ca_file': '/etc/ringfleet/tls/ca.pem'}
      | combine({'docker_url': ''} if member_witness else {}, member_watcher_settings) }}
 member_public_key: "{{ (member_host_key.content | default('') | b64decode).split()[:2] | join(' ') }}"
 member_watcher_secrets:
@@ -63,6 +76,7 @@ member_watcher_secrets:
   store_password: "{{ member_secret | ringfleet.core.derived_password('ringfleet_watcher@' ~ inventory_hostname ~ ' ' ~ member_public_key) }}"
   seal_key: "{{ member_secret | ringfleet.core.derived_key('seal') }}"
   fence: "{{ member_fence }}"
+  offsite: "{{ member_offsite }}"
 
 member_tls:
   keystore: /etc/ringfleet/tls/node.pem

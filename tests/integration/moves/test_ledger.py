@@ -5,20 +5,9 @@
 
 from __future__ import annotations
 
-import pytest
 
-from integration.fleet import unique_name
-
-
-@pytest.fixture
-def name(fleet):
-    found = unique_name("ledger")
-    yield found
-    fleet.remove(found)
-    fleet.each(lambda host: host.docker("volume", "rm", "-f", found, check=False))
-
-
-def test_an_empty_database_on_another_host_is_stopped_until_a_person_accepts_it(fleet, name):
+def test_an_empty_database_on_another_host_is_stopped_until_a_person_accepts_it(fleet, volume):
+    name = volume
     fleet[1].run(name, "-v", f"{name}:/data")
     fleet.wait_for_adoption(name)
     fleet[1].docker("exec", name, "sh", "-c", "echo all customers > /data/rows")

@@ -20,6 +20,8 @@ PAGES = [ROOT / 'README.md', *sorted((ROOT / 'docs').glob('*.md'))]
 NOT_RUN = {'events -f', 'compose', 'use-copy', 'take-back', 'delete-data', 'accept-data', 'release', 'start'}
 # The pages share one fleet, in which shop runs once. test_actions.py runs this command.
 NOT_RUN.add('scale')
+# tests/simulation/history/test_commands.py runs these.
+NOT_RUN.update(('backup', 'restore', 'rollback', 'password --offsite'))
 # This one needs an application that has replaced another one.
 UNDO = 'move shop --undo'
 # Kinds of credentials in AWX, such as "ringfleet reader".

@@ -9,6 +9,7 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.data import verdict
 from ansible_collections.ringfleet.core.plugins.module_utils.data.ledger import Ledger
 from simulator.data_history import DataHistory
+from simulator.fixtures import ledger
 from simulator.fixtures.variants import variants
 
 
@@ -30,3 +31,17 @@ def test_it_never_runs_on_old_data_unnoticed(seed):
 def test_a_broken_ledger_is_found(monkeypatch, part, name, broken):
     monkeypatch.setattr(part, name, broken)
     assert any(map(problem_of, range(1, 60)))
+
+
+@pytest.mark.parametrize("is_move_known", [True, False])
+def test_a_former_host_that_is_rolled_back_does_not_run_it_unnoticed(is_move_known):
+    fleet = ledger.fleet_with_shop()
+    ledger.move(fleet, "h3")
+    taken = ledger.snapshot(fleet["h3"])
+    ledger.move(fleet, "h2")
+    if not is_move_known:
+        fleet.tables.moves.clear()
+    ledger.roll_back(fleet["h3"], taken)
+    fleet.run(60)
+    is_reported = any("also runs here" in each for each in ledger.problems(fleet["h1"]))
+    assert (ledger.runs(fleet["h2"]), ledger.runs(fleet["h3"]), is_reported) == (True, not is_move_known, not is_move_known)

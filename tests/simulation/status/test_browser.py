@@ -15,6 +15,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.watcher.status.serv
 from gates.part import ROOT
 from simulator.fake_images import image_of
 from simulator.fixtures.everything import fleet_with_everything
+from simulator.fixtures.history import fleet_with_history
 from simulator.fixtures.replicas import fleet_with_replicas
 from simulator.fleet import Fleet
 
@@ -28,6 +29,7 @@ const wide = [...document.querySelectorAll('body *')].filter(each => each.getBou
 document.documentElement.dataset.seen = JSON.stringify({
   width: innerWidth, scroll: document.documentElement.scrollWidth, wide: wide.slice(0, 5), hosts: document.querySelectorAll('tr.host').length,
   ground: getComputedStyle(document.body).backgroundColor, ink: getComputedStyle(document.body).color, text: document.body.innerText,
+  marks: [...document.querySelectorAll('.timeline')].map(line => [...line.children].map(each => each.className)),
   cards: getComputedStyle(document.querySelector('tr.host')).display});
 </script></body>'''
 
@@ -67,6 +69,12 @@ def test_the_page_fits_the_width_of_the_screen(full_page, tmp_path, size, displa
     found = measured(full_page, tmp_path, size)
     assert (found['width'], found['wide'], found['hosts'], found['cards']) == (size[0], [], 5, display)
     assert found['scroll'] <= size[0]
+
+
+def test_each_application_has_a_time_line(tmp_path):
+    found = measured(fleet_with_history()['h3'].call('page.html'), tmp_path, PHONE)
+    assert ('History (1)' in found['text'], found['wide']) == (True, [])
+    assert [sorted(each) for each in found['marks']] == [['deployment', 'point']]
 
 
 def test_texts_of_users_are_shown_and_never_executed(full_page, tmp_path):

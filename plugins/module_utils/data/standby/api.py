@@ -50,14 +50,16 @@ class StandbyApi:
         for name, copies in sorted(known.items()):
             owner = rows[name].owner if name in rows else ''
             found.extend({'name': name, 'host': host, 'age_s': max(0, now - each.taken_at) // 1000, 'size': each.size, 'pause_ms': each.pause_ms,
-                          'folder': posixpath.join(root, name, str(each.slot)),
+                          'stretched_s': each.stretched_s, 'folder': posixpath.join(root, name, str(each.slot)),
                           'usable': now - each.taken_at <= copies.max_age_s * 1000 and not copies.flaw(each) and host not in witnesses}
                          for host, each in sorted(copies.hosts.items()) if owner not in ('', host))
         return {'observer': self._host, 'copies': found, 'problems': sorted(self._standby.problems().values())}
 
     @method('standby.use')
-    def standby_use(self, name: str):
+    def standby_use(self, name: str, check: bool = False):
         """Let a workload of a lost host start with its newest copy, however old or changed that is. It counts for one failover.
+
+        :param check: only answer whether that is ``needed``.
 
         :raises MoveRefused: its host is not lost, or there is no copy.
         """
@@ -65,15 +67,20 @@ class StandbyApi:
         host = next((each for each in self._members.hosts() if each.host == row.owner), None)
         is_lost = host is None or host.state == DOWN or host.lease_expired
         # Its own host may have other or older data, with which the fleet does not start it.
-        if not is_lost and (row.owner != self._host or self._ledger.check(name, row.instance).may_start):
+        is_running = not is_lost and (row.owner != self._host or self._ledger.check(name, row.instance).may_start)
+        if is_running and check:
+            return {'name': name, 'host': row.owner, 'needed': False}
+        if is_running:
             raise MoveRefused('Host %s, which runs application %s, is not down' % (row.owner, name),
-                              remedy_if_away(self._members, host) or 'To open a copy beside the application, see docs/data.md#this-is-not-a-backup.')
+                              remedy_if_away(self._members, host) or 'To open a copy beside the application: ringfleet restore %s --as NAME' % name)
         copies = copies_of(self._store, name)
         if not copies.hosts:
             raise MoveRefused('There is no copy of the data of application %s' % name, 'It continues when %s returns.' % row.owner)
         if self._witnesses().issuperset(copies.hosts):
             raise MoveRefused('Only a witness has a copy of the data of application %s' % name,
                               'Remove ringfleet_witness for %s, and run the playbook join.' % min(copies.hosts))
+        if check:
+            return {'name': name, 'host': row.owner, 'needed': not copies.is_forced}
         last = next((each.sampled_at for each in self._store.loads(row.owner) if each.name == name), row.moved_at)
         change_copies(self._store, name, lambda found: replace(found, max_age_s=ANY_AGE_S, forced_at=last))
         tried(lambda: self._wake(name, row.owner))

@@ -7,6 +7,7 @@ Most of the data is copied while a workload runs. For the rest its containers ar
 """
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass, replace
 from logging import Logger
 
@@ -19,7 +20,7 @@ from ...cluster.standby_copies import StandbyCopies, StandbyCopy, all_copies, ch
 from ...cluster.versions import HostVersions
 from ...cluster.workload_status import OURS
 from ...engine.interface import Engine
-from ...engine.labels import standby_max_age_s, standby_s
+from ...engine.labels import STRETCHED_S, standby_max_age_s, standby_s
 from ...errors import EngineError, MoveRefused, RingfleetError, StoreError
 from ...lib.clock import STEP_MS, Clock, offset_ms
 from ...lib.files.record import Record
@@ -42,6 +43,8 @@ from .quiesce import Quiescer
 from .received import copied_data, folder_of, next_slot, project_data
 
 _AGAIN_S = 60.0
+# The share of its time for which a workload with a short period may be paused.
+_PAUSED_SHARE = 0.02
 # Added to StandbyCopies.deployment, so that it matches that of no copy.
 _OTHER_DATA = ' with other data'
 _NO_DATA = ('it has no volume or data folder, so a failover would lose what it writes into its containers. Mount a volume there, or replace the label '
@@ -54,7 +57,7 @@ _PROJECTS_SINCE = '1.3.0'
 class _Shipment:
     """The next copy for one backup (a HostRow). ``last``: its last StandbyCopy, or None. ``is_open``: the copy is needed and has not failed.
 
-    ``wait_s``: seconds until the one after it.
+    ``wait_s``: seconds until the one after it. ``is_asked``: as in StandbyCopy.
     """
 
     backup: object
@@ -62,6 +65,7 @@ class _Shipment:
     last: object = None
     is_open: bool = True
     error: str = ''
+    is_asked: bool = False
 
     @property
     def slot(self):
@@ -118,6 +122,9 @@ class StandbyCopier:
         self.copying = Notes()
         # {workload: {"backup/slot": nanosecond since the epoch at which that folder was last made equal to the data}}
         self._filled = Record(records, 'filled-slots')
+        # {workload: wall-clock millisecond at which a person asked for a restore point}
+        self._asked = Notes()
+        self.period_s = 5.0
         self.changed = changed_copies
         self._quiescer = quiescer
         self._ending = False
@@ -134,6 +141,11 @@ class StandbyCopier:
     def hurry(self, row):
         """Make the missing copies of a workload now, even if the last try has just failed. :param row: its WorkloadRow."""
         self._due.retain({key for key in self._due.all() if key[0] != row.instance})
+
+    def ask(self, row):
+        """Copy a workload now, even if nothing has changed, and let the copies become restore points. :param row: its WorkloadRow."""
+        self._asked.put(row.name, self._clock.wall())
+        self.hurry(row)
 
     def forget(self, name):
         """Forget when the copies of a workload were filled, because it will not return."""
@@ -156,10 +168,12 @@ class StandbyCopier:
                 keys.update(_key(row, backup) for backup in backups)
                 wanted.extend([(workload, row)] if not row.move else ())
         self._due.retain(keys)
+        self._asked.retain({row.name for _workload, row in wanted})
+        self.period_s = 1.0 if self._asked.all() or any(standby_s(workload.labels) < STRETCHED_S for workload, _row in wanted) else 5.0
         for notes in (self.taken, self._problems):
             notes.retain({(row.name, backup.host) for _workload, row in wanted for backup in backups})
         for workload, row in wanted:
-            due = [backup for backup in backups if now >= self._due.get(_key(row, backup), now)]
+            due = [backup for backup in backups if now >= self._due.get(_key(row, backup), now) or self._asked.get(row.name)]
             if due:
                 self._jobs.start('copy ' + row.name, lambda workload=workload, row=row, due=due: self._copy_to(due, backups, workload, row))
 
@@ -169,8 +183,8 @@ class StandbyCopier:
 
     def _copy_to(self, due, backups, workload, row):
         """Copy the data of a workload to the backups that are due, unless their last copies are new enough."""
-        period_s, problems = standby_s(workload.labels), self._problems.all()
-        shipments = [_Shipment(backup, wait_s=period_s) for backup in due]
+        period_s, problems, asked = standby_s(workload.labels), self._problems.all(), self._asked.get(row.name)
+        shipments = [_Shipment(backup, wait_s=period_s, is_asked=bool(asked)) for backup in due]
         try:
             request = self._request(workload, row)
             for each in shipments:
@@ -189,6 +203,8 @@ class StandbyCopier:
                 each.fail(exc)
         finally:
             self.copying.drop(row.name)
+            if self._asked.get(row.name) == asked:
+                self._asked.drop(row.name)
         for each in shipments:
             if not each.error:
                 self._problems.drop((row.name, each.backup.host))
@@ -231,7 +247,7 @@ class StandbyCopier:
         began, offset, before = self._clock.wall(), offset_ms(self._clock), self._offsets.get(key)
         # After somebody has set the clock, the times of files do not tell what has changed.
         same_clock = before is not None and abs(offset - before) < STEP_MS
-        is_good = last is not None and not last.is_superseded and not last.is_changed
+        is_good = last is not None and not (last.is_superseded or last.is_changed or shipment.is_asked)
         if is_good and (last.instance, last.spec_hash) == (row.instance, row.spec_hash) and last.taken_at <= began:
             age_s = (began - last.taken_at) / 1000.0
             if age_s < old_s:
@@ -242,7 +258,7 @@ class StandbyCopier:
             # The command may write what the workload has only in its memory.
             has_command = any(LABEL_STANDBY_BEFORE in each.labels for each in workload.containers)
             if same_clock and not has_command and not self._sender.changed(copied_data(request), self._workloads.inspect(workload.id), last.taken_at * 10 ** 6):
-                self._record(workload, row, shipment.backup.host, last, replace(last, taken_at=began, pause_ms=0))
+                self._record(workload, row, shipment.backup.host, last, replace(last, taken_at=began, pause_ms=0, stretched_s=0))
                 self._offsets.put(key, offset)
                 shipment.is_open = False
 
@@ -301,10 +317,12 @@ class StandbyCopier:
         if not generation:
             raise MoveRefused('another host has taken it over')
         copy = StandbyCopy(0, 0, row.instance, row.spec_hash, taken_at, size, pause_ms, verdict.identity, verdict.history, deployment=deployment,
-                           generation=generation)
+                           generation=generation, stretched_s=stretched_s(standby_s(workload.labels), pause_ms))
         for each in done:
-            each.attempt(lambda each: self._record(workload, row, each.backup.host, each.last, replace(copy, slot=next_slot(each.last))))
+            each.attempt(lambda each: self._record(workload, row, each.backup.host, each.last,
+                                                   replace(copy, slot=next_slot(each.last), is_asked=each.is_asked)))
             if each.is_open:
+                each.wait_s = copy.stretched_s or each.wait_s
                 self._offsets.put((row.name, each.backup.host), offset)
         if any(each.is_open for each in done):
             self._ledger.observer.note_content(row.name)
@@ -394,6 +412,12 @@ def _deployment(key, spec):
                   for each in spec.request['containers']}
     return spec_hash(key, {'containers': containers, 'images': sorted(list(each.layers) for each in spec.images.values()),
                            'data': sorted(map(str, data_in(spec.request)))})
+
+
+def stretched_s(period_s, pause_ms):
+    """StandbyCopy.stretched_s for the period in the label."""
+    found = min(STRETCHED_S, math.ceil(pause_ms / 1000.0 / _PAUSED_SHARE))
+    return found if found > period_s else 0
 
 
 def _key(row, backup):

@@ -13,7 +13,7 @@ from collections.abc import Callable
 from urllib.parse import quote
 
 from ...cluster.spec_store import kept
-from ...cluster.standby_copies import change_copies, copies_of
+from ...cluster.standby_copies import StandbyCopies, change_copies, copies_of
 from ...engine.interface import Engine
 from ...errors import EngineError, MoveRefused, RingfleetError
 from ...lib.clock import Clock
@@ -51,11 +51,18 @@ def _file_name(part):
     return found if len(found) <= _LONGEST_NAME else '%s %s' % (hashlib.sha256(found.encode()).hexdigest(), found[-_LONGEST_NAME + 65:])
 
 
+def arrived_at(files, folder):
+    """The wall-clock millisecond at which data last arrived in the folder of a copy, or 0."""
+    text = files.read_text(folder + _ARRIVED)
+    return int(text) // 10 ** 6 if text.isdigit() else 0
+
+
 class ReceivedCopies:
-    """Methods raise as store and engine do."""
+    """Methods raise as store and engine do. :param before_write: as data.history.holds.Holds.before_write."""
 
     def __init__(self, *, clock: Clock, engine: Engine, free_disk: Callable[[], int], host: str, key: bytes, records: HostFiles, settings: Settings,
-                 store: Store, transfer: SshTransfer, workloads: Workloads):
+                 store: Store, transfer: SshTransfer, workloads: Workloads, before_write: Callable[[str, StandbyCopies, str], None]):
+        self._before_write = before_write
         self._clock = clock
         self._engine = engine
         self._free_disk = free_disk
@@ -91,6 +98,7 @@ class ReceivedCopies:
             raise MoveRefused('Application %s has no data with the number %d' % (row.name, number))
         copies = copies_of(self._store, row.name)
         folder = folder_of(self._engine, row.name, next_slot(copies.hosts.get(self._host)))
+        self._before_write(row.name, copies, folder)
         self._check_disk(folder, copies.size)
         self._records.delete(folder + _ARRIVED)
         path = posixpath.join(folder, name_of(wanted))

@@ -9,11 +9,14 @@ import os
 import stat
 import subprocess
 from collections.abc import Iterator
+from typing import BinaryIO
 
 from ...errors import FilesError
+from . import archive as archives
 from .changes import changed_here_since
 from .creation import created_ns, restored_file
 from .deletion import delete
+from .folders import make_parents
 from .mount_table import is_in_memory
 from .moved_note import LONGEST
 from .source_digest import source_digest
@@ -28,8 +31,10 @@ class DataFiles:
     changed_here_since = staticmethod(changed_here_since)
     created_ns = staticmethod(created_ns)
     delete = staticmethod(delete)
+    exists = staticmethod(os.path.lexists)
     is_in_memory = staticmethod(is_in_memory)
     restored_file = staticmethod(restored_file)
+    roots = staticmethod(archives.roots)
     source_digest = staticmethod(source_digest)
 
     @staticmethod
@@ -42,6 +47,72 @@ class DataFiles:
                 return stream.read()
         except OSError:
             return ''
+
+    @staticmethod
+    def write_private(path: str, text: str) -> None:
+        """Write a text file in a folder that only root can read. Raises FilesError."""
+        try:
+            os.makedirs(os.path.dirname(path), mode=0o700, exist_ok=True)
+            with open(path, 'w', encoding='utf-8') as stream:
+                stream.write(text)
+        except OSError as exc:
+            raise FilesError('%s cannot be written: %s' % (path, exc)) from exc
+
+    @staticmethod
+    def duplicate(path: str, new: str) -> None:
+        """Copy a folder, file or link with all its attributes. Raises FilesError."""
+        done = subprocess.run(['cp', '-a', '--reflink=auto', '-T', '--', path, new],
+                              capture_output=True, text=True, errors='replace', check=False)
+        if done.returncode:
+            raise FilesError('%s cannot be written: %s' % (new, done.stderr.partition('\n')[0]))
+
+    @staticmethod
+    def copy_permissions(path: str, other: str) -> None:
+        """Give a folder the owner and mode of another one. Raises FilesError."""
+        try:
+            found = os.stat(path)
+            os.chown(other, found.st_uid, found.st_gid)
+            os.chmod(other, stat.S_IMODE(found.st_mode))
+        except OSError as exc:
+            raise FilesError('The owner of %s cannot be set: %s' % (other, exc)) from exc
+
+    @staticmethod
+    def sync_folders(*paths: str) -> None:
+        """Write the folders that contain these paths to their disks. Raises FilesError."""
+        try:
+            for path in paths:
+                folder = os.open(os.path.dirname(path), os.O_RDONLY)
+                try:
+                    os.fsync(folder)
+                finally:
+                    os.close(folder)
+        except OSError as exc:
+            raise FilesError('%s cannot be written to its disk: %s' % (path, exc)) from exc
+
+    @staticmethod
+    def opened(path: str) -> BinaryIO:
+        """A file, opened for reading. Raises FilesError."""
+        try:
+            return open(path, 'rb')
+        except OSError as exc:
+            raise FilesError('%s cannot be read: %s' % (path, exc)) from exc
+
+    @staticmethod
+    def extract(archive: bytes, folder: str) -> None:
+        """Write the files of an archive of the fleet into a new folder. Raises FilesError."""
+        try:
+            with archives.opened(archive) as members:
+                members.extraction_filter = lambda member, _path: member
+                os.makedirs(folder, mode=0o700)
+                for member in members:
+                    path = os.path.join(folder, member.name)
+                    # A packed link to a folder may lead to the real files of this host.
+                    parent = os.path.realpath(os.path.dirname(path)) + '/'
+                    if parent.startswith(os.path.realpath(folder) + '/'):
+                        make_parents(path)
+                        members.extract(member, folder, numeric_owner=True)
+        except OSError as exc:
+            raise FilesError('%s cannot be written: %s' % (folder, exc)) from exc
 
     @staticmethod
     def was_changed(path: str, at_ns: int) -> bool:

@@ -123,6 +123,10 @@ class Watch:
                     return self._copy(workload.id, workload.inspected(self._engine), plan, True)
         return Copy()
 
+    def of_new(self, ident, plan):
+        """The Copy of the new containers of the workload with this id. :raises NoSuchContainer: it is gone."""
+        return self._copy(ident, self._workloads.inspect(ident), plan, True)
+
     def settles_at(self, copy):
         """The monotonic second from which a running Copy without health checks counts as healthy. Minus infinity for other copies."""
         if copy.state != 'running' or copy.health != 'none':

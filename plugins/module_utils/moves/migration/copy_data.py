@@ -7,6 +7,8 @@ The note of the source in the record of the move shows the progress on every mem
 """
 from __future__ import annotations
 
+from collections.abc import Callable
+
 from ...cluster.membership import Membership
 from ...cluster.spec_store import kept
 from ...data import texts
@@ -26,9 +28,11 @@ from .request import plan_of
 
 
 class Destinations:
-    """Where the data of other hosts may arrive on this one."""
+    """Where the data of other hosts may arrive on this one. :param restoring: as data.history.fetch.Fetcher.path_for."""
 
-    def __init__(self, *, host: str, key: bytes, projects: ProjectFolders, received: ReceivedCopies, store: RecentRows, workloads: Workloads):
+    def __init__(self, *, host: str, key: bytes, projects: ProjectFolders, received: ReceivedCopies, store: RecentRows, workloads: Workloads,
+                 restoring: Callable[[str, str], str]):
+        self._restoring = restoring
         self._host = host
         self._key = key
         self._projects = projects
@@ -45,6 +49,8 @@ class Destinations:
         """
         if '-' not in ident:
             return self._received.arriving_path(source, ident, number)
+        if self._restoring(source, ident):
+            return self._restoring(source, ident)
         move = self._store.move(ident)
         plan = plan_of(move) if move is not None else None
         row = self._store.read(WorkloadRow, plan.name) if plan is not None else None

@@ -23,7 +23,7 @@ from ...errors import ContainerLocked, EngineError, EngineUnavailable, LabelErro
 from ...lib.time_slice import TimeSlice
 from ...model import RELEASED, RUNNING, STOPPED, HostRow, Placement, WorkloadRow
 from ...moves.migration.state_machine import took_effect
-from ...names import LABEL_MANAGED, LABEL_MOVE, LABEL_PROJECT, UP, has_leftover_name, selects, workload_of
+from ...names import LABEL_MANAGED, LABEL_MOVE, LABEL_PROJECT, UP, container_of, has_leftover_name, selects, workload_of
 from . import adoption
 from .adoption import DesiredState
 from .pending_removals import PendingRemovals
@@ -45,9 +45,12 @@ class Reconciler:
     :param takeovers: runner.reconcile.takeover.Takeovers. :param stops: runner.stops.Stops. :param ledger: data.ledger.Ledger.
     :param recreate_s: seconds within which a removed workload may be recreated.
     :param more_problems: () to {workload: problem} from other parts. :param dependents: as runner.controller.Runner.dependents.
+    :param switching: () to the names of the workloads whose containers a restore is replacing. They are left alone.
     """
 
-    def __init__(self, store, workloads, clock, adoption, inspector, gate, takeovers, stops, ledger, host, recreate_s, last_pass, more_problems, dependents):
+    def __init__(self, store, workloads, clock, adoption, inspector, gate, takeovers, stops, ledger, host, recreate_s, last_pass, more_problems, dependents,
+                 switching=frozenset):
+        self._switching = switching
         self._stops = stops
         self._ledger = ledger
         self._store = store
@@ -113,7 +116,11 @@ class Reconciler:
         statuses, renamed = {}, self._renames.release(summaries, rows, placements)
         self._last_pass.dirty = self._last_pass.dirty or bool(renamed)
         self._refused_until, self._arriving, self._refuses = None, [], False
+        switching = self._switching()
         for summary in managed:
+            if container_of(summary.name, summary.id) in switching:
+                self._arriving.append(summary.name)
+                continue
             if has_leftover_name(summary.name, summary.id):
                 statuses[summary.name] = LEFTOVER
                 continue
@@ -131,9 +138,9 @@ class Reconciler:
         self._created = {ident: due for ident, due in self._created.items() if ident in {each.id for each in managed}}
         self._strays = {name: each for name, each in self._strays.items() if statuses.get(name) == STRAY}
         self._confirm_stops(rows, managed)
-        self._confirm_removals(rows, {each.name for each in managed} | set(problems))
+        self._confirm_removals(rows, {each.name for each in managed} | set(problems) | switching)
         self._confirm_released(rows, summaries)
-        missing = missing_in(rows, summaries, self._host)
+        missing = tuple(name for name in missing_in(rows, summaries, self._host) if name not in switching)
         self._inspector.retain(managed)
         inspected = inspected_in(self._last_pass.view, self._inspector, managed, statuses, rows)
         self._last_pass.view = Snapshot(rows, statuses, tuple(managed), with_unknown(problems, summaries), missing, arriving=tuple(self._arriving), **inspected)
@@ -147,6 +154,8 @@ class Reconciler:
         elif status == COPY and self._lost_its_first(summary, rows[name]) and not self._is_failed_copy(local):
             local = replace(local, move='')
             status = adoption.status_of(local, rows[name], self._host, placements.get(name))
+        elif status == COPY and rows[name].owner not in ('', self._host) and not rows[name].move:
+            status = self._former_copy(local, rows[name], problems)
         was_elsewhere = adoption.was_elsewhere(local, rows.get(name), self._host, placements.get(name))
         if status == ADOPT and was_elsewhere:
             seen, until, stray = self._strays.get(name, (None, 0.0, ''))
@@ -246,6 +255,14 @@ class Reconciler:
         """Whether a move that never took effect created a workload. It must not replace a workload that its user removed meanwhile."""
         move = self._store.move(local.move) if local.move else None
         return move is not None and not took_effect(move)
+
+    def _former_copy(self, local, row, problems):
+        """The status of what a move has created and the index no longer names, as on a host that was rolled back."""
+        move = self._store.move(local.move)
+        if move is None and local.running:
+            # After the loss of the ring, it may be the real one.
+            problems[local.name] = 'Application %s also runs here, although %s owns it. Remove the one that has the older data' % (local.name, row.owner)
+        return LEFTOVER if move is not None and took_effect(move) else COPY
 
     def _lost_its_first(self, summary, row):
         """Whether the user removed the first container of a project of this host. The others still have the label of the move that brought them."""

@@ -71,6 +71,7 @@ class Page:
             return found
         found.update({name: api.call(wanted) for name, wanted in _QUERIES.items()})
         found['workloads'] = api.call('workload.info', prefetched=False)
+        found['history'] = api.call('history.info', recent=True)['applications']
         found['moves'] = api.call('move.info', hours=_HOURS)
         found['moves']['moves'] = found['moves']['moves'][:_MOVES]
         found['decisions']['decisions'] = [dict(each, candidates=[]) for each in found['decisions']['decisions'][:_DECISIONS]]

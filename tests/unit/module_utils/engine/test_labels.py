@@ -32,7 +32,7 @@ def test_a_label_without_a_similar_name_is_reported_with_all_names():
 
 def test_known_and_foreign_labels_are_not_reported():
     labels = dict.fromkeys((*names.USER_LABELS, names.LABEL_MOVE, names.LABEL_IMAGE_NAME, names.LABEL_PROJECT, 'ringfleeting.x'), '1')
-    assert reported({**labels, names.LABEL_IGNORE: 'Firewall, "address"'}) == {}
+    assert reported({**labels, names.LABEL_IGNORE: 'Firewall, "address"', names.LABEL_HISTORY: 'off'}) == {}
 
 
 def test_an_unknown_word_in_the_label_ignore_is_reported():

@@ -44,7 +44,7 @@ def test_a_limit_for_log_lines_is_understood() -> None:
 
 @pytest.mark.parametrize("written", [
     {"ringfleet.managed": "perhaps"}, {"ringfleet.mode": "first"}, {"ringfleet.standby": "15"},
-    {"ringfleet.restart": "sometimes"}, {"ringfleet.priority": "high"}, {"ringfleet.standby": "30 s"},
+    {"ringfleet.restart": "sometimes"}, {"ringfleet.priority": "high"}, {"ringfleet.standby": "9 s"},
     {"ringfleet.log.errors": "10/fortnight ERROR"},
 ])
 def test_an_unclear_value_is_refused(written: dict[str, str]) -> None:

@@ -1,0 +1,119 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The commands about restore points."""
+
+from __future__ import annotations
+
+import os
+from argparse import Namespace
+
+from ..errors import HistoryError
+from ..lib.texts import age, size_text
+from ..rpc import history as operations
+from ..rpc.client import Client
+from .data import Answer, confirm
+from .tables import Table, clock
+
+_BACKUP_S = 6 * 3600.0
+
+
+def history(client: Client, arguments: Namespace) -> Answer:
+    """Show the restore points and deployments of an application, or a summary of all."""
+    answer = operations.info(client, arguments.name)
+    found, now = answer['applications'], answer['now_at']
+    notes = ['The points on %s are unknown: %s.' % each
+             for each in sorted(answer['silent'].items())]
+    is_well = not notes and all(not each['trial'] or each['trial']['outcome'] != 'failed'
+                                for each in found)
+    if not found:
+        return answer, '\n'.join([
+            'There are no restore points%s. The label ringfleet.standby=15m asks for them.' % (
+                arguments.name and ' of %s' % arguments.name), *notes]), is_well
+    if not arguments.name:
+        return answer, Table(('APPLICATION', 'POINTS', 'NEWEST', 'OLDEST', 'DEPLOYMENTS', 'TRIAL'),
+                             [_summary(each, now) for each in found], (), '\n'.join(notes)), is_well
+    trial = found[0]['trial']
+    if trial:
+        notes.insert(0, 'Point %s was tried %s: %s.' % (trial['point'], _ago(trial['at'], now), (
+            ': '.join(filter(None, (trial['outcome'], trial['reason']))).rstrip('.'))))
+    rows = [(each['id'], _ago(each['taken_at'], now), clock(each['taken_at']), each['version'],
+             size_text(each['size']) if each['has_data'] else '', ', '.join(each['places']),
+             operations.why(each)) for each in found[0]['points']]
+    return answer, Table(('POINT', 'TAKEN', 'AT (UTC)', 'VERSION', 'SIZE', 'KEPT ON', 'WHY'), rows,
+                         ('POINT', 'TAKEN', 'VERSION', 'SIZE', 'KEPT ON', 'WHY'),
+                         '\n'.join(notes)), is_well
+
+
+def _ago(at: int, now: int) -> str:
+    return '%s ago' % age(max(0, now - at) // 1000)
+
+
+def _summary(found: operations.Answer, now: int) -> tuple[object, ...]:
+    times = [each['taken_at'] for each in found['points'] if each['has_data']]
+    return (found['name'] + ' (removed)' * found['is_removed'], len(times),
+            *(_ago(each(times), now) if times else '' for each in (max, min)),
+            sum(each['why'] == 'version' for each in found['points']),
+            found['trial'] and found['trial']['outcome'])
+
+
+def backup(client: Client, arguments: Namespace) -> Answer:
+    """Make a restore point of an application now. It stays for 14 days."""
+    point = operations.backup(client, arguments.name, _BACKUP_S, arguments.say)
+    return point, '\n'.join(['Point %s of %s is on %s.' % (
+        point['id'], arguments.name, ', '.join(point['places'])), *point['problems']]), True
+
+
+def restore(client: Client, arguments: Namespace) -> Answer:
+    """Take an application back to a restore point, with its version and its data. Asks before."""
+    folder = arguments.into and os.path.abspath(os.path.expanduser(arguments.into))
+    in_place = not (arguments.copy or folder or arguments.is_trial)
+    if in_place and not arguments.to:
+        raise HistoryError('Say to which point %s should go back' % arguments.name,
+                           'Add for example --to "2 hours ago", or --to latest.')
+    found = operations.plan(client, arguments.name, to=' '.join(arguments.to), in_place=in_place)
+    if in_place:
+        return _in_place(client, arguments, found)
+    arguments.say(_described(found))
+    ended = operations.restore(client, found, arguments.say, copy=arguments.copy, folder=folder,
+                               is_trial=arguments.is_trial, check=arguments.dry_run)
+    return dict(found, **ended), ended['message'] or 'Nothing was changed.', (
+        ended['outcome'] == 'done')
+
+
+def rollback(client: Client, arguments: Namespace) -> Answer:
+    """Run the former version of an application again, with its images, variables and Compose
+    files. Asks before.
+    """
+    return _in_place(client, arguments, operations.plan(
+        client, arguments.name, rollback=True, with_data=arguments.with_data))
+
+
+def _described(found: operations.Answer) -> str:
+    point = found['point']
+    return 'Point %s is from %s UTC (%s).' % (point['id'], clock(point['taken_at']),
+                                              _ago(point['taken_at'], found['now_at']))
+
+
+def _in_place(client: Client, arguments: Namespace, found: operations.Answer) -> Answer:
+    text = '\n'.join([_described(found), *operations.effects(found)])
+    if arguments.dry_run:
+        return found, text, True
+    arguments.say(text)
+    if not arguments.yes:
+        confirm('Go on?', arguments.say)
+    try:
+        ended = operations.restore(client, found, arguments.say)
+    except KeyboardInterrupt:
+        arguments.say('The restore goes on. "ringfleet history %s" shows its end.' % found['name'])
+        raise
+    return dict(found, **ended), ended['message'], ended['outcome'] == 'done'
+
+
+def password(client: Client, arguments: Namespace) -> Answer:
+    """Print the password with which restic opens the repositories of the fleet."""
+    answer = client.call('history.password')
+    if arguments.offsite and not answer['offsite_password']:
+        raise HistoryError('This host has no repository outside the fleet',
+                           'Set ringfleet_offsite, and run the playbook ringfleet.core.join.')
+    return answer, answer['offsite_password' if arguments.offsite else 'password'], True

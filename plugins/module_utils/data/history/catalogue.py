@@ -1,0 +1,125 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The restore points of the whole fleet. The repositories are the authority, so it asks all hosts.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+
+from ...cluster.host_states import DOWN, LEFT
+from ...cluster.membership import Membership
+from ...errors import RingfleetError
+from ...from_dict import FromDict
+from ...lib.bulk import at_once
+from ...lib.workers import ForEach
+from ...model import HostRow
+from ...names import WITNESS
+from ..transfer.ssh import SshTransfer
+from .points import OFFSITE, Point, in_order
+
+LIST = 'history.list'
+PASSED, NOT_STARTED, FAILED = 'passed', 'restored, not started', 'failed'
+
+
+@dataclass(frozen=True)
+class Trial(FromDict):
+    """The last time that a point of an application was tried. ``at``: wall-clock millisecond."""
+
+    point: str = ''
+    at: int = 0
+    outcome: str = ''
+    reason: str = ''
+
+
+@dataclass(frozen=True)
+class Listing(FromDict):
+    """What one host knows.
+
+    ``points`` and ``images`` are in its own repository. ``offsite`` and ``offsite_images`` were in
+    the one outside ``offsite_age_s`` ago, or that is negative. ``trials``: by application.
+    ``problem``: why it lacks a listing. ``is_pending``: it is still reading one.
+    """
+
+    points: tuple[dict[str, object], ...] = ()
+    images: tuple[str, ...] = ()
+    offsite: tuple[dict[str, object], ...] = ()
+    offsite_images: tuple[str, ...] = ()
+    offsite_age_s: float = -1.0
+    trials: Mapping[str, dict[str, object]] = field(default_factory=dict)
+    problem: str = ''
+    is_pending: bool = False
+
+
+@dataclass(frozen=True)
+class History:
+    """``points``: oldest first. ``places``: {id of a point or key of an image: hosts and OFFSITE}.
+    ``trials``: the newest one of each application. ``silent``: {host: why its points are unknown}.
+    """
+
+    points: tuple[Point, ...] = ()
+    places: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    trials: Mapping[str, Trial] = field(default_factory=dict)
+    silent: Mapping[str, str] = field(default_factory=dict)
+    is_pending: bool = False
+
+    def by_name(self) -> dict[str, list[Point]]:
+        """The points of each application."""
+        found: dict[str, list[Point]] = {}
+        for each in self.points:
+            found.setdefault(each.name, []).append(each)
+        return found
+
+
+def merged(listings: Mapping[str, Listing]) -> History:
+    """The History in the Listings of hosts. Pure."""
+    stored = {host: (each.points, each.images) for host, each in sorted(listings.items())}
+    newest = min((each for each in listings.values() if each.offsite_age_s >= 0),
+                 key=lambda each: each.offsite_age_s, default=Listing())
+    stored[OFFSITE] = (newest.offsite, newest.offsite_images)
+    places: dict[str, tuple[str, ...]] = {}
+    points: dict[str, Point] = {}
+    for place, (listed, images) in stored.items():
+        for each in listed:
+            if each['id'] not in points:
+                points[str(each['id'])] = Point.from_dict(each)
+        for key in (*(str(each['id']) for each in listed), *images):
+            places[key] = (*places.get(key, ()), place)
+    trials = sorted(((name, Trial.from_dict(trial)) for each in listings.values()
+                     for name, trial in each.trials.items()), key=lambda item: item[1].at)
+    return History(tuple(in_order(points.values())), places, dict(trials),
+                   {host: each.problem for host, each in listings.items() if each.problem},
+                   any(each.is_pending for each in listings.values()))
+
+
+class Catalogue:
+    """:param own: returns the Listing of this host for an application, or for all with ''."""
+
+    def __init__(self, own: Callable[[str], Listing], *, for_each: ForEach, host: str,
+                 members: Membership, transfer: SshTransfer) -> None:
+        self._own = own
+        self._for_each = for_each
+        self._host = host
+        self._members = members
+        self._transfer = transfer
+
+    def keepers(self) -> list[HostRow]:
+        """The hosts that can have a repository, by name."""
+        return sorted((row for row in self._members.hosts()
+                       if row.state != LEFT and WITNESS not in row.facts), key=lambda row: row.host)
+
+    def read(self, name: str = '') -> History:
+        """The History of an application, or of all. Blocks while a host does not answer."""
+        listings = {self._host: self._own(name)}
+
+        def ask(row: HostRow) -> None:
+            try:
+                listings[row.host] = Listing(problem='it is down') if row.state == DOWN else (
+                    Listing.from_dict(self._transfer.call(row, LIST, name=name)))
+            except RingfleetError as exc:
+                listings[row.host] = Listing(problem=exc.message[:120])
+
+        at_once(self._for_each, ask, [row for row in self.keepers() if row.host != self._host])
+        return merged(listings)

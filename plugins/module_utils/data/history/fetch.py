@@ -1,0 +1,161 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Brings a restore point or an image to this host, from the nearest repository that has it."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from functools import partial
+
+from ...cluster.membership import Membership
+from ...engine import images
+from ...engine.interface import Engine
+from ...errors import HistoryError, RingfleetError
+from ...lib.notes import Notes
+from ...lib.texts import size_text
+from ...lib.workers import Workers
+from ...rpc.registry import method
+from ...settings import Settings
+from ...workloads.host_files import FOLDER, HostFiles
+from ..sender import Sender
+from ..transfer.ssh import SshTransfer
+from .access import Access
+from .catalogue import History
+from .points import OFFSITE, image_key
+from .repository import Repository
+from .restic import IMAGE_FILE
+
+# Steps of a long operation. Each says what it does or waits for, and the caller asks again soon.
+Steps = Iterator[str]
+_SEND = 'history.send'
+_OPEN, _DONE = 'open', 'done'
+
+
+class Fetcher:
+    """:param local, offsite: the repositories that this host can read itself."""
+
+    def __init__(self, local: Repository, offsite: Repository, jobs: Workers, *, access: Access,
+                 engine: Engine, free_disk: Callable[[], int], host: str, members: Membership,
+                 new_id: Callable[[], str], records: HostFiles, sender: Sender,
+                 settings: Settings, transfer: SshTransfer) -> None:
+        self._local = local
+        self._offsite = offsite
+        self._jobs = jobs
+        self._access = access
+        self._engine = engine
+        self._free_disk = free_disk
+        self._host = host
+        self._members = members
+        self._new_id = new_id
+        self._files = records
+        self._sender = sender
+        self._settings = settings
+        self._transfer = transfer
+        # {ticket: (host, the folder that it may write to)}, and {ticket: _OPEN, _DONE or an error}
+        self._expected, self._sending = Notes(), Notes()
+
+    def folder(self, *below: str) -> str:
+        """The folder with what restores have fetched, or that of one."""
+        return self._access.folder('restores', *below)
+
+    def sending(self) -> set[str]:
+        """The names in ``folder`` that are being sent to other hosts."""
+        return {ticket for ticket, state in self._sending.all().items() if state == _OPEN}
+
+    def check_room(self, size: int) -> None:
+        """:raises HistoryError: so many bytes do not fit beside the reserve."""
+        free = self._free_disk() - self._settings.disk_reserve
+        if size > free:
+            raise HistoryError('%s has room for %s, and the point needs %s' % (
+                self._host, size_text(max(0, free)), size_text(size)), 'Free some room there.')
+
+    def bring(self, key: str, size: int, places: Sequence[str], folder: str) -> Steps:
+        """Write a point or image into an empty folder. If a repository fails, try the next one.
+
+        :param size: in bytes. :raises HistoryError: none could deliver it; the folder is empty.
+        """
+        failures = []
+        for place in sorted(places, key=lambda each: (each != self._host, each == OFFSITE)):
+            yield 'reading %s from %s' % (key, place.strip('()'))
+            try:
+                self._files.create_empty(folder, FOLDER)
+                if place in (self._host, OFFSITE):
+                    self._read(place, key, folder)
+                else:
+                    yield from self._receive(place, key, size, folder)
+                return
+            except RingfleetError as exc:
+                failures.append('%s: %s' % (place.strip('()'), exc.message))
+            for each in self._files.children(folder):
+                self._files.delete(each)
+        raise HistoryError('%s cannot be read (%s)' % (key, '; '.join(failures) or 'nobody has it'),
+                           'If it is damaged, choose another point, and see docs/backup.md.')
+
+    def bring_images(self, wanted: Mapping[str, images.ImageIdentity], history: History,
+                     folder: str) -> Steps:
+        """Give Docker the images that it lacks. :param folder: for their files, for a moment."""
+        for name, image in wanted.items():
+            key = image_key(name, image.layers)
+            if images.is_here(self._engine, name, image.id, image.layers):
+                continue
+            try:
+                self.check_room(2 * image.size)
+                yield from self.bring(key, image.size, history.places.get(key, ()), folder)
+            except HistoryError as exc:
+                yield 'pulling %s' % name
+                if images.fetch(self._engine, name, image.digest, image.layers):
+                    continue
+                raise HistoryError('No registry has the former image %s, and %s' % (
+                    name, exc.message)) from exc
+            with self._files.opened(posixpath.join(folder, IMAGE_FILE)) as stream:
+                images.take(self._engine, stream, {name: image})
+            self._files.delete(folder)
+
+    def _read(self, place: str, key: str, folder: str) -> None:
+        if place == OFFSITE and not self._offsite.has(key):
+            self._offsite.refresh()
+        (self._offsite if place == OFFSITE else self._local).restore(key, folder)
+
+    def _receive(self, host: str, key: str, size: int, folder: str) -> Steps:
+        ticket, row = self._new_id(), self._members.row(host)
+        self._expected.put(ticket, (host, folder))
+        try:
+            while (state := self._transfer.call(row, _SEND, key=key, size=size, to=self._host,
+                                                ticket=ticket)) == _OPEN:
+                yield 'reading %s from %s' % (key, host)
+        finally:
+            self._expected.drop(ticket)
+        if state != _DONE:
+            raise HistoryError(state)
+
+    def path_for(self, source: str, ticket: str) -> str:
+        """The folder to which a host may send what this one has asked for, or ''."""
+        host, folder = self._expected.get(ticket, ('', ''))
+        return str(folder) if host == source else ''
+
+    @method(_SEND)
+    def send(self, key: str, size: int, to: str, ticket: str) -> str:
+        """Begin to send a point or image to a host. Returns the state; repeat it until the end."""
+        if not ticket.replace('-', '').isalnum():
+            raise HistoryError('%r is no ticket' % ticket)
+        if self._sending.get(ticket) is None:
+            self._sending.put(ticket, _OPEN)
+            self._jobs.start(ticket, partial(self._send, key, size, to, ticket))
+        state: str = self._sending.get(ticket)
+        if state != _OPEN:
+            self._sending.drop(ticket)
+        return state
+
+    def _send(self, key: str, size: int, to: str, ticket: str) -> None:
+        state = 'an internal error'
+        try:
+            self.check_room(size)
+            self._local.restore(key, self.folder(ticket))
+            self._sender.send(self._members.row(to), ticket, {0: self.folder(ticket)}, 0)
+            state = _DONE
+        except RingfleetError as exc:
+            state = exc.message
+        finally:
+            self._sending.put(ticket, state)

@@ -1,0 +1,211 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Data that waits to become a restore point. Nothing writes to its folder meanwhile.
+
+A point is read from a standby copy, whose folder receives the copy after the next. If that comes
+first, the folder is renamed, and a duplicate takes its place. restic goes on in the renamed one.
+So a copy waits only for that duplicate, and restic for nothing.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import posixpath
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, replace
+from logging import Logger
+
+from ...cluster.spec_store import Spec, kept
+from ...cluster.standby_copies import StandbyCopies, StandbyCopy, copies_of
+from ...engine.history_label import policy_in_force
+from ...engine.interface import Engine
+from ...errors import HistoryError, RingfleetError, StoreError
+from ...lib.files.record import Record
+from ...lib.workers import Lock
+from ...model import WorkloadRow
+from ...names import DRILL
+from ...store.interface import Store
+from ...workloads.host_files import FOLDER, MISSING, HostFiles
+from ..standby.received import arrived_at, folder_of
+from ..transfer.ssh import SshTransfer
+from .manifest import described
+from .points import BEFORE_DEPLOYMENT, BEFORE_OTHER_DATA, MANUAL, PERIODIC, Point, new_id
+
+_RECORD = 'history-holds'
+# While no point can be stored, each deployment would otherwise keep one more copy.
+_MOST = 3
+
+
+@dataclass(frozen=True)
+class Hold:
+    """``folder`` has the data, named as in a standby copy. ``is_own``: it goes with the Hold."""
+
+    point: Point
+    spec_hash: str
+    idle: tuple[str, ...]
+    folder: str
+    is_own: bool = False
+
+
+def point_id(name: str, copy: StandbyCopy, why: str) -> str:
+    """The id of the point of a standby copy. It stays while the data does not change."""
+    return new_id(name, copy.instance, copy.generation or copy.taken_at, why)
+
+
+class Holds:
+    """Any thread may call. Methods raise FilesError, and as store and engine do.
+
+    :param is_wanted: whether the point with an id can be stored, and has not been.
+    :param spare: returns the bytes that neither copies nor failovers need.
+    """
+
+    def __init__(self, *, engine: Engine, host: str, is_wanted: Callable[[str], bool], key: bytes,
+                 log: Logger, new_lock: Callable[[], Lock], records: HostFiles,
+                 spare: Callable[[], int], store: Store, transfer: SshTransfer) -> None:
+        self._engine = engine
+        self._host = host
+        self._is_wanted = is_wanted
+        self._key = key
+        self._new_lock = new_lock
+        self._locks: dict[str, Lock] = {}
+        self._log = log
+        self._files = records
+        self._spare = spare
+        self._store = store
+        self._transfer = transfer
+        self._record = Record(records, _RECORD)
+        # {application: the last specification that was read}
+        self._specs: dict[str, Spec] = {}
+        # Ids of the points that were given up.
+        self._skipped: set[str] = set()
+        # {application: the last point that was given up}
+        self.lost: dict[str, Point] = {}
+
+    def all(self) -> list[Hold]:
+        """All, oldest first."""
+        found = [Hold(Point.from_dict(each['point']), each['spec_hash'], tuple(each['idle']),
+                      each['folder'], each['is_own']) for each in self._record.entries().values()]
+        return sorted(found, key=lambda each: each.point.taken_at)
+
+    def add(self, hold: Hold) -> None:
+        """Add or replace a Hold."""
+        self._record.put(hold.point.id, {**vars(hold), 'point': hold.point.to_dict()})
+
+    def notice(self, name: str, copies: StandbyCopies) -> None:
+        """Hold the copy on this host if a person has asked for it, or if it is the last one of its
+        version or its data.
+        """
+        copy = copies.hosts.get(self._host)
+        if copy is None:
+            return
+        if copy.is_asked:
+            self.take(name, copy, MANUAL)
+        if copy.generation < max(each.generation for each in copies.hosts.values()):
+            return
+        if copy.is_superseded:
+            self.take(name, copy, BEFORE_OTHER_DATA)
+        elif copy.deployment and copies.deployment not in ('', copy.deployment):
+            self.take(name, copy, BEFORE_DEPLOYMENT)
+
+    def take(self, name: str, copy: StandbyCopy, why: str,
+             is_due: Callable[[Point], bool] = bool) -> None:
+        """Hold a standby copy on this host, unless its point exists or is not wanted."""
+        ident = point_id(name, copy, why)
+        if ident in self._skipped or ident in self._record.entries() or not self._is_wanted(ident):
+            return
+        if copy.is_changed or self.is_off(name, copy):
+            return
+        folder = folder_of(self._engine, name, copy.slot)
+        # The time of a superseded copy is set back, for older versions.
+        at = arrived_at(self._files, folder) if copy.is_superseded else 0
+        point = described(Point(ident, name, why, at or copy.taken_at, size=copy.size), self._key,
+                          self._spec(name, copy))
+        if is_due(point):
+            row = self._store.read(WorkloadRow, name) or WorkloadRow(name)
+            self._add_if_complete(
+                Hold(replace(point, host=row.owner), copy.spec_hash, row.stopped, folder), copy)
+
+    def is_off(self, name: str, copy: StandbyCopy) -> bool:
+        """Whether the application of a copy wants no history."""
+        return name == DRILL or not policy_in_force(self._spec(name, copy).labels)
+
+    def _spec(self, name: str, copy: StandbyCopy) -> Spec:
+        found = self._specs.get(name)
+        if found is None or found.digest != copy.spec_hash:
+            spec = kept(self._store, self._key, name, copy.spec_hash)
+            # The files may have a megabyte.
+            found = self._specs[name] = replace(spec, request=dict(spec.request, files=''))
+        return found
+
+    def _add_if_complete(self, hold: Hold, copy: StandbyCopy) -> None:
+        # With the lock, each later write to the folder finds the Hold.
+        with self._lock(hold.point.name):
+            now = copies_of(self._store, hold.point.name).hosts.get(self._host)
+            if now is not None and (now.slot, now.generation) == (copy.slot, copy.generation):
+                self.add(hold)
+
+    def before_write(self, name: str, copies: StandbyCopies, folder: str) -> None:
+        """A standby copy is about to be written into a folder. It goes first if room is short."""
+        try:
+            self.notice(name, copies)
+        except StoreError:
+            raise
+        except RingfleetError as exc:
+            self._log.warning('application %s: its copy cannot become a point: %s', name, exc)
+        with self._lock(name):
+            held = [each for each in self.all() if each.folder == folder]
+            own = [each for each in self.all() if each.is_own and each.point.name == name]
+            if (held or own) and self._spare() < max((each.point.size for each in held), default=0):
+                self._give_up([*held, *own])
+            elif held:
+                self._give_up(own[:1 - _MOST])
+                self._set_aside(held, folder)
+
+    def _set_aside(self, held: list[Hold], folder: str) -> None:
+        new = posixpath.join(posixpath.dirname(folder), 'held %s' % held[0].point.id)
+        # First, so that after a crash no Hold names a folder that may be written to.
+        for each in held:
+            self.add(replace(each, folder=new, is_own=True))
+        if self._files.kind(folder) != MISSING:
+            self._files.rename(folder, new)
+            # Otherwise the next copy would send all the data again.
+            self._files.create_empty(folder, FOLDER)
+            self._transfer.copy_back(new, folder)
+
+    def _give_up(self, holds: list[Hold]) -> None:
+        for each in holds:
+            self._skipped.add(each.point.id)
+            if each.point.why != PERIODIC:
+                self.lost[each.point.name] = each.point
+            self._drop(each.point.id)
+
+    @contextlib.contextmanager
+    def entered(self, point: Point) -> Iterator[str]:
+        """The folder of a Hold, which keeps its name while the context is open.
+
+        :raises HistoryError: the Hold was given up, or its folder is gone.
+        """
+        with self._lock(point.name):
+            folder = self._record.entries().get(point.id, {}).get('folder', '')
+            if not folder or self._files.kind(folder) == MISSING:
+                self._drop(point.id)
+                raise HistoryError('its data had to make room')
+            yield folder
+
+    def drop(self, point: Point) -> None:
+        """End the Hold of a point."""
+        with self._lock(point.name):
+            self._drop(point.id)
+
+    def _lock(self, name: str) -> Lock:
+        """One for each application, because another one may be paused and waiting."""
+        return self._locks.setdefault(name, self._new_lock())
+
+    def _drop(self, ident: str) -> None:
+        holds = {each.point.id: each for each in self.all()}
+        hold = holds.pop(ident, None)
+        if hold is not None and hold.is_own and all(
+                each.folder != hold.folder for each in holds.values()):
+            self._files.delete(hold.folder)
+        self._record.drop(ident)

@@ -1,0 +1,345 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Makes the restore points of this host, and keeps its repository within its limits."""
+
+from __future__ import annotations
+
+import contextlib
+import posixpath
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+from functools import partial
+from logging import Logger
+
+from ...cluster.last_pass import LastPass
+from ...cluster.spec_store import Spec, kept
+from ...cluster.standby_copies import all_copies
+from ...engine import images
+from ...engine.history_label import policy_in_force
+from ...engine.interface import Engine
+from ...errors import HistoryError, RingfleetError, StoreError
+from ...lib.backoff import Backoff
+from ...lib.clock import Clock
+from ...lib.files.record import Record
+from ...lib.notes import Notes
+from ...lib.texts import size_text
+from ...lib.timestamps import time_of
+from ...model import RUNNING
+from ...settings import Settings
+from ...store.interface import Store
+from ...workloads.host_files import FOLDER, MISSING, HostFiles
+from ..standby.received import ReceivedCopies
+from . import manifest, retention
+from .access import Access
+from .catalogue import History
+from .holds import Hold, Holds, point_id
+from .points import MANUAL, PERIODIC, REMOVAL, VERSION, Point, image_key, is_due, new_id, tags_of
+from .repository import Repository
+from .restic import Folder, Restic
+from .sightings import Sighting, Sightings
+from .space import Space
+
+_RECORD, _UNFINISHED = 'history', 'unfinished'
+# The keys of problems that concern no single application. No application has such a name.
+_REPOSITORY, _FULL = ' repository', ' full'
+_ATTENTIVE_S, _SHORTAGE_S, _RETENTION_S, _SHOWN_S = 6.0, 600.0, 3600.0, 86400.0
+_MORE_ROOM = 'Free some room on its disk, or raise the setting history_percent'
+
+
+class Keeper:
+    """Only ``run`` writes to the repository, on a thread of its own.
+
+    :param history: returns the History of the fleet. :param is_read: whether a restore is under
+        way on this host.
+    """
+
+    def __init__(self, restic: Restic, *, access: Access, clock: Clock, engine: Engine,
+                 history: Callable[[], History], holds: Holds, host: str,
+                 is_read: Callable[[], bool], key: bytes, last_pass: LastPass, log: Logger,
+                 new_id_of: Callable[[], str], received: ReceivedCopies, records: HostFiles,
+                 settings: Settings, sightings: Sightings, space: Space, store: Store) -> None:
+        self._restic = restic
+        self._access = access
+        self._clock = clock
+        self._engine = engine
+        self._history = history
+        self._holds = holds
+        self._host = host
+        self._is_read = is_read
+        self._key = key
+        self._last_pass = last_pass
+        self._log = log
+        self._new_id = new_id_of
+        self._received = received
+        self._files = records
+        self._settings = settings
+        self._sightings = sightings
+        self._space = space
+        self._store = store
+        self._record = Record(records, _RECORD)
+        self.repository = Repository(restic, access.local, access.fleet,
+                                     lambda: self._record.entries().get(_UNFINISHED, ''))
+        self._problems, self._lacks = Notes(), ''
+        self._tries = Backoff(clock.monotonic, 30.0, 900.0)
+        # {key of an image that a point lacks: its name and identity}
+        self._images: dict[str, tuple[str, images.ImageIdentity]] = {}
+        self._retention_at = clock.monotonic() + _RETENTION_S
+        self._shrunk_at: float | None = None
+        self._short_since: float | None = None
+        self._attentive_until, self._is_compact = 0.0, False
+        # {application: the wall-clock millisecond up to which its newest point has its data}
+        self.newest = Notes()
+
+    def expect_copy(self) -> None:
+        """A standby copy is arriving. Look for it more often."""
+        self._attentive_until = self._clock.monotonic() + _ATTENTIVE_S
+
+    def period_s(self) -> float:
+        """Seconds between two runs. Each one reads the ring if this host has standby copies."""
+        is_expected = self._clock.monotonic() < self._attentive_until
+        is_new = not (self.repository.is_listed or self.problem())
+        return 2.0 if is_expected or is_new else 10.0
+
+    def is_wanted(self, ident: str) -> bool:
+        """Whether the point with this id can be stored here, and has not been."""
+        return bool(self._settings.history_percent) and not self._lacks and (
+            not self.repository.has(ident))
+
+    def problem(self) -> str:
+        """Why the repository cannot be listed, or ''."""
+        return '' if self.repository.is_listed else self._lacks or self._problems.get(
+            _REPOSITORY, '')
+
+    def has_failed(self, name: str) -> bool:
+        """Whether the last attempt to store a point of an application has failed."""
+        return bool(self._problems.get(name))
+
+    def problems(self) -> list[str]:
+        """Sentences for "ringfleet status"."""
+        found = sorted(self._problems.all().values())
+        if self._lacks and (self.newest.all() or self._sightings.waiting()):
+            found.append('it keeps no restore points: %s. Run the playbook ringfleet.core.upgrade, '
+                         'or install restic' % self._lacks)
+        if self._shrunk_at is not None and self._clock.monotonic() < self._shrunk_at + _SHOWN_S:
+            found.append('restore points were removed early to make room. %s' % _MORE_ROOM)
+        return found + ['the data of %s from %s did not become a restore point. %s'
+                        % (name, time_of(each.taken_at), _MORE_ROOM)
+                        for name, each in sorted(self._holds.lost.copy().items())
+                        if self._clock.wall() < each.taken_at + _SHOWN_S * 1000]
+
+    def run(self) -> None:
+        """Do all that is due. Raises as store and engine do."""
+        self._lacks = self._restic.problem()
+        if not self._lacks:
+            self._attempt(_REPOSITORY, 'its repository of restore points cannot be opened',
+                          self._open)
+        self._look_at_copies()
+        if self._lacks or not self.repository.is_listed:
+            return
+        self._attempt(_FULL, 'its restore points cannot be pruned', self._limit)
+        for sighting in self._sightings.waiting():
+            self._attempt(sighting.workload + ' version',
+                          'the version of %s cannot be recorded' % sighting.name,
+                          partial(self._store_version, sighting))
+        for hold in sorted(self._holds.all(), key=lambda each: each.point.why != MANUAL):
+            self._attempt(hold.point.name, 'no restore point of %s can be made' % hold.point.name,
+                          partial(self._store_hold, hold))
+        for key in list(self._images):
+            self._attempt(key, 'image %s cannot be stored with its restore points'
+                          % self._images[key][0], partial(self._store_image, key))
+        self._problems.retain({
+            _REPOSITORY, _FULL, *self._images, *self.newest.all(),
+            *(each.point.name for each in self._holds.all()),
+            *(each.workload + ' version' for each in self._sightings.waiting())})
+
+    def _attempt(self, key: str, failure: str, step: Callable[[], None]) -> None:
+        if not self._tries.ready(key):
+            return
+        try:
+            step()
+        except StoreError:
+            raise
+        except RingfleetError as exc:
+            self._tries.failed(key)
+            self._problems.put(key, '%s: %s' % (failure, exc))
+            self._log.warning('%s: %s', failure, exc)
+        else:
+            self._tries.forget(key)
+            self._problems.drop(key)
+
+    # -- the repository ---------------------------------------------------------------------------
+
+    def _open(self) -> None:
+        """List the repository, and remove what an interrupted run of restic has left."""
+        is_interrupted = _UNFINISHED in self._record.entries()
+        if not self._exists():
+            self.repository.clear()
+        elif is_interrupted or not self.repository.is_listed:
+            self.repository.refresh()
+            if self.repository.incomplete:
+                self._restic.forget(self._access.local(), self.repository.incomplete)
+            if is_interrupted:
+                self._restic.prune(self._access.local(), False)
+        self._record.drop(_UNFINISHED)
+
+    def _exists(self) -> bool:
+        return bool(self._files.kind(self._access.local().repository + '/config') != MISSING)
+
+    def _write(self, size: int, backup: Callable[[dict[str, str]], None]) -> None:
+        """Call ``backup`` with the tags of a new snapshot. :param size: bytes that it may add."""
+        if _UNFINISHED in self._record.entries():
+            self._open()
+        if size > min(self._space.limit(), self._space.spare()) or self._space.left() < 0:
+            raise HistoryError('the repository is full: it has %s, and may have %s' % (
+                size_text(self._space.used()),
+                size_text(max(0, self._space.used() + self._space.left()))), _MORE_ROOM + '.')
+        if not self._exists():
+            self._restic.init(self._access.local())
+        # restic also stores a snapshot if it could not read all files. Until the record is gone,
+        # nobody sees that one.
+        attempt = self._new_id()
+        self._record.put(_UNFINISHED, attempt)
+        backup({**self.repository.tags, 'attempt': attempt})
+        self._record.drop(_UNFINISHED)
+        self.repository.is_listed = self._is_compact = False
+        self.repository.refresh()
+
+    def _limit(self) -> None:
+        """Remove the points that have expired, and more if the repository is too large."""
+        stored, now = self.repository.points(), self._clock.monotonic()
+        if not stored or self._is_read():
+            return
+        if now >= self._retention_at:
+            self.repository.remove(
+                retention.expired(stored, self._history().points, self._clock.wall()))
+            self._retention_at = now + _RETENTION_S
+        while (excess := self._excess()) > 0:
+            if not self._is_compact:
+                # While this fails, removing points would free nothing.
+                self._restic.prune(self._access.local(), True)
+                self._is_compact = True
+                continue
+            points = retention.evicted(self.repository.points(), self.repository.sizes(), excess)
+            if not points:
+                return
+            self._log.warning('%d restore points are removed to make room', len(points))
+            self._shrunk_at, self._is_compact = now, False
+            self.repository.remove(points, is_full=True)
+            self._is_compact = True
+
+    def _excess(self) -> int:
+        """The bytes by which the repository must shrink. A shortage of the disk counts only if it
+        lasts, and if giving up points can end it.
+        """
+        used, lacking, now = self._space.used(), -self._space.spare(), self._clock.monotonic()
+        self._short_since = None if lacking <= 0 else self._short_since or now
+        counts = lacking < used and now - (self._short_since or now) >= _SHORTAGE_S
+        return max(used - self._space.limit(), lacking if counts else 0)
+
+    # -- points -----------------------------------------------------------------------------------
+
+    def _look_at_copies(self) -> None:
+        """Hold the standby copies that are to become points."""
+        known = all_copies(self._store) if self._received.names() else {}
+        self._space.copies = known
+        here = {name: copies for name, copies in known.items() if self._host in copies.hosts}
+        for name, copies in here.items():
+            copy, stored = copies.hosts[self._host], self.repository.points(name)
+            self._holds.notice(name, copies)
+            is_held = any(each.point.name == name for each in self._holds.all())
+            is_outdated = copy.is_superseded or copies.deployment not in ('', copy.deployment)
+            if self.repository.is_listed and not (is_held or is_outdated or copy.is_asked):
+                self._holds.take(name, copy, PERIODIC, partial(is_due, stored=stored,
+                                                               now=self._clock.wall()))
+            row = self._last_pass.view.rows.get(name)
+            should_run = row is not None and row.owner and row.desired_state == RUNNING
+            if self._holds.is_off(name, copy) or not should_run or (
+                    copy.generation < copies.newest.generation):
+                self.newest.drop(name)
+            elif any(self.repository.has(point_id(name, copy, why)) for why in (PERIODIC, MANUAL)):
+                self.newest.put(name, copy.taken_at)
+            else:
+                self.newest.put(name, max((each.taken_at for each in stored if each.has_data),
+                                          default=self.newest.get(name, copy.taken_at)))
+        self.newest.retain(here)
+
+    def _store_hold(self, hold: Hold) -> None:
+        point, folder = hold.point, partial(self._holds.entered, hold.point)
+        try:
+            if not self.repository.has(point.id):
+                spec = kept(self._store, self._key, point.name, hold.spec_hash)
+                self._store_point(point, spec, hold.idle, folder)
+        except HistoryError:
+            if point.why == PERIODIC:
+                # The next attempt takes a newer copy.
+                self._holds.drop(point)
+            raise
+        self._holds.drop(point)
+
+    def _store_version(self, sighting: Sighting) -> None:
+        name = sighting.name
+        last = next((each for each in reversed(self.repository.points(name))
+                     if not each.has_data), None)
+        point = Point(new_id(name, self._host, sighting.at), name, VERSION, sighting.at, self._host)
+        folder = self._access.folder('version', 'empty')
+        if not sighting.spec_hash:
+            if last is not None and last.why != REMOVAL:
+                self._store_point(replace(point, why=REMOVAL, version=last.version,
+                                          policy=last.policy), None, (), _fixed(folder))
+        else:
+            spec = kept(self._store, self._key, sighting.workload, sighting.spec_hash)
+            point = manifest.described(point, self._key, spec)
+            if policy_in_force(spec.labels):
+                if last is None or last.release != point.release:
+                    self._store_point(point, spec, sighting.idle, _fixed(folder))
+                self._want_images(spec)
+        self._sightings.done(sighting)
+
+    def _store_point(self, point: Point, spec: Spec | None, idle: Sequence[str],
+                     folder: Folder) -> None:
+        with folder() as path:
+            self._files.create_empty(path, FOLDER)
+            parent = posixpath.dirname(path)
+            names = [posixpath.basename(each) for each in self._files.children(path)]
+
+        def backup(tags: dict[str, str]) -> None:
+            if spec is not None:
+                manifest.write(self._files, parent, spec, idle)
+            else:
+                self._files.write_private(posixpath.join(parent, manifest.FOLDER, 'removed'), '')
+            self._restic.backup(self._access.local(), folder, [*names, '../' + manifest.FOLDER],
+                                {**tags, **tags_of(point)}, point.taken_at)
+            # Raises if a standby copy has taken the folder meanwhile.
+            with folder():
+                pass
+
+        sizes = self.repository.sizes()
+        before = [sizes[each.id] for each in self.repository.points(point.name) if each.has_data]
+        try:
+            self._write(min(point.size, 2 * before[-1]) if before else point.size, backup)
+        finally:
+            self._files.delete(posixpath.join(parent, manifest.FOLDER))
+        self._log.info('application %s: stored the point %s (%s)', point.name, point.id, point.why)
+        if spec is not None:
+            self._want_images(spec)
+
+    def _want_images(self, spec: Spec) -> None:
+        self._images.update((image_key(name, each.layers), (name, each))
+                            for name, each in spec.images.items())
+
+    def _store_image(self, key: str) -> None:
+        name, image = self._images[key]
+        is_needed = any(key in each.images for each in self.repository.points())
+        if is_needed and not self.repository.has(key):
+            if not images.ref_of(self._engine, name, image.id, image.layers):
+                # A backup host gets the image a little later, or never.
+                return
+            ref = images.saved_as(self._engine, name, image.to_dict(), with_name=False)
+            self._write(image.size // 2, lambda tags: self._restic.backup_image(
+                self._access.local(), self._engine.save(ref), {**tags, 'image': key}))
+        del self._images[key]
+
+
+def _fixed(path: str) -> Folder:
+    return lambda: contextlib.nullcontext(path)

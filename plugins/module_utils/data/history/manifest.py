@@ -1,0 +1,103 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The folder ``application`` in a restore point: everything but the data.
+
+``point.json`` has the creation request, ``files`` the Compose and configuration files below their
+absolute paths, and ``start.sh`` starts the application on a host without ringfleet.
+"""
+
+from __future__ import annotations
+
+import base64
+import json
+import posixpath
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from ...cluster.spec_store import Spec
+from ...engine.create_request import ports_of
+from ...engine.history_label import policy_in_force, text_of
+from ...engine.images import ImageIdentity
+from ...errors import FilesError, HistoryError
+from ...names import LABEL_CONFIG_HASH
+from ...store.encryption import spec_hash
+from ...workloads.data import data_in
+from ...workloads.host_files import HostFiles
+from .points import Point, image_key
+from .start_script import start_script
+
+FOLDER = 'application'
+_FORMAT = 1
+
+
+@dataclass(frozen=True)
+class Manifest:
+    """``idle``: the names of the containers that were stopped."""
+
+    spec: Spec
+    idle: tuple[str, ...] = ()
+
+
+def release_of(key: bytes, spec: Spec) -> str:
+    """Point.release: changes with what a person deploys, not with the host or with any file.
+    Nor when a folder turns out to be data.
+    """
+    def is_chosen(label: str) -> bool:
+        return label == LABEL_CONFIG_HASH or not label.startswith('com.docker.compose.')
+
+    containers = {
+        each['name']: [ports_of(each), sorted(each['config']['HostConfig'].get('Binds') or ()),
+                       sorted(each['config'].get('Env') or ()), each['config'].get('Entrypoint'),
+                       each['config'].get('Cmd'),
+                       sorted(item for item in (each['config'].get('Labels') or {}).items()
+                              if is_chosen(item[0]))]
+        for each in spec.request['containers']}
+    layers = sorted(list(each.layers) for each in spec.images.values())
+    return str(spec_hash(key, {'containers': containers, 'images': layers}))[:16]
+
+
+def described(point: Point, key: bytes, spec: Spec) -> Point:
+    """The point with what follows from its specification."""
+    return Point(point.id, point.name, point.why, point.taken_at, point.host, release_of(key, spec),
+                 ', '.join(sorted(each.partition('@')[0] for each in spec.images)),
+                 tuple(sorted(image_key(name, each.layers) for name, each in spec.images.items())),
+                 point.size, text_of(policy_in_force(spec.labels)),
+                 bool(data_in(spec.request)))
+
+
+def files_in(folder: str) -> str:
+    """What stands for the root of the host in a point that was written into a folder."""
+    return posixpath.join(folder, FOLDER, 'files')
+
+
+def packed_paths(files: HostFiles, spec: Spec) -> list[str]:
+    """The configuration of a Spec, with the targets of those paths that are links."""
+    archive = base64.b64decode(spec.request['files'])
+    return sorted({*spec.request['paths'], *(files.roots(archive) if archive else ())})
+
+
+def write(files: HostFiles, folder: str, spec: Spec, idle: Sequence[str]) -> None:
+    """Create FOLDER in a folder. It has secrets, so only root can read it. Raises FilesError."""
+    inside = posixpath.join(folder, FOLDER)
+    files.delete(inside)
+    files.write_private(inside + '/point.json', json.dumps({
+        'format': _FORMAT, 'request': spec.request, 'idle': list(idle),
+        'images': {name: each.to_dict() for name, each in spec.images.items()}}, indent=1))
+    files.write_private(inside + '/start.sh', start_script(spec, packed_paths(files, spec)))
+    if spec.request['files']:
+        files.extract(base64.b64decode(spec.request['files']), files_in(folder))
+
+
+def read(files: HostFiles, folder: str, key: bytes, name: str) -> Manifest:
+    """The Manifest of the application ``name``. :raises HistoryError: it cannot be read."""
+    try:
+        with files.opened(posixpath.join(folder, FOLDER, 'point.json')) as stream:
+            found = json.load(stream)
+    except (FilesError, ValueError) as exc:
+        raise HistoryError('The description of the point cannot be read: %s' % exc) from exc
+    if found['format'] > _FORMAT:
+        raise HistoryError('A newer version of ringfleet has made this point', 'Upgrade this host.')
+    request = dict(found['request'], name=name)
+    images = {image: ImageIdentity.from_dict(each) for image, each in found['images'].items()}
+    return Manifest(Spec(request, spec_hash(key, request), images), tuple(found['idle']))

@@ -1,0 +1,107 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The restore points and images of this fleet in one repository of restic."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection
+
+from ...errors import HistoryError, NoRepository
+from .points import Point, in_order, point_in
+from .restic import Location, Restic, Snapshot
+
+
+def key_of(snapshot: Snapshot) -> str:
+    """The id of the point or the key of the image in a snapshot; '' for what a newer version has
+    stored.
+    """
+    return snapshot.tags['id'] if point_in(snapshot.tags) else snapshot.tags.get('image', '')
+
+
+class Repository:
+    """Remembers its last listing, because each run of restic takes most of a second.
+
+    Methods that run restic raise HistoryError. ``is_listed``: whether ``refresh`` has succeeded.
+
+    :param fleet: only snapshots with this tag are seen, so no others are ever removed.
+    :param unfinished: returns the tag ``attempt`` of snapshots that may be incomplete, or ''.
+    """
+
+    def __init__(self, restic: Restic, where: Callable[[], Location], fleet: str,
+                 unfinished: Callable[[], str] = str) -> None:
+        self._restic = restic
+        self.where = where
+        self.tags = {'fleet': fleet}
+        self._unfinished = unfinished
+        self._snapshots: dict[str, list[Snapshot]] = {}
+        self._points: list[Point] = []
+        self.incomplete: list[str] = []
+        self.is_listed = self.exists = False
+
+    def refresh(self) -> None:
+        """List it again. :raises NoRepository: it does not exist, and is now known to be empty."""
+        try:
+            self._note(self._restic.snapshots(self.where(), self.tags))
+        except NoRepository:
+            self.clear()
+            raise
+
+    def clear(self) -> None:
+        """Note that it does not exist."""
+        self._note([])
+        self.exists = False
+
+    def _note(self, listed: list[Snapshot]) -> None:
+        found: dict[str, list[Snapshot]] = {}
+        unfinished = self._unfinished() or None
+        self.incomplete = [each.id for each in listed if each.tags.get('attempt', '') == unfinished]
+        for each in listed:
+            if key_of(each) and each.id not in self.incomplete:
+                found.setdefault(key_of(each), []).append(each)
+        self._snapshots, self.is_listed, self.exists = found, True, True
+        self._points = in_order(filter(None, (point_in(each[0].tags) for each in found.values())))
+
+    def points(self, name: str = '') -> list[Point]:
+        """The points of an application or of all, oldest first."""
+        return [each for each in self._points if name in ('', each.name)]
+
+    def images(self) -> set[str]:
+        """The keys of its images."""
+        return {key for key, each in self._snapshots.items() if 'image' in each[0].tags}
+
+    def sizes(self) -> dict[str, int]:
+        """{key: the bytes that it has added}."""
+        return {key: each[0].added for key, each in self._snapshots.items()}
+
+    def has(self, key: str) -> bool:
+        """Whether it has the point or image with this key."""
+        return key in self._snapshots
+
+    def restore(self, key: str, folder: str) -> None:
+        """Write a point or an image into a folder."""
+        self._restic.restore(self.where(), self._snapshot(key), folder)
+
+    def send(self, keys: Collection[str], other: Repository) -> None:
+        """Copy points and images to another repository."""
+        self._restic.copy(self.where(), other.where(), [self._snapshot(key) for key in keys])
+        other.refresh()
+
+    def remove(self, points: Collection[str], is_full: bool = False) -> bool:
+        """Remove points by their ids, and images that no point needs. Returns whether there were
+        any. :param is_full: as for Restic.prune.
+        """
+        needed = {key for each in self._points if each.id not in points for key in each.images}
+        keys = {*points, *self.images() - needed}
+        if keys:
+            self._restic.forget(self.where(), [
+                each.id for key in sorted(keys) for each in self._snapshots[key]])
+            self.refresh()
+            self._restic.prune(self.where(), is_full)
+        return bool(keys)
+
+    def _snapshot(self, key: str) -> str:
+        found = self._snapshots.get(key)
+        if not found:
+            raise HistoryError('it no longer has %s' % key)
+        return found[0].id

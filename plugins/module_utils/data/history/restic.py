@@ -1,0 +1,230 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs restic. Passwords and locations are only in its environment, never in its arguments."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import re
+import shutil
+import subprocess
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import IO, ContextManager
+from urllib.parse import quote, unquote
+
+from ...errors import HistoryError, NoRepository
+from ...lib.timestamps import time_of
+
+# The first version with exit codes for a missing or locked repository. Older ones also change
+# some symbolic links.
+LEAST = (0, 17)
+IMAGE_FILE = 'image.tar'
+_OF_THE_ROLE = '/opt/ringfleet/restic'
+_OF_CGROUP_V2 = '/sys/fs/cgroup/cgroup.controllers'
+_MISSING, _LOCKED = 10, 11
+_LIST_S = 90.0
+_LAST_BYTES = 4000
+# The folder of the files to store. It may be renamed after the context has ended.
+Folder = Callable[[], ContextManager[str]]
+
+
+@dataclass(frozen=True)
+class Location:
+    """A repository. ``environment``: its credentials. ``scratch``: for restic's own files."""
+
+    repository: str = field(repr=False)
+    password: str = field(repr=False)
+    scratch: str
+    environment: Mapping[str, str] = field(default_factory=dict, repr=False)
+
+
+@dataclass(frozen=True)
+class Snapshot:
+    """``added``: the bytes by which it made its first repository grow."""
+
+    id: str
+    tags: Mapping[str, str]
+    added: int = 0
+
+
+class Restic:
+    """Methods block, and raise HistoryError. All but ``restore`` run at idle priority.
+
+    :param has_scope: whether systemd runs restic outside the limits of the watcher's unit.
+    """
+
+    def __init__(self, path: str = _OF_THE_ROLE, has_scope: bool = True) -> None:
+        self._path = path
+        self._has_scope = has_scope
+        self._program = ''
+
+    def problem(self) -> str:
+        """Why this host has no usable restic, or ''."""
+        if self._program and os.path.exists(self._program):
+            return ''
+        self._program = shutil.which('restic', path=self._path) or shutil.which('restic') or ''
+        if not self._program:
+            return 'restic is not installed'
+        try:
+            shown = subprocess.run([self._program, 'version'], capture_output=True, text=True,
+                                   check=False, timeout=_LIST_S).stdout
+        except (OSError, subprocess.SubprocessError) as exc:
+            shown = str(exc)
+        version = re.match(r'restic ([0-9]+)\.([0-9]+)', shown)
+        if version is not None and tuple(map(int, version.groups())) >= LEAST:
+            return ''
+        self._program = ''
+        return 'restic %d.%d or newer is needed, and this host has "%s"' % (
+            *LEAST, shown.partition(' compiled')[0].strip()[:60])
+
+    def init(self, where: Location) -> None:
+        """Create a repository."""
+        self._run(where, ['init'], timeout_s=_LIST_S)
+
+    def snapshots(self, where: Location, tags: Mapping[str, str]) -> list[Snapshot]:
+        """The snapshots that have all these tags. :raises NoRepository: there is none."""
+        shown = self._run(where, ['snapshots', '--no-lock', '--json', '--tag', _joined(tags)],
+                          timeout_s=_LIST_S)
+        return [Snapshot(each['id'],
+                         {key: unquote(value) for key, _sign, value in (
+                             tag.partition('=') for tag in each['tags'])},
+                         each.get('summary', {}).get('data_added_packed', 0))
+                for each in json.loads(shown)]
+
+    def backup(self, where: Location, folder: Folder, paths: Sequence[str],
+               tags: Mapping[str, str], at: int) -> None:
+        """Store paths that are relative to a folder. ``../`` is left out of their names.
+
+        After an error, the repository may have an incomplete snapshot with these tags.
+
+        :param at: the time of the snapshot in wall-clock milliseconds.
+        """
+        self._run(where, ['backup', '--tag', _joined(tags), '--time', time_of(at)[:-4], '--',
+                          *paths], folder=folder)
+
+    def backup_image(self, where: Location, chunks: Iterable[bytes],
+                     tags: Mapping[str, str]) -> None:
+        """Store a stream as IMAGE_FILE. Errors as for ``backup``, and those of the stream."""
+        self._run(where, ['backup', '--tag', _joined(tags), '--stdin', '--stdin-filename',
+                          IMAGE_FILE], chunks=chunks)
+
+    def restore(self, where: Location, snapshot: str, target: str) -> None:
+        """Write a snapshot into a folder. restic checks the hash of all content that it reads."""
+        # A lock would need room in the repository.
+        self._run(where, ['restore', '--no-lock', '--sparse', '--target', target, snapshot],
+                  is_idle=False)
+
+    def forget(self, where: Location, snapshots: Sequence[str]) -> None:
+        """Remove snapshots. Their room is free after ``prune``."""
+        self._run(where, ['forget', *snapshots])
+        # restic also exits with 0 if the storage has refused to delete.
+        left = self._run(where, ['list', '--no-lock', 'snapshots'], timeout_s=_LIST_S).split()
+        if set(left) & set(snapshots):
+            raise HistoryError('restic forget failed: the storage refuses to delete')
+
+    def prune(self, where: Location, is_full: bool) -> None:
+        """Delete what no snapshot needs. :param is_full: leave no unused data to save time."""
+        self._run(where, ['prune', '--max-unused', '0' if is_full else '10%'])
+
+    def copy(self, source: Location, where: Location, snapshots: Sequence[str]) -> None:
+        """Copy snapshots of a repository on this host to another one."""
+        self._run(where, ['copy', '--no-lock', '--retry-lock', '10m', *snapshots], more={
+            'RESTIC_FROM_REPOSITORY': source.repository, 'RESTIC_FROM_PASSWORD': source.password})
+
+    def _run(self, where: Location, words: Sequence[str], *, folder: Folder | None = None,
+             chunks: Iterable[bytes] | None = None, more: Mapping[str, str] | None = None,
+             is_idle: bool = True, timeout_s: float | None = None, unlocks: bool = True) -> str:
+        """Returns the standard output."""
+        if problem := self.problem():
+            raise HistoryError(problem)
+        try:
+            os.makedirs(where.scratch, mode=0o700, exist_ok=True)
+            # Files in memory, because the disk may be full, and a child may keep a pipe open.
+            with _in_memory() as output, _in_memory() as errors:
+                with (folder or (lambda: contextlib.nullcontext('/')))() as entered:
+                    process = subprocess.Popen(
+                        [*self._prefix(is_idle), self._program, '--quiet', *words], cwd=entered,
+                        stdin=subprocess.DEVNULL if chunks is None else subprocess.PIPE,
+                        stdout=output, stderr=errors, env={**_environment(where), **(more or {})})
+                status = _wait(process, chunks, timeout_s)
+                output.seek(0)
+                errors.seek(max(0, errors.seek(0, os.SEEK_END) - _LAST_BYTES))
+                shown, said = output.read().decode(), errors.read().decode('utf-8', 'replace')
+        except OSError as exc:
+            raise HistoryError('restic cannot run: %s' % exc) from exc
+        if status == _LOCKED and unlocks:
+            # This removes only the locks of processes that have ended.
+            self._run(where, ['unlock'], timeout_s=_LIST_S, unlocks=False)
+            if chunks is None:
+                return self._run(where, words, folder=folder, more=more, timeout_s=timeout_s,
+                                 unlocks=False)
+        if status:
+            cause = _cause(said, where) or 'no output'
+            raise (NoRepository if status == _MISSING else HistoryError)(
+                'restic %s %s: %s' % (words[0], 'got no answer' if status < 0 else 'failed', cause))
+        return shown
+
+    def _prefix(self, is_idle: bool) -> list[str]:
+        # Under cgroup v1, systemd would take these controllers over, and remove Docker's groups.
+        has_weights = is_idle and os.path.exists(_OF_CGROUP_V2)
+        weights = ['-p', 'CPUWeight=1', '-p', 'IOWeight=1'] if has_weights else []
+        scope = ['systemd-run', '--scope', '--quiet', '--collect', '--description',
+                 'restic for ringfleet', *weights, '--'] if self._has_scope else []
+        # restic must not outlive the watcher, which keeps others from writing to its folder.
+        return [*scope, 'setpriv', '--pdeathsig', 'INT',
+                *(['nice', '-n', '19', 'ionice', '-c', '3', '-t'] if is_idle else [])]
+
+
+def _in_memory() -> IO[bytes]:
+    return open(os.memfd_create('restic'), 'w+b')
+
+
+def _joined(tags: Mapping[str, str]) -> str:
+    return ','.join('%s=%s' % (key, quote(value, safe=':/@+')) for key, value in tags.items())
+
+
+def _environment(where: Location) -> dict[str, str]:
+    return {'PATH': os.environ.get('PATH', os.defpath), 'HOME': os.path.expanduser('~'),
+            **where.environment, 'TZ': 'UTC', 'TMPDIR': where.scratch,
+            'RESTIC_CACHE_DIR': where.scratch, 'RESTIC_REPOSITORY': where.repository,
+            'RESTIC_PASSWORD': where.password}
+
+
+def _wait(process: subprocess.Popen[bytes], chunks: Iterable[bytes] | None,
+          timeout_s: float | None) -> int:
+    """Feed a process, and return its exit status; negative after a signal or the time-out."""
+    try:
+        if chunks is not None and process.stdin is not None:
+            # If restic ends early, its status says why.
+            with contextlib.suppress(BrokenPipeError):
+                for chunk in chunks:
+                    process.stdin.write(chunk)
+                process.stdin.close()
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            process.wait(timeout_s)
+    finally:
+        # Before its input is closed, or it would store half of a stream.
+        process.kill()
+        if process.stdin is not None:
+            with contextlib.suppress(BrokenPipeError):
+                process.stdin.close()
+    return process.wait()
+
+
+def _cause(said: str, where: Location) -> str:
+    """The line of restic's errors that names the cause, without any credential."""
+    lines = []
+    for line in said.splitlines():
+        with contextlib.suppress(ValueError, KeyError, TypeError):
+            line = json.loads(line)['message'].partition('\n')[0]
+        lines.append(line.strip())
+    causes = [each for each in lines if re.search('error|fatal|fail|unable', each, re.IGNORECASE)]
+    found = next(iter(causes), next(filter(None, reversed(lines)), ''))
+    in_url = re.findall(r'://[^/:@]*:([^/]*)@', where.repository)
+    for secret in (where.password, *in_url, *map(unquote, in_url), *where.environment.values()):
+        found = found.replace(secret, '***') if len(secret) > 3 else found
+    return found[:200]

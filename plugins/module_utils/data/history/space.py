@@ -1,0 +1,52 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""How much of this host's disk the history may take."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+
+from ...cluster.standby_copies import StandbyCopies
+from ...engine.interface import Engine
+from ...settings import Settings
+from ...workloads.host_files import MISSING, HostFiles
+from ..standby.received import folder_of, next_slot
+from .access import Access
+
+
+class Space:
+    """All figures are bytes. ``copies``: the standby copies of all applications, as last read."""
+
+    def __init__(self, *, access: Access, engine: Engine, free_disk: Callable[[], int], host: str,
+                 records: HostFiles, settings: Settings) -> None:
+        self._access = access
+        self._engine = engine
+        self._free_disk = free_disk
+        self._host = host
+        self._files = records
+        self._settings = settings
+        self.copies: Mapping[str, StandbyCopies] = {}
+
+    def spare(self) -> int:
+        """What is free after the reserve, the next standby copies, and a failover of each."""
+        needed = 0
+        for name, copies in self.copies.items():
+            if (copy := copies.hosts.get(self._host)) is not None:
+                following = folder_of(self._engine, name, next_slot(copy))
+                is_new = self._files.kind(following) == MISSING
+                needed += max(copies.size, copy.size) * (1 + is_new)
+        return int(self._free_disk() - self._settings.disk_reserve - needed)
+
+    def used(self) -> int:
+        """The size of the repository."""
+        return int(self._files.disk_usage(self._access.local().repository))
+
+    def limit(self) -> int:
+        """The share of the disk."""
+        disk = self._files.room(self._engine.about()['root'])
+        return int(disk.total * self._settings.history_percent / 100) if disk is not None else 0
+
+    def left(self) -> int:
+        """By how much the repository may grow; negative if it must shrink."""
+        return min(self.limit() - self.used(), self.spare())

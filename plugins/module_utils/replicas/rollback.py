@@ -1,0 +1,73 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Gives all replicas of an application a former version, one after the other."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ..cluster.spec_store import Spec, keep, kept
+from ..errors import HistoryError
+from ..lib.clock import Clock
+from ..lib.workers import Hurry
+from ..runner.restore.operations import Operation
+from ..store.encryption import spec_hash
+from ..store.interface import Store
+from . import versions
+from .replica_set import HEALTHY, UNHEALTHY, ReplicaSet
+from .sets import Sets
+
+# For the next replica.
+_PATIENCE_S = 900.0
+
+
+class Rollback:
+    """Methods raise as the store does."""
+
+    def __init__(self, *, clock: Clock, hurry: Hurry, key: bytes, sets: Sets, store: Store) -> None:
+        self._clock = clock
+        self._hurry = hurry
+        self._key = key
+        self._sets = sets
+        self._store = store
+
+    def present(self, name: str) -> Spec | None:
+        """The last deployment of an application; None if it has no replicas."""
+        found = self._sets.read(name)
+        return kept(self._store, self._key, name, found.version) if (
+            found.replicas and found.version) else None
+
+    def roll_out(self, name: str, spec: Spec) -> Operation | None:
+        """The Operation; None without replicas. Other hosts get the images from this one."""
+        return self._steps(name, spec) if self._sets.read(name).replicas else None
+
+    def _steps(self, name: str, spec: Spec) -> Operation:
+        versions.check(spec)
+        # No host refuses it for a file that a person has edited. That file stays.
+        request = {**spec.request, 'revision': self._sets.read(name).revision, 'needed': []}
+        digest = spec_hash(self._key, request)
+        keep(self._store, self._key, name, Spec(request, digest, spec.images))
+
+        def rolled_back(now: ReplicaSet) -> ReplicaSet:
+            if now.held:
+                raise HistoryError('"ringfleet compose" is working on %s' % name, 'Try again.')
+            return replace(now, version=digest, proven=digest, is_placed=False, refused={},
+                           is_stopped=False)
+
+        self._sets.change(name, rolled_back)
+        self._hurry('replicas')
+        count, until = -1, 0.0
+        while (found := self._sets.read(name)).version == digest and found.replicas:
+            new = {host: each for host, each in found.replicas.items() if each.version == digest}
+            healthy = sum(each.state == HEALTHY for each in new.values())
+            if healthy == len(found.replicas):
+                return 'All %d replicas of %s run the former version.' % (healthy, name)
+            if healthy != count:
+                count, until = healthy, self._clock.monotonic() + _PATIENCE_S
+            if any(each.state == UNHEALTHY for each in new.values()) or (
+                    self._clock.monotonic() > until):
+                raise HistoryError('Only %d replicas of %s were rolled back' % (healthy, name),
+                                   '"ringfleet why %s" shows what keeps the others.' % name)
+            yield '%d of %d replicas run the former version' % (healthy, len(found.replicas))
+        raise HistoryError('Application %s was deployed or removed meanwhile' % name)

@@ -1,0 +1,157 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Turns the creation request of an application into that of a copy which can harm nothing: it
+mounts only restored folders, has no way in or out, and is hidden from the fleet and from proxies.
+Pure.
+"""
+
+from __future__ import annotations
+
+import copy
+import posixpath
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any
+
+from ...data.history.manifest import files_in
+from ...data.standby.received import name_of
+from ...names import LABEL_CONFIG_HASH, LABEL_DEPENDS_ON, LABEL_ONEOFF, LABEL_PROJECT, LABEL_SERVICE
+from ...workloads.data import VOLUME, data_in, project_in
+from ...workloads.file_versions import is_below
+
+# As workloads.workloads.Workloads.request returns it, and the parts of Docker's API in it.
+Request = dict[str, Any]
+_NUMBER = 'com.docker.compose.container-number'
+# All other options are dropped, so that an option of a newer Docker opens nothing.
+_KEPT = ('Memory', 'MemoryReservation', 'MemorySwap', 'NanoCpus', 'CpuShares', 'CpuPeriod',
+         'CpuQuota', 'PidsLimit', 'CapDrop', 'GroupAdd', 'Init', 'ReadonlyRootfs', 'ShmSize',
+         'Tmpfs', 'Ulimits', 'Sysctls', 'Runtime')
+# Docker grants these anyway, so they only undo "cap_drop: ALL".
+_USUAL_CAPABILITIES = {
+    'AUDIT_WRITE', 'CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'FSETID', 'KILL', 'MKNOD', 'NET_RAW',
+    'NET_BIND_SERVICE', 'SETFCAP', 'SETGID', 'SETPCAP', 'SETUID', 'SYS_CHROOT'}
+_FOR_PROXIES = ('VIRTUAL_HOST', 'LETSENCRYPT_HOST')
+_SHARED = 'container:'
+_HARMLESS = ('/etc/localtime', '/etc/timezone')
+
+
+def needs(request: Request) -> list[str]:
+    """What an application has and a copy that is cut off lacks."""
+    hosts = [each['config']['HostConfig'] for each in request['containers']]
+    found = {
+        'network storage': request['shared'] or any(request['host_paths'].values()),
+        'devices': any(each.get('Devices') or each.get('DeviceRequests') for each in hosts),
+        'privileges': any(map(_has_privileges, hosts)),
+        'the network of its host': any(each.get('NetworkMode') == 'host' for each in hosts),
+        'files of its host': any(not storage and path not in _HARMLESS
+                                 for path, storage in request['host_paths'].items())}
+    return [text for text, is_needed in found.items() if is_needed]
+
+
+def names_in(request: Request, name: str) -> dict[str, str]:
+    """{container of the application: that of its copy ``name``}."""
+    if len(request['containers']) == 1:
+        return {request['containers'][0]['name']: name}
+    return {each['name']: '%s-%s-%s' % (name, labels[LABEL_SERVICE], labels[_NUMBER])
+            for each in request['containers'] for labels in [_labels(each, name, {})]}
+
+
+def cut_off(request: Request, name: str, folder: str, images: Mapping[str, Request],
+            resolved: Callable[[str], str]) -> Request:
+    """The creation request of the copy ``name``.
+
+    :param folder: has the restore point. :param images: {name: the engine's inspect}.
+    :param resolved: returns a path in that folder without links; '' if it has no such file.
+    """
+    network, names = name + '_default', names_in(request, name)
+    containers = []
+    for each in request['containers']:
+        config, image = copy.deepcopy(each['config']), images[each['config']['Image']]
+        before = config['HostConfig']
+        host = {key: before[key] for key in _KEPT if key in before}
+        host.update({key: _SHARED + names[before[key][len(_SHARED):]]
+                     for key in ('NetworkMode', 'IpcMode', 'PidMode')
+                     if str(before.get(key)).startswith(_SHARED)})
+        if before.get('IpcMode') == 'shareable':
+            host['IpcMode'] = 'shareable'
+        has_network = host.setdefault('NetworkMode', network) == network
+        host.update(CapAdd=list(filter(_is_usual, before.get('CapAdd') or ())),
+                    LogConfig={'Type': 'json-file', 'Config': {}},
+                    Mounts=list(_mounts(request, each, folder, resolved)))
+        config.pop('MacAddress', None)
+        config.update(
+            Image=image['Id'], HostConfig=host,
+            Labels=_labels(each, name, (image.get('Config') or {}).get('Labels') or {}),
+            Env=[one for one in config.get('Env') or ()
+                 if one.partition('=')[0] not in _FOR_PROXIES])
+        aliases = {each['name'], *(alias for endpoint in (each.get('networks') or {}).values()
+                                   for alias in endpoint.get('Aliases') or ())}
+        containers.append({
+            'name': names[each['name']], 'config': config, 'copied': each['copied'],
+            'networks': {network: {'Aliases': sorted(aliases)}} if has_network else {}})
+    return {
+        'name': name, 'containers': containers, 'volumes': [], 'data': [], 'files': '',
+        'external_networks': [], 'networks': [{
+            'Name': network, 'Driver': 'bridge', 'Internal': True, 'Attachable': False,
+            'EnableIPv6': False, 'IPAM': None,
+            # Otherwise an internal network still reaches its host, and the ports of the original.
+            'Options': {'com.docker.network.bridge.inhibit_ipv4': 'true'},
+            'Labels': {LABEL_PROJECT: name, 'com.docker.compose.network': 'default'}}]}
+
+
+def _has_privileges(host: Request) -> bool:
+    return any((*(host.get(key) == 'host' for key in ('UsernsMode', 'PidMode', 'IpcMode')),
+                *(not _is_usual(each) for each in host.get('CapAdd') or ()),
+                *('unconfined' in each for each in host.get('SecurityOpt') or ())))
+
+
+def _is_usual(capability: str) -> bool:
+    return capability.upper().removeprefix('CAP_') in _USUAL_CAPABILITIES
+
+
+def _labels(container: Request, name: str, of_image: Mapping[str, str]) -> dict[str, str]:
+    """Only what "docker compose -p NAME" needs. Those of the image can only be emptied."""
+    own = container['config'].get('Labels') or {}
+    return {**dict.fromkeys(of_image, ''), 'traefik.enable': 'false', LABEL_PROJECT: name,
+            LABEL_SERVICE: own.get(LABEL_SERVICE, container['name']), LABEL_ONEOFF: 'False',
+            _NUMBER: own.get(_NUMBER, '1'), LABEL_CONFIG_HASH: 'restored',
+            **{key: own[key] for key in (LABEL_DEPENDS_ON,) if key in own}}
+
+
+def _wanted_mounts(container: Request) -> Iterator[Request]:
+    host = container['config']['HostConfig']
+    for bind in host.get('Binds') or ():
+        source, target, options = (*bind.split(':'), '')[:3] if ':' in bind else ('', bind, '')
+        yield {'Type': 'bind' if source.startswith('/') else 'volume', 'Source': source,
+               'Target': target, 'ReadOnly': 'ro' in options.split(',')}
+    yield from host.get('Mounts') or ()
+
+
+def _mounts(request: Request, container: Request, folder: str,
+            resolved: Callable[[str], str]) -> Iterator[Request]:
+    data = (*data_in(request), *project_in(request))
+    devices = {each['Name']: (each['DriverOpts'] or {}).get('device', '')
+               for each in request['volumes']}
+    anonymous = {each.path: each for each in data
+                 if each.kind == VOLUME and not each.volume and each.container == container['name']}
+    mounts = {path: {'Type': 'volume', 'Target': path} for path in anonymous}
+    mounts.update((posixpath.normpath(each['Target']), each) for each in _wanted_mounts(container))
+    for target, mount in mounts.items():
+        source, found = mount.get('Source') or '', ''
+        path = posixpath.normpath(source) if mount['Type'] == 'bind' else devices.get(source, '')
+        volume = anonymous.get(target) or next(
+            (each for each in data if source and each.volume == source), None)
+        if mount['Type'] == 'volume' and volume is not None:
+            found = posixpath.join(folder, name_of(volume),
+                                   (mount.get('VolumeOptions') or {}).get('Subpath', ''))
+        elif path.startswith('/'):
+            found = next((posixpath.join(folder, name_of(each)) + path[len(each.path):]
+                          for each in data if each.kind != VOLUME and is_below(path, (each.path,))),
+                         files_in(folder) + path)
+        if found and (real := resolved(posixpath.normpath(found))):
+            yield {'Type': 'bind', 'Source': real, 'Target': target,
+                   'ReadOnly': bool(mount.get('ReadOnly'))}
+        elif mount['Type'] == 'tmpfs':
+            yield mount
+        elif mount['Type'] == 'volume':
+            yield {'Type': 'volume', 'Target': target}

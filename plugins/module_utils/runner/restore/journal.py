@@ -1,0 +1,137 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a restore in place has done so far. It is on the disk before each step that changes
+anything, so that a new watcher can complete or undo it.
+"""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
+from typing import Any
+
+from ...errors import FilesError
+from ...from_dict import FromDict
+from ...lib.files.record import Record
+from ...workloads.host_files import FILE, HostFiles
+
+# The application still runs.
+PREPARING = 'preparing'
+STOPPING, PLACING, STARTING = 'stopping', 'placing', 'starting'
+# It is decided.
+FINISHING, UNDOING = 'finishing', 'undoing'
+
+
+@dataclass(frozen=True)
+class Entry(FromDict):
+    """One restore. ``id`` is also the label ringfleet.move of the new containers.
+
+    The new application: ``spec_hash``, ``instance``, ``idle`` containers; ``point`` is its id.
+    ``sources``: {name of a part in a point: where its restored data waits}. ``near``: what it has
+    created beside the final places.
+
+    The former one: ``before`` is its row; ``old``: {id of a container: its name}; ``down``: those
+    that did not run; ``policies``: their restart policies; ``stopped_at``: wall-clock millisecond.
+    ``former``: {name of a part: where its data is after the restore}. ``aside`` and ``volumes``:
+    as in workloads.aside. ``kept``: the Compose files that were renamed. ``vacated``: the folders
+    of anonymous volumes that get no other data.
+
+    ``renames``: (path, new path) in their order, of which ``done`` are done.
+    """
+
+    id: str
+    name: str
+    point: str = ''
+    stage: str = PREPARING
+    spec_hash: str = ''
+    instance: str = ''
+    idle: tuple[str, ...] = ()
+    with_data: bool = False
+    sources: Mapping[str, str] = field(default_factory=dict)
+    near: tuple[str, ...] = ()
+    before: Mapping[str, Any] = field(default_factory=dict)
+    old: Mapping[str, str] = field(default_factory=dict)
+    down: tuple[str, ...] = ()
+    policies: Mapping[str, Mapping[str, object]] = field(default_factory=dict)
+    stopped_at: int = 0
+    former: Mapping[str, str] = field(default_factory=dict)
+    aside: Mapping[str, str] = field(default_factory=dict)
+    volumes: Mapping[str, Mapping[str, object]] = field(default_factory=dict)
+    kept: tuple[str, ...] = ()
+    vacated: tuple[str, ...] = ()
+    renames: tuple[tuple[str, str], ...] = ()
+    done: int = 0
+    has_run: bool = False
+    failure: str = ''
+
+
+class Journal:
+    """The open restores of this host. Methods raise FilesError."""
+
+    def __init__(self, files: HostFiles) -> None:
+        self._files = files
+        self._record = Record(files, 'restore-journal')
+
+    def all(self) -> list[Entry]:
+        """All Entries."""
+        return [Entry.from_dict(each) for each in self._record.entries().values()]
+
+    def of(self, name: str) -> Entry:
+        """The Entry of an application."""
+        return Entry.from_dict(self._record.entries()[name])
+
+    def switching(self) -> frozenset[str]:
+        """The names of the applications whose containers are being replaced."""
+        return frozenset(name for name, each in self._record.entries().items()
+                         if each['stage'] != PREPARING)
+
+    def put(self, entry: Entry) -> Entry:
+        """Write an Entry, and return it."""
+        self._record.put(entry.name, entry.to_dict())
+        return entry
+
+    def drop(self, entry: Entry) -> None:
+        """The restore has ended."""
+        self._record.drop(entry.name)
+
+    def rename_all(self, entry: Entry) -> Entry:
+        """Do the renames that are left."""
+        while entry.done < len(entry.renames):
+            entry = self._rename_next(entry)
+        return entry
+
+    def settle(self, entry: Entry) -> Entry:
+        """A crash may have come between a rename and its record. Complete that one if possible."""
+        with contextlib.suppress(FilesError):
+            return self._rename_next(entry) if entry.done < len(entry.renames) else entry
+        return entry
+
+    def undo_renames(self, entry: Entry) -> Entry:
+        """Undo those that are done, last first. ``settle`` must have been called once before."""
+        while entry.done:
+            former, present = entry.renames[entry.done - 1]
+            self._rename(present, former)
+            entry = self.put(replace(entry, done=entry.done - 1))
+        return entry
+
+    def _rename_next(self, entry: Entry) -> Entry:
+        self._rename(*entry.renames[entry.done])
+        return self.put(replace(entry, done=entry.done + 1))
+
+    def _rename(self, path: str, new: str) -> None:
+        """Does nothing if it is done. A mount point stays, and only its content moves."""
+        files = self._files
+        if not files.exists(path) or files.is_mount_point(path) and files.exists(new):
+            return
+        if files.is_mount_point(new):
+            files.copy_permissions(path, new)
+        elif files.kind(new) == FILE or files.children(new):
+            raise FilesError('%s cannot be renamed: %s exists' % (path, new), 'Move that away.')
+        # This replaces an empty folder, such as Docker creates for a missing one.
+        files.rename(path, new)
+        if files.is_mount_point(path):
+            files.copy_permissions(path, new)
+        # The record may be on another disk, and must not get ahead of this one.
+        files.sync_folders(path, new)

@@ -1,0 +1,196 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Plans the renames by which restored files and data take the place of the present ones.
+
+All that is large is brought to its disk while the application runs, so the stop is short. Nothing
+is deleted or overwritten.
+"""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+
+from ...cluster.spec_store import Spec
+from ...data.history.manifest import files_in, packed_paths
+from ...data.standby.received import copied_data, name_of
+from ...data.transfer.ssh import SshTransfer
+from ...engine.interface import Engine, Inspected
+from ...errors import FilesError, HistoryError
+from ...names import UP, is_one_off
+from ...workloads.data import LAYER, VOLUME, Data, data_in, project_in
+from ...workloads.file_versions import hidden, is_below
+from ...workloads.host_files import FILE, MISSING, HostFiles
+from ...workloads.local_data import LocalData
+from ...workloads.mounts import compose_files, working_dir
+from .journal import Entry, Journal
+
+
+class Places:
+    """Methods raise FilesError, and as the engine does."""
+
+    def __init__(self, *, engine: Engine, journal: Journal, local: LocalData, records: HostFiles,
+                 transfer: SshTransfer) -> None:
+        self._engine = engine
+        self._journal = journal
+        self._local = local
+        self._files = records
+        self._transfer = transfer
+
+    def prepare(self, entry: Entry, spec: Spec, folder: str, present: Spec | None,
+                is_other_version: bool) -> Entry:
+        """Bring the restored data and files beside their places, and plan the renames of files.
+
+        :param folder: has the point. :raises HistoryError: the application would lack data.
+        """
+        files, suffix, sources = self._files, entry.id[:12], {}
+        for each in data_in(spec.request):
+            path = posixpath.join(folder, name_of(each))
+            if not entry.with_data:
+                self._check_present(each, present)
+            elif files.kind(path) == MISSING:
+                raise HistoryError('point %s lacks %s' % (entry.point, each))
+            # What containers only read may belong to others.
+            elif not (each.read_only and self._local.exists(each)):
+                sources[name_of(each)] = (path, self._known_place(each))
+        wanted = self._files_to_write(spec, folder, is_other_version)
+        near = {path: self._beside(place, 'new' + suffix) for path, place in (
+            *sources.values(), *((path, place) for place, path in wanted.items())) if place}
+        kept = {place: hidden(place, suffix) for place in wanted if files.kind(place) == FILE}
+        entry = self._journal.put(replace(
+            entry, near=tuple(near.values()), kept=tuple(kept.values()),
+            sources={part: near.get(path, path) for part, (path, _place) in sources.items()},
+            renames=(*kept.items(), *((near[path], place) for place, path in wanted.items()))))
+        for path, new in near.items():
+            self._bring(path, new)
+        self._local.flush()
+        return entry
+
+    def _check_present(self, data: Data, present: Spec | None) -> None:
+        is_anonymous = data.kind == VOLUME and not data.volume
+        if not (present is not None and data in data_in(present.request) if is_anonymous
+                else self._local.exists(data)):
+            raise HistoryError('this host does not have %s, which that version uses' % data,
+                               'Go back with its data, for example by "rollback --with-data"')
+
+    def use_compose_files(self, spec: Spec, version: str, folder: str) -> None:
+        """Let the point in a folder have the Compose files of the point in ``version``."""
+        for path in self._compose_files(spec, files_in(version)):
+            if self._is_inside(posixpath.dirname(path), files_in(folder)):
+                self._files.rename(files_in(version) + path, files_in(folder) + path)
+
+    def _compose_files(self, spec: Spec, root: str) -> list[str]:
+        """The paths of those that a point has as plain files. :param root: as files_in."""
+        files, containers = self._files, [{'Config': each} for each in spec.configs]
+        folder = working_dir(containers)
+        named = {*compose_files(containers), *compose_files(containers, 'environment_file')}
+        for name in map(posixpath.basename, files.children(root + folder) if folder else ()):
+            if name.endswith('.env') or name.startswith('.env.'):
+                named.add(posixpath.join(folder, name))
+        return sorted(path for path in named
+                      if self._is_inside(path, root) and files.kind(root + path) == FILE)
+
+    def _is_inside(self, path: str, root: str) -> bool:
+        """A restored link may lead to the real files of this host."""
+        return is_below(self._files.real(root + path), (self._files.real(root),))
+
+    def _files_to_write(self, spec: Spec, folder: str, is_other_version: bool) -> dict[str, str]:
+        """{place: path in the point} of the files that are missing, and of the Compose files of
+        another version. Others stay as they are: a certificate may have been renewed.
+        """
+        files, root = self._files, files_in(folder)
+        packed = packed_paths(files, spec)
+        wanted = {path: root + path for path in packed
+                  if not files.exists(path) and self._is_inside(posixpath.dirname(path), root)}
+        wanted.update(
+            (files.real(path), root + path) for path in self._compose_files(spec, root)
+            if files.kind(path) == MISSING or is_other_version and (
+                files.digest(files.real(path)) != files.digest(root + path)))
+        wanted.update(
+            (each.path, posixpath.join(folder, name_of(each))) for each in project_in(spec.request)
+            if files.kind(each.path) != FILE and not files.children(each.path))
+        found: dict[str, str] = {}
+        for place, path in sorted(wanted.items()):
+            outer = next((each for each in found if is_below(place, (each,))), '')
+            if not outer and files.exists(path):
+                found[place] = path
+            elif outer and not files.exists(found[outer] + place[len(outer):]):
+                files.rename(path, found[outer] + place[len(outer):])
+        return found
+
+    def _known_place(self, data: Data) -> str:
+        """The path of Data; '' for a volume that Docker has yet to create."""
+        if data.kind != VOLUME:
+            return str(self._files.real(data.path))
+        return str(self._local.folder_of(data.volume)) if self._local.exists(data) else ''
+
+    def _beside(self, path: str, suffix: str) -> str:
+        """A hidden name on the disk of a path."""
+        return hidden(path + '/data' if self._files.is_mount_point(path) else path, suffix)
+
+    def _bring(self, path: str, new: str) -> None:
+        try:
+            self._files.rename(path, new)
+        except FilesError as exc:
+            # It is on another disk, to which the application still writes.
+            room = self._files.room(posixpath.dirname(new))
+            if room is not None and room.free - room.total // 20 < self._files.disk_usage(path):
+                raise HistoryError('the disk of %s has no room for the restored data beside the '
+                                   'present data' % posixpath.dirname(new)) from exc
+            self._files.duplicate(path, new)
+
+    def plan_data(self, entry: Entry, spec: Spec, new: Sequence[Inspected],
+                  old: Sequence[Inspected]) -> Entry:
+        """Add the renames of the data. :param old: the former containers, under their own names.
+
+        :raises HistoryError: another container uses a place.
+        """
+        files = self._files
+        before = {each: files.real(each.on_host(old)) for each in self._local.sort(old).data}
+        places = {each: files.real(each.on_host(new)) for each in data_in(spec.request)}
+        if entry.with_data:
+            arriving = {place: entry.sources[name_of(each)] for each, place in places.items()
+                        if name_of(each) in entry.sources}
+        else:
+            # New containers get new anonymous volumes.
+            arriving = {place: before[each] for each, place in places.items()
+                        if before.get(each, place) != place and not each.volume}
+        # An anonymous volume that no container has any more would go with the next prune.
+        orphans = {path for each, path in before.items() if each.kind == VOLUME and not each.volume
+                   if path not in (*places.values(), *arriving.values())}
+        leaving = sorted(path for path in {*arriving, *orphans} if files.kind(path) != MISSING)
+        self._check_unused([*leaving, *arriving.values()], {each['Id'] for each in (*new, *old)})
+        names = {files.real(mount['Source']): mount['Name'] for each in (*old, *new)
+                 for mount in each.get('Mounts') or () if mount.get('Type') == 'volume'}
+        volumes = {path: self._engine.volume(names[path]) for path in leaving
+                   if path in names and not files.is_mount_point(path)}
+        aside = {path: self._local.aside.new_path(path, volumes.get(path), entry.id)
+                 for path in leaving}
+        return replace(
+            entry, aside=aside, volumes=volumes,
+            vacated=tuple(sorted(orphans.union(() if entry.with_data else arriving.values()))),
+            former={name_of(each): aside.get(path, path) for each, path in before.items()},
+            renames=(*entry.renames, *aside.items(),
+                     *((path, place) for place, path in arriving.items())))
+
+    def _check_unused(self, paths: Sequence[str], own: set[str]) -> None:
+        for other in self._engine.containers():
+            counts = other.id not in own and (other.state in UP or not is_one_off(other.labels))
+            for path in paths if counts else ():
+                if self._local.mounts(other, path):
+                    raise HistoryError('container %s also uses %s' % (other.name, path))
+
+    def fill_layers(self, spec: Spec, folder: str, containers: Sequence[Inspected],
+                    names: Mapping[str, str] | None = None) -> None:
+        """Give containers that have never run what the point has of their writable layers.
+
+        :param names: {container in the point: its name here}, if they differ.
+        """
+        for _number, each in copied_data(spec.request):
+            path = posixpath.join(folder, name_of(each))
+            if each.kind == LAYER and self._files.children(path):
+                here = replace(each, container=(names or {}).get(each.container, each.container))
+                if layer := here.on_host(containers):
+                    self._transfer.copy_back(path, layer)

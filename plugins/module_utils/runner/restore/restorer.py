@@ -1,0 +1,176 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What "ringfleet restore" and "ringfleet rollback" do on the host that carries them out."""
+
+from __future__ import annotations
+
+import contextlib
+import posixpath
+import re
+from collections.abc import Callable, Generator
+
+from ...cluster.spec_store import Spec
+from ...data.history import manifest
+from ...data.history.catalogue import Catalogue, History
+from ...data.history.fetch import Fetcher
+from ...data.history.manifest import Manifest
+from ...data.history.points import Point
+from ...engine.interface import Engine
+from ...errors import HistoryError, RingfleetError
+from ...lib.texts import listed
+from ...model import WorkloadRow
+from ...store.interface import Store
+from ...workloads.host_files import FILE, FOLDER, HostFiles
+from .cut_off import names_in, needs
+from .journal import Entry, Journal
+from .operations import Operation, Operations
+from .places import Places
+from .sandbox import Sandbox
+from .switch import Switch
+
+TRIAL = 'ringfleet-trial-'
+# The folder of a copy that is cut off has this and its name. Those of others have an id.
+_COPY = 'as '
+
+
+class Restorer:
+    """Methods that return an Operation do nothing before its first step.
+
+    :param roll_out: returns the Operation that gives all replicas of an application a Spec, or
+        None if it has no replicas.
+    """
+
+    def __init__(self, *, catalogue: Catalogue, engine: Engine, fetcher: Fetcher, host: str,
+                 journal: Journal, key: bytes, operations: Operations, places: Places,
+                 records: HostFiles, roll_out: Callable[[str, Spec], Operation | None],
+                 sandbox: Sandbox, store: Store, switch: Switch) -> None:
+        self._catalogue = catalogue
+        self._engine = engine
+        self._fetcher = fetcher
+        self._host = host
+        self._journal = journal
+        self._key = key
+        self._operations = operations
+        self._places = places
+        self._files = records
+        self._roll_out = roll_out
+        self._sandbox = sandbox
+        self._store = store
+        self._switch = switch
+
+    def point_folder(self, ident: str) -> str:
+        """Where the restore in place with an id has its point."""
+        return self._fetcher.folder(ident, 'point')
+
+    def copy_folder(self, name: str) -> str:
+        """Where the copy with a name has its point."""
+        return self._fetcher.folder(_COPY + name, 'point')
+
+    def find(self, name: str, ident: str) -> tuple[Point, History]:
+        """A point of an application. :raises HistoryError: no repository has it."""
+        history = self._catalogue.read(name)
+        point = next((each for each in history.points if each.id == ident), None)
+        if point is None:
+            raise HistoryError('%s finds no point %s of %s' % (self._host, ident, name))
+        return point, history
+
+    def fetch(self, point: Point, history: History,
+              folder: str) -> Generator[str, None, Manifest]:
+        """Write a point into a folder, and give Docker its images."""
+        self._fetcher.check_room(point.size)
+        yield from self._fetcher.bring(point.id, point.size, history.places[point.id], folder)
+        found = manifest.read(self._files, folder, self._key, point.name)
+        yield from self._fetcher.bring_images(
+            found.spec.images, history, posixpath.join(posixpath.dirname(folder), 'image'))
+        return found
+
+    def in_place(self, ident: str, name: str, point_id: str, version_id: str) -> Operation:
+        """Replace an application. :param version_id: the point with its Compose files, or ''."""
+        point, history = self.find(name, point_id)
+        found = yield from self.fetch(point, history, self.point_folder(ident))
+        if (rolling := self._roll_out(name, found.spec)) is not None:
+            return (yield from rolling)
+        other = self._fetcher.folder(ident, 'version')
+        if version_id not in ('', point_id):
+            # The point has Compose files too, which are only a little less exact.
+            with contextlib.suppress(HistoryError):
+                yield from self._fetcher.bring(version_id, 0, history.places.get(version_id, ()),
+                                               other)
+                self._places.use_compose_files(found.spec, other, self.point_folder(ident))
+        yield 'bringing the files to their disks'
+        entry = Entry(ident, name, point.id, with_data=point.has_data)
+        return (yield from self._switch.begin(entry, found))
+
+    def check_copy(self, name: str) -> None:
+        """:raises HistoryError: a copy cannot have this name."""
+        if not re.fullmatch('[a-z0-9][a-z0-9_-]{0,62}', name) or name.startswith(TRIAL):
+            raise HistoryError('%r cannot be the name of a copy' % name[:80],
+                               'Use lower-case letters, digits, "-" and "_".')
+        row = self._store.read(WorkloadRow, name)
+        is_here = self._sandbox.exists(name) or name + '_default' in self._engine.networks() or any(
+            each.name == name for each in self._engine.containers())
+        if is_here or row is not None:
+            raise HistoryError('The name %s is in use' % name, 'Choose another one.')
+
+    def beside(self, name: str, point_id: str, copy: str) -> Operation:
+        """Start a point under the name ``copy``, cut off."""
+        point, history = self.find(name, point_id)
+        self._files.delete(posixpath.dirname(self.copy_folder(copy)))
+        found = yield from self.fetch(point, history, self.copy_folder(copy))
+        lines = ['%s runs on %s as in point %s, without ports and without a way out.' % (
+            copy, self._host, point.id)]
+        try:
+            yield from self._sandbox.run(copy, found, self.copy_folder(copy))
+        except HistoryError as exc:
+            # Its database may be all that is needed.
+            lines = ['%s was started on %s as in point %s, but %s.' % (
+                copy, self._host, point.id, exc)]
+        except RingfleetError:
+            self._sandbox.remove(copy)
+            raise
+        lacks = needs(found.spec.request)
+        return '\n'.join([
+            *lines, *['Unlike %s, it has no %s.' % (name, listed(lacks))] * bool(lacks),
+            'Its containers: %s.' % ', '.join(sorted(names_in(found.spec.request, copy).values())),
+            'To remove it with its data: docker compose -p %s down' % copy])
+
+    def check_folder(self, folder: str) -> None:
+        """:raises HistoryError: a point must not be written there."""
+        if not folder.startswith('/') or '\0' in folder:
+            raise HistoryError('%r is not an absolute path' % folder[:200])
+        if self._files.kind(folder) == FILE or self._files.children(folder):
+            raise HistoryError('%s is not empty' % folder, 'Choose a new folder.')
+
+    def into(self, name: str, point_id: str, folder: str) -> Operation:
+        """Only write the files of a point."""
+        point, history = self.find(name, point_id)
+        self.check_folder(folder)
+        self._files.create_empty(folder, FOLDER)
+        room = self._files.room(folder)
+        if room is not None and room.free < point.size:
+            raise HistoryError('The disk of %s is too small for the point' % folder)
+        yield from self._fetcher.bring(point.id, point.size, history.places[point.id], folder)
+        return 'Point %s of %s is in %s on %s.' % (point.id, name, folder, self._host)
+
+    def resume(self) -> None:
+        """Go on with the restores that a former watcher has begun."""
+        for entry in self._journal.all():
+            if entry.id not in self._operations.open():
+                # Another restore of this application may just have been asked for.
+                with contextlib.suppress(HistoryError):
+                    self._operations.start(entry.id, entry.name, self._switch.resume(entry.name))
+
+    def tidy(self) -> None:
+        """Delete the restored files that nothing needs any more. Their points still exist."""
+        for path in self._files.children(self._fetcher.folder()):
+            name, open_now = posixpath.basename(path), self._operations.open()
+            copy = name.removeprefix(_COPY) if name.startswith(_COPY) else ''
+            if name in {*open_now, *self._fetcher.sending(),
+                        *(each.id for each in self._journal.all())} or (
+                    copy in {each.subject for each in open_now.values()}):
+                continue
+            if copy.startswith(TRIAL):
+                self._sandbox.remove(copy)
+            if not copy or not self._sandbox.exists(copy):
+                self._files.delete(path)

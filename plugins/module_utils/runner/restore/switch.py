@@ -1,0 +1,364 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Replaces the containers of an application on this host by those of a restore point.
+
+The former containers only give up their names, and the former data is only renamed. So until the
+new containers are healthy, everything can be undone. Each stage can be repeated after a crash.
+The reconciler leaves the application alone meanwhile, and a lock keeps it from moving.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import posixpath
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import replace
+from logging import Logger
+
+from ...cluster.last_pass import LastPass
+from ...cluster.locks.lock import Lock, released, taken
+from ...cluster.scheduler.placement_labels import priority
+from ...cluster.spec_store import Spec, keep, kept
+from ...data.history.manifest import Manifest, release_of
+from ...data.ledger import Ledger
+from ...engine import images
+from ...engine.create_request import name_of
+from ...engine.interface import Engine
+from ...engine.labels import is_exclusive
+from ...errors import (
+    EngineError,
+    EngineUnavailable,
+    FilesError,
+    HistoryError,
+    NoSuchContainer,
+    RingfleetError,
+    StoreError,
+)
+from ...lib.clock import Clock
+from ...model import RUNNING, Placement, WorkloadRow
+from ...names import LABEL_MOVE, UP, leftover_name
+from ...store.interface import Store
+from ...workloads.data import VOLUME, data_in, layer_of
+from ...workloads.host_files import FILE, FOLDER, HostFiles
+from ...workloads.workloads import NO_RESTART, Workloads, stop_timeout_s
+from ..starter import Starter
+from ..stops import Stops
+from .first_start import FirstStart
+from .journal import FINISHING, PLACING, PREPARING, STARTING, STOPPING, UNDOING, Entry, Journal
+from .operations import Operation
+from .places import Places
+
+_BY, _LOCK_S = 'ringfleet restore', 1800
+# Without the ring or Docker for so long, the former application is brought back.
+_PATIENCE_S = 60.0
+# What a restore changes in a row.
+_DEPLOYED = ('owner', 'instance', 'spec_hash', 'image', 'desired_state', 'stopped', 'exclusive',
+             'priority', 'moved_for', 'previous')
+
+
+class Switch:
+    """:param accepted: is called with each Entry that has succeeded with other data.
+    :param folder_of: returns the folder with the point of a restore, by its id.
+    """
+
+    def __init__(self, *, accepted: Callable[[Entry], None], clock: Clock, engine: Engine,
+                 first_start: FirstStart, folder_of: Callable[[str], str], host: str,
+                 journal: Journal, key: bytes, last_pass: LastPass, ledger: Ledger, log: Logger,
+                 places: Places, records: HostFiles, starter: Starter, stops: Stops, store: Store,
+                 workloads: Workloads) -> None:
+        self._accepted = accepted
+        self._clock = clock
+        self._engine = engine
+        self._first_start = first_start
+        self._folder_of = folder_of
+        self._host = host
+        self._journal = journal
+        self._key = key
+        self._last_pass = last_pass
+        self._ledger = ledger
+        self._log = log
+        self._places = places
+        self._files = records
+        self._starter = starter
+        self._stops = stops
+        self._store = store
+        self._workloads = workloads
+
+    def begin(self, entry: Entry, manifest: Manifest) -> Operation:
+        """Run a new restore."""
+        spec, before = manifest.spec, self._row(entry.name)
+        present = kept(self._store, self._key, entry.name, before.spec_hash) if (
+            before.owner and before.spec_hash) else None
+        reasons = self._workloads.conflicts(dict(spec.request, data=[], files=''))
+        if reasons:
+            raise HistoryError('Application %s cannot be restored: %s' % (entry.name,
+                                                                          '; '.join(reasons)))
+        keep(self._store, self._key, entry.name, spec)
+        entry = self._journal.put(replace(entry, spec_hash=spec.digest, idle=manifest.idle))
+        try:
+            self._workloads.data.placeholders.remove(entry.name)
+            self._workloads.files.create_parents(spec.request)
+            entry = self._places.prepare(
+                entry, spec, self._folder_of(entry.id), present,
+                present is None or release_of(self._key, present) != release_of(self._key, spec))
+            self._lock(entry, before)
+        except RingfleetError as exc:
+            self._journal.put(replace(self._journal.of(entry.name), failure=str(exc)))
+        return (yield from self.resume(entry.name))
+
+    def resume(self, name: str) -> Operation:
+        """Bring a restore in the journal to its end. :raises HistoryError: it was undone."""
+        failing_since = None
+        while (entry := self._journal.of(name)).stage not in (PREPARING, FINISHING, UNDOING):
+            try:
+                yield from self._advance(entry)
+                failing_since = None
+            except RingfleetError as exc:
+                failing_since = failing_since or self._clock.monotonic()
+                if isinstance(exc, (StoreError, EngineUnavailable)) and (
+                        self._clock.monotonic() < failing_since + _PATIENCE_S):
+                    yield 'waiting for the ring and for Docker'
+                    continue
+                entry = self._journal.of(name)
+                # After the loss of all hosts, it may only wait for another application.
+                stays = entry.stage == STARTING and not entry.before['owner'] and isinstance(
+                    exc, HistoryError) and self._row(name).instance == entry.instance
+                self._journal.put(replace(self._journal.settle(entry), failure=str(exc),
+                                          stage=FINISHING if stays else UNDOING))
+        while True:
+            try:
+                return self._end(self._journal.of(name))
+            except HistoryError:
+                raise
+            except RingfleetError as exc:
+                yield 'cannot end yet: %s' % exc
+
+    def _end(self, entry: Entry) -> str:
+        if entry.stage == FINISHING:
+            self._finish(entry)
+        elif entry.stage == UNDOING:
+            self._undo(entry)
+        for path in entry.near:
+            self._files.delete(path)
+        row = self._row(entry.name)
+        if row.locked_by == _BY:
+            self._store.swap(row, released(row))
+        self._journal.drop(entry)
+        self._last_pass.look_again()
+        failure = entry.failure.rstrip('.') or 'the watcher was restarted'
+        if entry.stage != FINISHING:
+            raise HistoryError('Application %s was not restored: %s' % (entry.name, failure),
+                               'It has its former version and data.' if entry.old else '')
+        if entry.failure:
+            raise HistoryError('Application %s is back on %s, but %s' % (
+                entry.name, self._host, failure), 'It may need another application.')
+        return _result(entry, self._host)
+
+    # -- forward ----------------------------------------------------------------------------------
+
+    def _row(self, name: str) -> WorkloadRow:
+        return self._store.read(WorkloadRow, name) or WorkloadRow(name)
+
+    def _lock(self, entry: Entry, before: WorkloadRow) -> None:
+        row, now = self._row(entry.name), self._clock.wall()
+        here = [each for each in self._workloads.list() if each.name == entry.name]
+        if (row.owner, row.epoch, row.instance) != (before.owner, before.epoch, before.instance):
+            raise HistoryError('it has moved or was deployed meanwhile', 'Try again.')
+        if row.owner not in ('', self._host) or any(each.id != row.instance or not row.owner
+                                                    for each in here):
+            raise HistoryError('%s has containers of that name which the fleet does not own'
+                               % self._host, 'Remove them, or wait until they are adopted.')
+        if row.owner:
+            self._store.swap(row, taken(row, Lock(_BY, 'a restore', now + _LOCK_S * 1000, _LOCK_S),
+                                        now))
+        old = self._workloads.inspect(row.instance) if here else []
+        self._journal.put(replace(
+            entry, stage=STOPPING, before=row.to_dict(), stopped_at=now,
+            old={each['Id']: name_of(each) for each in old},
+            down=tuple(name_of(each) for each in old if each['State']['Status'] not in UP),
+            policies={name_of(each): each['HostConfig'].get('RestartPolicy') or NO_RESTART
+                      for each in old}))
+
+    def _advance(self, entry: Entry) -> Iterator[str]:
+        """Take the next stage."""
+        spec = kept(self._store, self._key, entry.name, entry.spec_hash)
+        row, before = self._row(entry.name), WorkloadRow.from_dict(dict(entry.before))
+        is_named = row.owner == self._host and row.instance == entry.instance
+        if row.move or not is_named and (row.owner, row.epoch, row.instance) != (
+                before.owner, before.epoch, before.instance):
+            raise HistoryError('another host has taken it over')
+        if entry.stage == STOPPING:
+            yield 'replacing its containers'
+            self._create(entry, spec)
+        elif entry.stage == PLACING:
+            entry = self._journal.rename_all(entry)
+            if not is_named:
+                self._name(row, entry, spec)
+            self._journal.put(replace(entry, stage=STARTING, has_run=True))
+        else:
+            yield from self._first_start.run(entry.name, entry.instance, spec, entry.idle,
+                                             is_exclusive(spec.labels))
+            self._journal.put(replace(entry, stage=FINISHING))
+
+    def _create(self, entry: Entry, spec: Spec) -> None:
+        old, first = list(map(self._engine.inspect, entry.old)), entry.before['instance']
+        if any(each['State']['Status'] in UP for each in old):
+            # Docker would start them at a boot, with data that is not theirs.
+            self._workloads.disable_restart(first)
+            self._stops.announce(list(entry.old))
+            self._workloads.stop(first)
+        for each in old:
+            self._engine.set_restart(each['Id'], NO_RESTART)
+            if name_of(each) == entry.old[each['Id']]:
+                self._engine.rename(each['Id'], leftover_name(name_of(each), first))
+        entry = self._journal.rename_all(entry)
+        instance = self._workloads.create(dict(spec.request, files=''), entry.id, spec.images)
+        new = self._workloads.inspect(instance)
+        if entry.with_data:
+            self._places.fill_layers(spec, self._folder_of(entry.id), new)
+        entry = self._places.plan_data(
+            entry, spec, new, [dict(each, Name='/' + entry.old[each['Id']]) for each in old])
+        self._journal.put(replace(entry, stage=PLACING, instance=instance))
+
+    def _name(self, row: WorkloadRow, entry: Entry, spec: Spec) -> None:
+        """Let the row name the new containers. Only then may exclusive ones start."""
+        after = replace(
+            row, owner=self._host, epoch=row.epoch + (not row.owner), instance=entry.instance,
+            spec_hash=spec.digest, image=self._workloads.find(entry.instance).image, moved_for='',
+            desired_state=RUNNING, stopped=entry.idle, exclusive=is_exclusive(spec.labels),
+            priority=priority(spec.labels))
+        self._store.put_placement(Placement(self._host, entry.name, entry.instance, after.epoch))
+        self._store.swap(self._store.read(WorkloadRow, entry.name) and row, after)
+
+    # -- the end ----------------------------------------------------------------------------------
+
+    def _finish(self, entry: Entry) -> None:
+        spec = kept(self._store, self._key, entry.name, entry.spec_hash)
+        local = self._workloads.data
+        self._register(entry, entry.aside, entry.volumes)
+        if entry.with_data:
+            self._keep_layers(entry)
+        self._remove(entry.old)
+        for path in entry.vacated:
+            # Compose may name an anonymous volume in a request, and Docker needs its folder then.
+            self._files.create_empty(path, FOLDER)
+        local.written.record([each.path for each in data_in(spec.request)
+                              if each.kind != VOLUME and not each.read_only])
+        if self._row(entry.name).instance != entry.instance:
+            # This host has failed meanwhile, and another one runs the former data.
+            return
+        # A person may have removed it.
+        with contextlib.suppress(NoSuchContainer):
+            local.storage.record(entry.name, [entry.instance], spec.request['host_paths'])
+            if not is_exclusive(spec.labels):
+                self._starter.hand_to_docker(entry.name, entry.instance,
+                                             self._workloads.restart_policies(spec.request))
+            if entry.with_data:
+                self._ledger.accept(entry.name, entry.instance,
+                                    self._workloads.inspect(entry.instance))
+                self._accepted(entry)
+
+    def _keep_layers(self, entry: Entry) -> None:
+        """The former containers may have files that are in no volume."""
+        layers = {}
+        for ident, name in entry.old.items():
+            with contextlib.suppress(NoSuchContainer):
+                layers[name] = layer_of(self._engine.inspect(ident))
+        try:
+            self._workloads.data.aside.keep_layers(
+                entry.name, entry.id, {name: path for name, path in layers.items() if path})
+        except FilesError as exc:
+            self._log.warning('application %s: only its last standby copy has the files inside its '
+                              'former containers: %s', entry.name, exc)
+
+    def _undo(self, entry: Entry) -> None:
+        new = [each.id for each in self._engine.matching(LABEL_MOVE, entry.id)]
+        self._stops.announce(new)
+        for ident in new:
+            self._engine.stop(ident, stop_timeout_s(self._engine.inspect(ident)))
+        entry = self._journal.undo_renames(entry)
+        self._remove(new)
+        if entry.has_run and entry.with_data:
+            self._keep_restored(entry)
+        before = WorkloadRow.from_dict(dict(entry.before))
+        for ident, name in entry.old.items():
+            with contextlib.suppress(NoSuchContainer):
+                if name_of(self._engine.inspect(ident)) != name:
+                    self._engine.rename(ident, name)
+                self._engine.set_restart(ident, entry.policies[name])
+        try:
+            is_ours = self._unname(entry, before)
+        except StoreError:
+            self._start_former(entry, before)
+            raise
+        if is_ours:
+            self._start_former(entry, before)
+
+    def _keep_restored(self, entry: Entry) -> None:
+        """Clients may have written to the restored data while it was unhealthy."""
+        places = {path: place for path, place in entry.renames if path in entry.sources.values()}
+        kept_at = {place: path.replace('new' + entry.id[:12], entry.id[:12])
+                   if path in entry.near else self._workloads.data.aside.new_path(
+                       place, {'Name': posixpath.basename(path)}, entry.id)
+                   for path, place in places.items()}
+        for path, place in places.items():
+            if self._files.kind(path):
+                self._files.rename(path, kept_at[place])
+        self._register(entry, kept_at, entry.volumes)
+
+    def _register(self, entry: Entry, paths: Mapping[str, str],
+                  volumes: Mapping[str, Mapping[str, object]]) -> None:
+        """Let "ringfleet data" show what was put aside."""
+        files = self._files
+        found = {path: new for path, new in paths.items()
+                 if files.children(new) or files.kind(new) == FILE and files.size(new)}
+        for path in paths.keys() - found.keys():
+            if paths[path] not in entry.former.values():
+                files.delete(paths[path])
+        self._workloads.data.aside.add(entry.name, entry.id, found,
+                                       {path: volumes[path] for path in found if path in volumes})
+
+    def _remove(self, idents: Iterable[str]) -> None:
+        for ident in idents:
+            with contextlib.suppress(NoSuchContainer):
+                self._engine.remove(ident)
+
+    def _unname(self, entry: Entry, before: WorkloadRow) -> bool:
+        """Let the row name the former containers again. Returns whether they may run."""
+        row = self._row(entry.name)
+        if before.owner:
+            self._store.put_placement(Placement(self._host, entry.name, before.instance,
+                                                before.epoch))
+        if entry.instance and (row.owner, row.instance, row.move) == (self._host, entry.instance,
+                                                                      ''):
+            row = self._store.swap(row, replace(row, **{key: getattr(before, key)
+                                                        for key in _DEPLOYED}))
+        if not before.owner:
+            self._store.drop_placement(self._host, entry.name)
+        elif before.spec_hash:
+            # The former image has got the name of the present one.
+            for name, image in kept(self._store, self._key, entry.name,
+                                    before.spec_hash).images.items():
+                with contextlib.suppress(EngineError):
+                    images.for_creation(self._engine, name, image, entry.name)
+        return (row.owner, row.instance, row.move) == (self._host, before.instance, '')
+
+    def _start_former(self, entry: Entry, before: WorkloadRow) -> None:
+        """runner/controller.py starts exclusive ones, and those whose start fails here."""
+        if entry.old and not before.exclusive:
+            try:
+                self._starter.start_at_once(entry.name, before.instance, entry.down)
+            except EngineUnavailable:
+                raise
+            except EngineError as exc:
+                self._journal.put(replace(entry, failure='%s; and %s' % (entry.failure, exc)))
+
+
+def _result(entry: Entry, host: str) -> str:
+    lines = ['%s runs on %s as in point %s.' % (entry.name, host, entry.point)]
+    if entry.with_data and entry.old:
+        lines.append('Its former data is put aside there ("ringfleet data"), and becomes a point.')
+    if entry.kept:
+        lines.append('The replaced files are kept as %s.' % ', '.join(entry.kept))
+    return '\n'.join(lines)

@@ -1,0 +1,117 @@
+#!/usr/bin/python
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: restore
+short_description: Take an application back to a restore point
+version_added: 1.9.0
+author: The ringfleet.core authors (@ringfleet)
+description:
+  - Replaces the version and the data of an application by those of a point. Its present data is
+    put aside and becomes a point. If the restored application is not healthy, the former one runs
+    again, and the task fails.
+  - With O(copy), O(into) or O(trial), the application stays as it is, and the point is restored on
+    the host of the task.
+  - Run the task on one member only.
+options:
+  name:
+    description: The application.
+    type: str
+    required: true
+  to:
+    description: The id of a point, V(latest), or a time such as V(2 hours ago). Times are in UTC.
+    type: str
+    required: true
+  copy:
+    description: Start the point under this name, cut off from everything.
+    type: str
+  into:
+    description: Only write the files of the point into this new folder.
+    type: path
+  trial:
+    description: Start the point cut off, wait until it is healthy, and remove it.
+    type: bool
+    default: false
+  if_absent:
+    description: Do nothing if a host of the fleet has the application.
+    type: bool
+    default: false
+extends_documentation_fragment:
+  - ringfleet.core.ringfleet
+  - ringfleet.core.ringfleet.attributes
+  - ringfleet.core.ringfleet.actiongroup
+attributes:
+  check_mode:
+    support: full
+  diff_mode:
+    support: full
+  idempotent:
+    support: partial
+    details: Only with O(if_absent).
+"""
+
+EXAMPLES = r"""
+- name: Take the shop back
+  ringfleet.core.restore:
+    name: shop
+    to: 2 hours ago
+  run_once: true
+
+- name: Open the shop of yesterday beside it
+  ringfleet.core.restore:
+    name: shop
+    to: yesterday
+    copy: shop-then
+"""
+
+RETURN = r"""
+point:
+  description: The restore point, as M(ringfleet.core.history_info) shows it.
+  returned: success, unless nothing had to be done
+  type: dict
+host:
+  description: The host that carries it out.
+  returned: success, unless nothing had to be done
+  type: str
+msg:
+  description: What was done, or would be.
+  returned: always
+  type: str
+"""
+
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils.rpc import history
+from ..module_utils.rpc.client import Client, argument_spec, run
+
+
+def restore(module: AnsibleModule, client: Client) -> dict[str, Any]:
+    """Return the module's result."""
+    params, name = module.params, module.params['name']
+    if params['if_absent'] and any(each['exists']
+                                   for each in history.info(client, name)['applications']):
+        return {'changed': False, 'msg': 'The fleet has %s.' % name}
+    options = {'copy': params['copy'] or '', 'folder': params['into'] or '',
+               'is_trial': params['trial']}
+    in_place = not any(options.values())
+    found = history.plan(client, name, to=params['to'], in_place=in_place)
+    result = history.for_module(client, found, module.check_mode, in_place, **options)
+    return dict(result, changed=not params['trial'])
+
+
+def main() -> None:
+    flag = {'type': 'bool', 'default': False}
+    module = AnsibleModule(
+        argument_spec(name={'type': 'str', 'required': True}, to={'type': 'str', 'required': True},
+                      copy={'type': 'str'}, into={'type': 'path'}, trial=flag, if_absent=flag),
+        supports_check_mode=True, mutually_exclusive=[('copy', 'into')])
+    run(module, lambda client: restore(module, client))
+
+
+if __name__ == '__main__':
+    main()

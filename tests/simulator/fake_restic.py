@@ -1,0 +1,112 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""restic, in memory. Passes the same contract tests as the real one."""
+
+from __future__ import annotations
+
+import itertools
+import posixpath
+from dataclasses import dataclass, field
+
+from ansible_collections.ringfleet.core.plugins.module_utils.data.history.restic import IMAGE_FILE, Snapshot
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import HistoryError, NoRepository
+
+_NUMBERS = itertools.count(1)
+
+
+@dataclass
+class Stored:
+    """A repository. ``snapshots``: {id: (tags, {path: text})}. ``damaged``: ids of those that cannot be read."""
+
+    password: str
+    snapshots: dict = field(default_factory=dict)
+    damaged: set = field(default_factory=set)
+    is_append_only: bool = False
+    failure: str = ""
+
+
+class FakeRestic:
+    """``lacks``: its problem. ``meanwhile``: is called in the middle of each backup.
+
+    :param remote: {location: Stored} of the repositories that are no folders of this host.
+    """
+
+    def __init__(self, files, remote):
+        self._files, self.remote, self.local = files, remote, {}
+        self.lacks, self.meanwhile = "", lambda: None
+
+    def problem(self):
+        return self.lacks
+
+    def _all(self, where):
+        return self.local if where.repository.startswith("/") else self.remote
+
+    def _open(self, where):
+        found = self._all(where).get(where.repository)
+        if found is None:
+            raise NoRepository("restic failed: repository does not exist")
+        if found.failure or found.password != where.password:
+            raise HistoryError(f"restic failed: {found.failure or 'wrong password or no key found'}")
+        return found
+
+    def _note(self, where):
+        """Let a repository of this host take room on its disk."""
+        if where.repository in self.local:
+            stored = self.local[where.repository].snapshots.values()
+            self._files.edit(where.repository + "/config", "x" * sum(len(text) for _tags, files in stored for text in files.values()))
+
+    def init(self, where):
+        if where.repository in self._all(where):
+            raise HistoryError("restic init failed: config file already exists")
+        self._all(where)[where.repository] = Stored(where.password)
+        self._note(where)
+
+    def snapshots(self, where, tags):
+        return [Snapshot(ident, dict(own), sum(map(len, files.values())))
+                for ident, (own, files) in self._open(where).snapshots.items() if tags.items() <= own.items()]
+
+    def _add(self, where, tags, files):
+        self._open(where).snapshots[f"{next(_NUMBERS):064x}"] = (dict(tags), files)
+        self._note(where)
+
+    def backup(self, where, folder, paths, tags, at):
+        self._open(where)
+        with folder() as entered:
+            identity = self._files.identity(entered)
+        self.meanwhile()
+        # A process keeps its folder when that is renamed.
+        siblings = self._files.children(posixpath.dirname(entered))
+        entered = next((each for each in siblings if identity and self._files.identity(each) == identity), entered)
+        roots = {path: posixpath.normpath(posixpath.join(entered, path)) for path in paths}
+        found = {path: {path.removeprefix("../") + name[len(root):]: text for name, text in self._files.content.items()
+                        if name == root or name.startswith(root + "/")} for path, root in roots.items()}
+        self._add(where, tags, {name: text for each in found.values() for name, text in each.items()})
+        if not all(found.values()):
+            raise HistoryError("restic backup failed: at least one source file could not be read")
+
+    def backup_image(self, where, chunks, tags):
+        self._add(where, tags, {IMAGE_FILE: b"".join(chunks).decode()})
+
+    def restore(self, where, snapshot, target):
+        found = self._open(where)
+        if snapshot in found.damaged or snapshot not in found.snapshots:
+            self._files.edit(target + "/half", "written")
+            raise HistoryError("restic restore failed: ciphertext verification failed")
+        for name, text in found.snapshots[snapshot][1].items():
+            self._files.restore(posixpath.join(target, name), text)
+
+    def forget(self, where, snapshots):
+        found = self._open(where)
+        if found.is_append_only:
+            raise HistoryError("restic forget failed: the storage refuses to delete")
+        for each in snapshots:
+            found.snapshots.pop(each, None)
+
+    def prune(self, where, is_full):
+        self._open(where)
+        self._note(where)
+
+    def copy(self, source, where, snapshots):
+        for each in snapshots:
+            self._add(where, *self._open(source).snapshots[each])

@@ -1,0 +1,74 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which points stay."""
+
+from __future__ import annotations
+
+import random
+from collections import Counter
+
+import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.data.history import retention
+from ansible_collections.ringfleet.core.plugins.module_utils.data.history.points import (
+    BEFORE_DEPLOYMENT,
+    MANUAL,
+    PERIODIC,
+    REMOVAL,
+    VERSION,
+    Point,
+    point_in,
+    tags_of,
+)
+
+HOUR, DAY = 3600_000, 86400_000
+# A Sunday, at 23:30.
+NOW = 20002 * DAY + DAY - HOUR // 2
+
+
+def point(age, why=PERIODIC, release="a", name="shop", policy="24 hourly 7 daily 4 weekly"):
+    return Point(f"{name} {why} {age}", name, why, NOW - age, release=release, policy=policy)
+
+
+def test_by_default_a_day_a_week_and_a_month_stay():
+    points = [point(hours * HOUR) for hours in range(24 * 60)]
+    kept = retention.wanted(points, NOW)
+    days = [(NOW - each.taken_at) // DAY for each in points if each.id in kept]
+    assert (Counter(days)[0], days[24:30], len(days)) == (24, [1, 2, 3, 4, 5, 6], 33)
+
+
+@pytest.mark.parametrize("now, days", [(NOW, [0, 13]), (NOW + 999 * DAY, [0, 13]), (NOW - 999 * DAY, [0, 13, 15])])
+def test_points_before_a_change_stay_for_14_days_whatever_the_clock_says(now, days):
+    points = [point(0), point(13 * DAY, BEFORE_DEPLOYMENT), point(15 * DAY, MANUAL)]
+    assert [(NOW - each.taken_at) // DAY for each in points if each.id in retention.wanted(points, now)] == days
+
+
+def test_the_former_version_stays_however_old_it_is():
+    points = [point(days * DAY, VERSION, release) for days, release in ((400, "a"), (300, "b"), (200, "c"))] + [point(0, release="c")]
+    assert retention.expired(points, (), NOW) == {points[0].id}
+
+
+def test_a_former_backup_host_keeps_only_its_last_point():
+    own, others = [point(days * DAY) for days in (100, 101, 102)], [point(hours * HOUR) for hours in range(24 * 30)]
+    assert (retention.expired(own, (), NOW), retention.expired(own, others, NOW)) == (set(), {own[1].id, own[2].id})
+
+
+def test_a_policy_of_a_newer_version_keeps_everything():
+    points = [point(hours * HOUR, policy="9 quarterly") for hours in range(99)]
+    assert retention.expired(points, (), NOW) == set()
+
+
+@pytest.mark.parametrize("seed", range(20))
+def test_nothing_removes_the_last_point_with_data(seed):
+    chance = random.Random(seed)
+    points = [point(age * HOUR, chance.choice([PERIODIC, PERIODIC, MANUAL, VERSION, REMOVAL]), chance.choice("ab"), chance.choice(["shop", "wiki"]),
+                    chance.choice(["1 hourly", "off", "2 weekly"])) for age in chance.sample(range(9000), 40)]
+    own, others = points[:20], points[20:]
+    last = {max((each for each in own if each.name == name and each.has_data), key=lambda each: each.taken_at).id
+            for name in {each.name for each in own if each.has_data}}
+    assert last.isdisjoint(retention.expired(own, others, NOW + chance.randrange(-999, 999) * DAY) | retention.evicted(own, {}, 1))
+
+
+def test_tags_have_the_whole_point():
+    found = Point("9d41c07e", "shop", MANUAL, NOW, "h1", "a", "db:1, web:2", ("k1", "k2"), 5, "1 daily", True)
+    assert (point_in({**tags_of(found), "newer": "x"}), point_in({"image": "k1"})) == (found, None)
