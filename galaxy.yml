@@ -1,7 +1,7 @@
 ---
 namespace: ringfleet
 name: core
-version: 1.9.0
+version: 1.10.0
 readme: README.md
 authors:
   - the ringfleet.core authors (https://github.com/ringfleet)
@@ -37,7 +37,7 @@ build_ignore:
   - changelogs/.plugin-cache.yaml
   - dist
   # A project to copy from the repository: its wrappers name this collection's playbooks, which no importer can look up.
-  - examples
+  - examples/awx
   - molecule
   - pyproject.toml
   # The quick start creates it beside the inventory, which may be in a clone.

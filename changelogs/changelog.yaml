@@ -230,6 +230,24 @@ releases:
     fragments:
       - 1.1.0.yml
     release_date: '2026-12-22'
+  1.10.0:
+    changes:
+      bugfixes:
+        - Playbooks - an invalid ``ringfleet_offsite`` no longer replaces the working
+          secrets of a watcher.
+      minor_changes:
+        - Events - ``restored`` is a new kind.
+        - Hook - it also gets the events ``problem_began``, ``problem_ended``, ``failover``
+          and ``restored``.
+        - Notifications - ``ringfleet_notify`` is a list of Apprise URLs, and ``ringfleet
+          notify --test`` tries them. See ``docs/monitor.md``.
+        - Notifications - the fleet calls ``ringfleet_ping_url`` every minute while
+          all is well.
+      release_summary: The fleet tells you about its problems, failovers and rollbacks,
+        by mail, chat or push.
+    fragments:
+      - notify.yml
+    release_date: '2026-12-31'
   1.2.0:
     changes:
       breaking_changes:
@@ -951,8 +969,8 @@ releases:
     changes:
       major_changes:
         - History - every application with ``ringfleet.standby`` has restore points,
-          which restic stores. They begin with the upgrade and take up to a fifth of
-          each disk with Docker's volumes. The setting ``history_percent`` changes
+          which restic stores. They begin with the upgrade and take up to a fifth
+          of each disk with Docker's volumes. The setting ``history_percent`` changes
           that. See ``docs/backup.md``.
       minor_changes:
         - Command - ``history``, ``backup``, ``restore``, ``rollback`` and ``password``
@@ -965,12 +983,13 @@ releases:
         - Standby copies - the shortest period is 10 s, and the default of ``max_age``
           is at least four minutes.
       release_summary: Applications can go back in time. Restore points bring back
-        a dropped table, the version before a bad deployment, or everything after the
-        loss of all hosts.
+        a dropped table, the version before a bad deployment, or everything after
+        the loss of all hosts.
       security_fixes:
-        - Playbooks - ``join`` and ``upgrade`` wrote a host's password for the ring, the
-          key for stored configuration, the options of its fence agent and its TLS key
-          to that host's system log. See ``docs/security.md`` for what to do.
+        - Playbooks - ``join`` and ``upgrade`` wrote a host's password for the ring,
+          the key for stored configuration, the options of its fence agent and its
+          TLS key to that host's system log. See ``docs/security.md`` for what to
+          do.
     modules:
       - description: Make a restore point of an application now.
         name: backup

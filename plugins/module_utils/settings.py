@@ -117,12 +117,16 @@ else:
 
 @dataclass(frozen=True)
 class Secrets:
-    """The password of the store, the sealing key (32 bytes), the fence agent of this host, and the variable ringfleet_offsite. Must never be logged."""
+    """The password of the store, the sealing key (32 bytes), the fence agent of this host, and the variables ringfleet_offsite, ringfleet_notify and
+    ringfleet_ping_url. Must never be logged.
+    """
     store_user: str
     store_password: str
     seal_key: bytes
     fence: dict = None
     offsite: dict = None
+    notify: list = None
+    ping_url: str = None
 
     def __repr__(self):
         return 'Secrets(store_user=%r, ...)' % self.store_user
@@ -267,4 +271,4 @@ def load_secrets(path):
         raise ConfigError('%s: seal_key is not valid base64' % path, 'Run ringfleet.core.join again.') from exc
     if len(key) != 32:
         raise ConfigError('%s: seal_key has %d bytes, must have 32' % (path, len(key)), 'Run ringfleet.core.join again.')
-    return Secrets(data['store_user'], data['store_password'], key, data.get('fence'), data.get('offsite'))
+    return Secrets(data['store_user'], data['store_password'], key, data.get('fence'), data.get('offsite'), data.get('notify'), data.get('ping_url'))

@@ -59,6 +59,24 @@ class Files:
     def real(path: str) -> str:
         return path
 
+    locally_real = real
+
+    @staticmethod
+    def automount(_path: str) -> None:
+        """Nothing is mounted."""
+
+    @staticmethod
+    def storage_below(_path: str) -> tuple[str, ...]:
+        return ()
+
+    @staticmethod
+    def is_in_memory(_path: str) -> bool:
+        return False
+
+    @staticmethod
+    def has_local_folder(*_mount: object) -> bool:
+        return False
+
     @staticmethod
     def network_storage(_path: str) -> str:
         return ""

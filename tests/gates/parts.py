@@ -102,6 +102,7 @@ SHARES = (
         _on_lab("quick-start", "the quick start of the README", "tests/life/test_3_quick_start.py"),
     )),
     Plan("share 6", setup=(_LAB,), on_lab=(
+        _on_lab("notify", "mail and HTTP servers hear of a killed host, a lost quorum and a failing copy", "tests/notify"),
         _on_lab("history", "restores, rollbacks and the loss of all hosts, with restic and S3", "tests/history"),
     )),
 )

@@ -57,13 +57,13 @@ PURE = (
     "network/surroundings/addresses.py", "network/surroundings/compose_inputs.py", "network/surroundings/dependencies.py",
     "network/surroundings/starters.py", "network/mesh/port_users.py",
     "cluster/ring/view.py", "cluster/ring/splits.py", "failover/drill/result.py", "failover/drill/route.py", "failover/drill/texts.py",
-    "failover/drill/application.py",
+    "failover/drill/application.py", "watcher/notify/journal.py",
 )
 # Clocks, randomness and I/O. A pure file receives such values as arguments.
 IMPURE = {"asyncio", "docker", "cassandra", "datetime", "io", "logging", "os", "pathlib", "random", "secrets", "selectors", "signal",
           "socket", "subprocess", "threading", "time", "urllib", "uuid"}
 # docker depends on requests.
-THIRD_PARTY = {"cassandra", "cryptography", "docker", "prometheus_client", "requests"}
+THIRD_PARTY = {"cassandra", "cryptography", "docker", "prometheus_client", "requests", "apprise"}
 
 
 def folder_of(path: Path, utils: Path = UTILS) -> str:

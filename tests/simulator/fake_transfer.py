@@ -67,8 +67,9 @@ class FakeTransfer:
 
     def call(self, row, method, /, **params):
         """Like transfer.ssh.SshTransfer."""
-        target = self.host.fleet[row.host]
-        if not target.up or not target.alive:
+        # Most hosts of the benchmark "scale" have no watcher.
+        target = self.host.fleet.hosts.get(row.host)
+        if target is None or not target.up or not target.alive:
             raise EngineError('%s cannot be reached' % row.host)
         return envelope.parse_answer(target.watcher.peer_api.answer(envelope.request(method, params), fail))
 

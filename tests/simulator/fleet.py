@@ -15,6 +15,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.model import Worklo
 from ansible_collections.ringfleet.core.plugins.module_utils.store.interface import Endpoint
 from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore, Tables
 from ansible_collections.ringfleet.core.plugins.module_utils.store.partitioner import token_of
+from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify.receivers import Receivers
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.outside import Outside
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.wiring import Watcher
 
@@ -22,6 +23,7 @@ from simulator import shortcuts
 from simulator.clock import VirtualClock, VirtualTime
 from simulator.engine_socket import EngineSocket
 from simulator.fake_cgroups import FakeCgroups
+from simulator.fake_courier import FakeCourier, Services
 from simulator.fake_datagrams import FakeDatagrams
 from simulator.fake_drill import FakeDrill
 from simulator.fake_engine import FakeEngine
@@ -159,6 +161,7 @@ class SimulatedHost:
         self.hook = FakeCommand()
         # ``offsite``: its data.history.access.Offsite, used at the next boot().
         self.restic, self.offsite = FakeRestic(self.host_files, fleet.repositories), None
+        self.receivers = Receivers()
         self.boot()
 
     def boot(self):
@@ -193,7 +196,8 @@ class SimulatedHost:
             Guarded(self.guard.files, self.fuse), self.host_files, self.netfilter, StrictLog(logging.getLogger('simulator.%s' % self.name), {}),
             self.hook.run, FakeProcesses(self.engine), self.namespaces, self.tunnel, self.datagrams, self.run_agent, self.fence,
             self.ring_node, self.local_host, Guarded(self.freezer, self.fuse), self.new_id, one_after_the_other,
-            busybox=lambda: self.drill.files, http_get=self.drill.get, restic=Guarded(self.restic, self.fuse), offsite=self.offsite)
+            busybox=lambda: self.drill.files, http_get=self.drill.get, restic=Guarded(self.restic, self.fuse), offsite=self.offsite,
+            receivers=self.receivers, courier=FakeCourier(self, self.fleet.services))
 
     def probe(self, address, port):
         """Like detector.probes.probe."""
@@ -259,6 +263,7 @@ class Fleet:
         self.time = VirtualTime()
         self.tables = Tables()
         self.files, self.repositories = {}, {}
+        self.services = Services()
         self.hosts = {}
         self.pace = Pace(self)
         for number in range(1, size + 1):

@@ -16,7 +16,7 @@ from ..errors import RingfleetError, WatcherUnavailable
 from ..notation import duration_s
 from ..rpc.client import SOCKET, Client, deploying
 from ..version import VERSION
-from . import act, data, history, show
+from . import act, data, history, notify, show
 from .completion import SCRIPT, words
 
 HEALTHY, UNHEALTHY, INVALID, NO_ANSWER, INTERRUPTED = 0, 1, 2, 3, 130
@@ -76,6 +76,7 @@ COMMANDS = {
         _option('--try', dest='is_trial', action='store_true', help='start it cut off, wait until it is healthy, and remove it')]),
     'rollback': (history.rollback, [_NAME, _YES, _DRY_RUN, _option('--with-data', action='store_true', help='also go back to the data before the deployment')]),
     'password': (history.password, [_option('--offsite', action='store_true', help='that of the repository outside the fleet')]),
+    'notify': (notify.notify, [_option('--test', action='store_true', help='send a message to each URL from every host')]),
     'data': (data.data, []),
     'delete-data': (data.delete_data, [_COPY, _YES]),
     'accept-data': (data.accept_data, [_NAME, _YES]),

@@ -7,7 +7,7 @@ from __future__ import annotations
 from .hints.message import HOSTS, WORKLOADS
 from ..model import EVENT_KINDS, ClusterEvent
 
-JOINED, ADOPTED, RELEASED, MOVED, EFFECTIVE, DOWN, AWAY, BACK, EXPIRED, LEAVING, DRAINED, LEFT = EVENT_KINDS
+JOINED, ADOPTED, RELEASED, MOVED, EFFECTIVE, DOWN, AWAY, BACK, EXPIRED, LEAVING, DRAINED, LEFT, RESTORED = EVENT_KINDS
 # Events about the row of a host. All others are about the row of a workload.
 OF_HOSTS = frozenset((JOINED, DOWN, AWAY, BACK, EXPIRED, LEAVING, DRAINED, LEFT))
 

@@ -14,6 +14,12 @@ from collections.abc import Mapping, Sequence
 _LAST_BYTES = 2000
 
 
+def scope(description: str, *properties: str) -> list[str]:
+    """The words before a command that systemd shall run outside the limits of the watcher."""
+    return ['systemd-run', '--scope', '--quiet', '--collect', '--description', description,
+            *(word for each in properties for word in ('-p', each)), '--']
+
+
 def execute(argv: Sequence[str], text: str, environment: Mapping[str, str],
             timeout_s: float) -> tuple[int | None, str]:
     """Run a command with ``text`` on its standard input, and with ``environment`` and PATH. After

@@ -50,6 +50,7 @@ from ..rpc.server import DEPLOYING, Server
 from ..store.cassandra import CassandraStore
 from ..store.connection import cluster_of
 from ..workloads.host_files import HostFiles
+from .notify.receivers import Courier, receivers_of
 from .outside import Outside
 from .status.server import serve as serve_page
 from .wiring import Watcher
@@ -117,7 +118,8 @@ def _build(settings, secrets, log, wake, make_store):
                               events, me, free_disk, probe, post, HostFiles(settings.state_dir, WriteWatch()), Netfilter(cache), log, run_command,
                               Processes(), Namespaces(), Device(cache=cache), Datagrams(settings.address, settings.guard_port), execute, secrets.fence,
                               SystemdNode(settings.repaired_file),
-                              Host(cache), Freezer(settings.guard_orders_file, me.boot_id, USER), offsite=offsite_of(secrets.offsite)), wake)
+                              Host(cache), Freezer(settings.guard_orders_file, me.boot_id, USER), offsite=offsite_of(secrets.offsite),
+                              receivers=receivers_of(secrets.notify, secrets.ping_url)), wake)
     return watcher, on_bug
 
 
@@ -207,18 +209,25 @@ def serve(settings, secrets, make_store=_ring_store):
     return 0
 
 
+def check_secrets(path):
+    """The Secrets in a file. :raises ConfigError: it or a variable in it is invalid."""
+    secrets = settings_module.load_secrets(path)
+    if secrets.fence:
+        options_of(secrets.fence)
+    offsite_of(secrets.offsite)
+    receivers_of(secrets.notify, secrets.ping_url)
+    return secrets
+
+
 def check(settings):
     """Check everything that can be checked before the start.
 
     :return: the Secrets. :raises ConfigError: a file is missing or invalid.
     """
-    secrets = settings_module.load_secrets(settings.secret_file)
+    secrets = check_secrets(settings.secret_file)
     missing = [path for path in (settings.ca_file, settings.ssh_key_file, settings.state_dir) if not os.path.exists(path)]
     if missing:
         raise ConfigError('Missing files: %s' % ', '.join(missing), 'Run the playbook ringfleet.core.join, which creates them.')
-    if secrets.fence:
-        options_of(secrets.fence)
-    offsite_of(secrets.offsite)
     if settings.hook_command:
         path = settings.hook_command[0]
         if not os.path.isfile(path) or not os.access(path, os.X_OK):
@@ -231,8 +240,13 @@ def main(argv=None):
     parser = argparse.ArgumentParser(prog='ringfleet-watcher', description=__doc__.split('\n', 1)[0])
     parser.add_argument('--config', default='/etc/ringfleet/watcher.json')
     parser.add_argument('--check', action='store_true', help='check the configuration and exit')
+    parser.add_argument('--check-secrets', metavar='FILE', help='check a new file of secrets, also its URLs with Apprise, and exit')
     arguments = parser.parse_args(argv)
     try:
+        if arguments.check_secrets:
+            secrets = check_secrets(arguments.check_secrets)
+            Courier(execute).check(receivers_of(secrets.notify, secrets.ping_url))
+            return 0
         settings = settings_module.load(arguments.config)
         secrets = check(settings)
     except RingfleetError as exc:

@@ -24,7 +24,7 @@ from ..failover.drill import busybox, http_client
 from ..guard.freezer import Freezer
 from ..guard.orders import Post
 from ..guard.processes import Processes
-from ..lib import ids, workers
+from ..lib import commands, ids, workers
 from ..lib.clock import Clock
 from ..lib.workers import ForEach, Lock, Workers
 from ..model import HostRow
@@ -35,6 +35,7 @@ from ..network.tunnel.device import Device
 from ..settings import Settings
 from ..store.interface import Store
 from ..workloads.host_files import HostFiles
+from .notify.receivers import Courier, Receivers
 
 
 @dataclass(frozen=True)
@@ -79,3 +80,5 @@ class Outside:
     http_get: Callable[[str, int], str] = http_client.get
     restic: Restic = field(default_factory=Restic)
     offsite: Offsite | None = None
+    receivers: Receivers = Receivers()
+    courier: Courier = field(default_factory=lambda: Courier(commands.execute))

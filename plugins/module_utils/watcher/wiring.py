@@ -26,10 +26,10 @@ from ..cluster.detector.loss_vote import too_few
 from ..cluster.detector.outage import LastOutage
 from ..cluster.detector.probes import Routes
 from ..cluster.drain_request import Drains
-from ..cluster.events import OF_HOSTS, ClusterEvents
+from ..cluster.events import OF_HOSTS, RESTORED, ClusterEvents
 from ..cluster.hints.exchange import Hints
 from ..cluster.hints.message import HEARTBEATS, HOSTS, MOVES, NEWS, WORKLOADS
-from ..cluster.hints.notice import Notice
+from ..cluster.hints.notice import Content, Notice, verified
 from ..cluster.hints.store import HintingStore
 from ..cluster.host_attributes import HostAttributes
 from ..cluster.host_states import LEFT, MEMBERS
@@ -215,6 +215,12 @@ from .compose.api import ComposeApi
 from .compose.files import ProjectFiles
 from .compose.renewed import RenewedFiles
 from .loop import Loop
+from .notify import election, notifier
+from .notify.api import NotifyApi
+from .notify.delivery import Delivery
+from .notify.news import Reporter
+from .notify.shared_journal import SharedJournal
+from .notify.survey import survey
 from .outside import Outside
 from .status.api import UNCOPIED, StatusApi
 from .status.fleet_api import FleetApi
@@ -286,6 +292,7 @@ class Watcher:
         self._build_replicas()
         self._build_restores()
         self._build_commands()
+        self._build_notifications(outside)
         self._register_tasks()
         self._register_methods()
         self._register_problems()
@@ -891,6 +898,7 @@ class Watcher:
             store=self.store, transfer=self.transfer)
         self.operations = Operations(self.new_pool('restores', 4), self.new_lock(), self.log)
         self.restorer = Restorer(
+            announce=self._announce_restore,
             switch=Switch(
                 accepted=self._restored, folder_of=lambda ident: self.restorer.point_folder(ident),
                 first_start=first_start, places=places, clock=self.clock, engine=self.engine,
@@ -932,6 +940,26 @@ class Watcher:
                                           last_pass=self.last_pass, lookups=self.lookups,
                                           replicas=self.replicas,
                                           transfer=self.transfer, workloads=self.workloads)
+
+    def _build_notifications(self, outside: Outside) -> None:
+        receivers, fleet = outside.receivers, self.settings.ring
+        journal = SharedJournal(self.store, self.records, self.clock, self.log)
+        delivery = Delivery(
+            receivers, outside.courier, self.key, self.clock, self.for_each, self.log)
+        self.election = election.Election(
+            election.Candidate(self.host, bool(receivers.urls), bool(receivers.ping)),
+            self._notices, partial(self.notice.publish, election.KEY),
+            lambda: bool(self.loop.failures()), delivery.is_cut_off, self.clock.monotonic)
+        self.notifier = notifier.Notifier(
+            clock=self.clock, delivery=delivery, election=self.election, fleet=fleet,
+            hook=self.hooks, host=self.host, journal=journal, new_id=self.new_id,
+            look=lambda: survey(self.api, self._uptime_s, sorted(
+                host for host in self._hosts() if self.routes.answers_of(host).error)),
+            reporter=Reporter(self.store, self.clock, self.ledger.entry))
+        self.notify_api = NotifyApi(
+            clock=self.clock, courier=outside.courier, delivery=delivery,
+            election=self.election, fleet=fleet, for_each=self.for_each, host=self.host,
+            journal=journal, members=self.members, receivers=receivers, transfer=self.transfer)
 
     # -- what they do -----------------------------------------------------------------------------
 
@@ -1026,6 +1054,9 @@ class Watcher:
         every(10.0, 'balance', only(self.balance.run))
         aside(30.0, 'renewed files', self.renewed.check)
         aside(self.drills.period_s, DRILL_TASK, only(self.drills.run))
+        if self._outside.receivers.urls or self._outside.receivers.ping or settings.hook_command:
+            aside(election.PERIOD_S, 'sender', self.election.run)
+            aside(notifier.PERIOD_S, 'notifications', self.notifier.run)
         every(1.0, 'metrics', self.metrics.measure)
 
         self.hints.on(HOSTS, partial(self.hurry, 'members', 'drain', 'replicas', 'shared networks'))
@@ -1112,7 +1143,7 @@ class Watcher:
                 arming=self.arming, clock=self.clock, config=self.config, lookups=self.lookups,
                 pending_workloads=self.pending_workloads, settings=self.settings))
         for each in (self.garbage, self.renewed, self.compose, self.drills, self.page, self.logs,
-                     self.history):
+                     self.history, self.notify_api):
             register(each)
         self.api.add('history.password', self.history.password)
         self.api.add('load.host', self._announced)
@@ -1120,7 +1151,8 @@ class Watcher:
             'load.reports', lambda: self.load.reports_to_share(self.heartbeats.shared or {}))
         for part in (
                 self.adopt_release, self.peer_pull, self.deletion, self.preparation,
-                self.project_files, self.participant, self.shelf, self.fetcher, self.history):
+                self.project_files, self.participant, self.shelf, self.fetcher, self.history,
+                self.notify_api):
             self.peer_api.register(part)
         self.peer_api.add(
             UNCOPIED, lambda name: self.lookups.changed_files(self.lookups.row_of(name)),
@@ -1144,6 +1176,7 @@ class Watcher:
             lambda: ['cannot switch %s off, so check its ringfleet_fence: %s' % each
                      for each in self.fence_agents.results() if each[1]],
             self.drills.problems, self.keeper.problems, self.offsite.problems, self.trials.problems,
+            self.notifier.problems,
             partial(summary.unchecked, self.last_pass, self.loop, self.engine_watch),
             TaskFailures(self.loop.failures, self.engine_watch.silent_s, self.clock).problems]
         for check in checks:
@@ -1268,6 +1301,12 @@ class Watcher:
         self.former_data.hold(entry)
         self.hurry('restore points')
 
+    def _announce_restore(self, name: str, result: str) -> None:
+        try:
+            self.events.send(RESTORED, name, detail=result)
+        except StoreError as exc:
+            self.log.warning('the restore of %s is not announced: %s', name, exc)
+
     def _report_pending(self) -> None:
         rows = self._view().rows
         self.hooks.pending({name: (rows[name].owner if name in rows else '', why)
@@ -1284,6 +1323,15 @@ class Watcher:
 
     def _hosts(self) -> list[str]:
         return [row.host for row in self.members.hosts()]
+
+    def _notices(self) -> dict[str, Content]:
+        return {host: verified(self.key, host, self.routes.answers_of(host).notice)
+                for host in self._hosts() if host != self.host}
+
+    def _uptime_s(self, host: str) -> float:
+        """For how long the watcher of a host has run."""
+        heartbeat = self.heartbeats.heartbeat_of(host)
+        return (heartbeat.heartbeat_at - heartbeat.started_at) / 1000 if heartbeat else 0.0
 
     def _load_of(self, host: str) -> HostLoad:
         heartbeat = self.heartbeats.heartbeat_of(host)

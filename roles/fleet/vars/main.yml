@@ -89,6 +89,14 @@ fleet_variables:
     type: dict
     no_log: true
     description: "a repository of restic outside the fleet for restore points: repository, environment, password, append_only (default none)"
+  ringfleet_notify:
+    type: list
+    no_log: true
+    description: URLs of Apprise that get notifications (default none)
+  ringfleet_ping_url:
+    type: str
+    no_log: true
+    description: a URL that the fleet calls every minute while all is well (default none)
   ringfleet_restic_archive:
     type: str
     description: "restic, compressed with bzip2, a path on the controller or a URL (default: the release 0.18.1, unless the host has 0.17 or newer)"

@@ -31,6 +31,8 @@ member_repair_calendar: ""
 member_hook_command: []
 member_fence: {}
 member_offsite: {}
+member_notify: []
+member_ping_url: ""
 member_watcher_settings: {}
 member_watcher_memory_max: 256M
 
@@ -50,6 +52,12 @@ member_packages:
   - requests==2.34.2
   - urllib3==2.8.0
   - wrapt==2.5.2
+member_notify_packages:
+  - apprise==2.4.0
+  - Markdown==3.10.3
+  - oauthlib==4.0.1
+  - PyYAML==6.0.3
+  - requests-oauthlib==2.0.0
 member_restic_archive: ""
 member_restic_checksum: ""
 member_restic_releases:

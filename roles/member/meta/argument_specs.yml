@@ -155,6 +155,25 @@ argument_specs:
         description: The repository of restic outside the fleet, with the keys C(repository), C(environment), C(password) and C(append_only).
         type: dict
         default: {}
+      member_notify:
+        description: The URLs of Apprise that get notifications.
+        type: list
+        elements: str
+        default: []
+      member_ping_url:
+        description: A URL that the fleet calls every minute while all is well.
+        type: str
+        default: ""
+      member_notify_packages:
+        description: Further Python packages for hosts with O(member_notify).
+        type: list
+        elements: str
+        default:
+          - apprise==2.4.0
+          - Markdown==3.10.3
+          - oauthlib==4.0.1
+          - PyYAML==6.0.3
+          - requests-oauthlib==2.0.0
       member_restic_archive:
         description: The program restic, compressed with bzip2, as a path on the controller or a URL. By default that in O(member_restic_releases).
         type: str

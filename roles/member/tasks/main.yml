@@ -7,8 +7,8 @@
 - name: Pack the program on the controller
   ansible.builtin.set_fact:
     member_program: >-
-      {{ lookup('ringfleet.core.program', python=member_checked.python, architecture=member_checked.architecture, packages=member_packages,
-                wheels=member_wheels, cache=member_cache) }}
+      {{ lookup('ringfleet.core.program', python=member_checked.python, architecture=member_checked.architecture,
+                packages=member_packages + (member_notify_packages if member_notify else []), wheels=member_wheels, cache=member_cache) }}
 
 - name: Determine who creates or joins a ring
   ansible.builtin.import_tasks: plan.yml

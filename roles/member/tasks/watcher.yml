@@ -24,6 +24,7 @@
       - path: /etc/ringfleet/secret.json
         secret: "{{ member_watcher_secrets | to_nice_json }}\n"
         mode: "0600"
+        validate: ["{{ member_python }}", -m, ringfleet.watcher.main, --check-secrets, "%s"]
       - path: /etc/ringfleet/watcher.json
         content: "{{ member_watcher_config | to_nice_json }}\n"
         mode: "0600"

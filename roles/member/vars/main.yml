@@ -77,6 +77,8 @@ member_watcher_secrets:
   seal_key: "{{ member_secret | ringfleet.core.derived_key('seal') }}"
   fence: "{{ member_fence }}"
   offsite: "{{ member_offsite }}"
+  notify: "{{ member_notify }}"
+  ping_url: "{{ member_ping_url }}"
 
 member_tls:
   keystore: /etc/ringfleet/tls/node.pem

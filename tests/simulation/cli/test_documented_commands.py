@@ -10,6 +10,7 @@ import shlex
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cli.main import HEALTHY, UNHEALTHY, main
+from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify.receivers import Receivers
 from gates.part import ROOT
 from simulator.fake_images import image_of
 from simulator.fleet import Fleet
@@ -38,6 +39,8 @@ def commands(text):
 @pytest.fixture(scope='module')
 def fleet(tmp_path_factory):
     made = Fleet(4)
+    made['h1'].receivers = Receivers(('ntfy://example.com/fleet',))
+    made['h1'].boot()
     for host in made.hosts.values():
         host.engine.add_image(image_of('web:1'))
     for name in ('web', 'shop', 'db'):

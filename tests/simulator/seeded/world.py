@@ -39,7 +39,7 @@ class SeededFleet:
         self.time = VirtualTime()
         self.tasks = Tasks(self.time, self.chance)
         self.tables = Tables()
-        self.files, self.repositories = {}, {}
+        self.files, self.repositories, self.services = {}, {}, None
         self.uncommitted = {}
         self.outage = 0
         # The share of the datagrams that are lost.

@@ -17,6 +17,7 @@ from typing import IO, ContextManager
 from urllib.parse import quote, unquote
 
 from ...errors import HistoryError, NoRepository
+from ...lib.commands import scope
 from ...lib.timestamps import time_of
 
 # The first version with exit codes for a missing or locked repository. Older ones also change
@@ -171,11 +172,10 @@ class Restic:
     def _prefix(self, is_idle: bool) -> list[str]:
         # Under cgroup v1, systemd would take these controllers over, and remove Docker's groups.
         has_weights = is_idle and os.path.exists(_OF_CGROUP_V2)
-        weights = ['-p', 'CPUWeight=1', '-p', 'IOWeight=1'] if has_weights else []
-        scope = ['systemd-run', '--scope', '--quiet', '--collect', '--description',
-                 'restic for ringfleet', *weights, '--'] if self._has_scope else []
+        weights = ['CPUWeight=1', 'IOWeight=1'] if has_weights else []
+        apart = scope('restic for ringfleet', *weights) if self._has_scope else []
         # restic must not outlive the watcher, which keeps others from writing to its folder.
-        return [*scope, 'setpriv', '--pdeathsig', 'INT',
+        return [*apart, 'setpriv', '--pdeathsig', 'INT',
                 *(['nice', '-n', '19', 'ionice', '-c', '3', '-t'] if is_idle else [])]
 
 

@@ -22,7 +22,9 @@ FAILOVER_DONE = 'failover_done'
 FAILOVER_PENDING = 'failover_pending'
 # The guard stopped an exclusive workload because the lease expired.
 FENCED = 'fenced'
-KINDS = (HOST_DOWN, HOST_RETURNED, FAILOVER_DONE, FAILOVER_PENDING, FENCED)
+# What notifications tell (watcher/notify).
+PROBLEM_BEGAN, PROBLEM_ENDED = 'problem_began', 'problem_ended'
+KINDS = (HOST_DOWN, HOST_RETURNED, FAILOVER_DONE, FAILOVER_PENDING, FENCED, PROBLEM_BEGAN, PROBLEM_ENDED, 'failover', 'restored')
 
 TIMEOUT_S = 30.0
 # Events of one kind that may be queued. While a command hangs, further ones are dropped.

@@ -19,6 +19,7 @@ from ...data.history.points import Point
 from ...engine.interface import Engine
 from ...errors import HistoryError, RingfleetError
 from ...lib.texts import listed
+from ...lib.timestamps import time_of
 from ...model import WorkloadRow
 from ...store.interface import Store
 from ...workloads.host_files import FILE, FOLDER, HostFiles
@@ -39,12 +40,15 @@ class Restorer:
 
     :param roll_out: returns the Operation that gives all replicas of an application a Spec, or
         None if it has no replicas.
+    :param announce: called with the name and the result of each restore in place.
     """
 
-    def __init__(self, *, catalogue: Catalogue, engine: Engine, fetcher: Fetcher, host: str,
+    def __init__(self, *, announce: Callable[[str, str], None], catalogue: Catalogue,
+                 engine: Engine, fetcher: Fetcher, host: str,
                  journal: Journal, key: bytes, operations: Operations, places: Places,
                  records: HostFiles, roll_out: Callable[[str, Spec], Operation | None],
                  sandbox: Sandbox, store: Store, switch: Switch) -> None:
+        self._announce = announce
         self._catalogue = catalogue
         self._engine = engine
         self._fetcher = fetcher
@@ -90,7 +94,7 @@ class Restorer:
         point, history = self.find(name, point_id)
         found = yield from self.fetch(point, history, self.point_folder(ident))
         if (rolling := self._roll_out(name, found.spec)) is not None:
-            return (yield from rolling)
+            return (yield from self._announced(name, rolling, point))
         other = self._fetcher.folder(ident, 'version')
         if version_id not in ('', point_id):
             # The point has Compose files too, which are only a little less exact.
@@ -100,7 +104,18 @@ class Restorer:
                 self._places.use_compose_files(found.spec, other, self.point_folder(ident))
         yield 'bringing the files to their disks'
         entry = Entry(ident, name, point.id, with_data=point.has_data)
-        return (yield from self._switch.begin(entry, found))
+        return (yield from self._announced(name, self._switch.begin(entry, found), point))
+
+    def _announced(self, name: str, steps: Operation, point: Point | None = None) -> Operation:
+        try:
+            result = yield from steps
+        except HistoryError as exc:
+            self._announce(name, exc.message)
+            raise
+        self._announce(name, result.partition('\n')[0] + ('' if point is None else (
+            ' That is %s%s.' % (point.version, ' with the data of %s' % time_of(point.taken_at)
+                                if point.has_data else ''))))
+        return result
 
     def check_copy(self, name: str) -> None:
         """:raises HistoryError: a copy cannot have this name."""
@@ -159,7 +174,8 @@ class Restorer:
             if entry.id not in self._operations.open():
                 # Another restore of this application may just have been asked for.
                 with contextlib.suppress(HistoryError):
-                    self._operations.start(entry.id, entry.name, self._switch.resume(entry.name))
+                    self._operations.start(entry.id, entry.name, self._announced(
+                        entry.name, self._switch.resume(entry.name)))
 
     def tidy(self) -> None:
         """Delete the restored files that nothing needs any more. Their points still exist."""

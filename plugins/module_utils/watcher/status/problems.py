@@ -13,12 +13,13 @@ from . import losses
 from .workload_states import TROUBLED
 
 
-def examine(api, accept=()):
+def examine(api, accept=(), is_for_all=False):
     """The answer of watcher.status with more keys: ``headline``, what is down and what is done about it; ``problems``, a list of texts; ``risks``, those
     of them that only the loss of another host would cause; ``summary`` and ``remedy`` about that loss; ``tolerance`` as in fleet.info; ``drill``, the
     ``outcome`` and the ``summary`` of the last one; ``dependencies`` as in failover.plan.
 
     :param api: rpc.registry.Registry, or an object with the same ``call``. :param accept: as in failover.plan.
+    :param is_for_all: word the problems of this host as the other hosts do.
     """
     watcher = api.call('watcher.status')
     problems = ['%s: %s' % item for item in sorted(watcher['failures'].items())]
@@ -29,17 +30,19 @@ def examine(api, accept=()):
     hosts, workloads, fleet = api.call('host.info'), api.call('workload.info', prefetched=False), api.call('fleet.info')
     plan, tolerance = api.call('failover.plan', accept=list(accept)), fleet['failover']['tolerance']
     problems = hosts['problems'] + reported(hosts)
-    problems.extend('application %s is missing here' % each['name'] for each in workloads['workloads']
-                    if each['missing'] and not each['removed']
-                    if not any('application %s is missing' % each['name'] in text for text in watcher['own_problems']))
-    problems.extend('application %s: %s' % item for item in sorted(workloads['problems'].items()))
+    if not is_for_all:
+        problems.extend('application %s is missing here' % each['name'] for each in workloads['workloads']
+                        if each['missing'] and not each['removed']
+                        if not any('application %s is missing' % each['name'] in text for text in watcher['own_problems']))
+        problems.extend('application %s: %s' % item for item in sorted(workloads['problems'].items()))
     problems.extend('move %s of application %s has been %s' % (each['id'], each['name'], texts.stuck(each))
                     for each in api.call('move.info', open=True)['moves'] if each['stuck_s'])
     problems.extend('the lease of host %s has expired: other hosts take over its exclusive applications' % each['host']
                     for each in hosts['hosts'] if each['lease']['expired'])
-    problems.extend('exclusive: %s' % each for each in watcher['exclusive'])
-    problems.extend(api.call('standby.info')['problems'])
-    problems.extend(_own(watcher, problems))
+    if not is_for_all:
+        problems.extend('exclusive: %s' % each for each in watcher['exclusive'])
+        problems.extend(api.call('standby.info')['problems'])
+    problems.extend(_own(watcher, () if is_for_all else problems))
     risks = losses.problems(tolerance, plan)
     problems.extend(_failover_problems(fleet) + risks)
     drill = {key: value for key, value in api.call('drill.info').items() if key in found['drill']}

@@ -1,0 +1,69 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decides what is told, and when. Pure: times are monotonic seconds of the caller."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from .journal import FLAP_S, Journal
+from .news import News
+from .survey import Survey
+
+# A problem must last this long to be told, and so must its end.
+HOLD_S = 60.0
+# How long a change waits for others, so that one cause gives one message.
+LONGEST_WAIT_S = 240.0
+# Until the problems that follow from a failover have shown up.
+_AFTERMATH_S = 25.0
+
+
+@dataclass(frozen=True)
+class Batch:
+    """The content of one message. ``begun`` and ``ended``: {key: text}. ``news`` by their ids."""
+
+    begun: Mapping[str, str]
+    ended: Mapping[str, str]
+    news: Mapping[str, News]
+
+
+class Batcher:
+    """The timers of one sender. ``lasting``: the keys of the present problems that count."""
+
+    def __init__(self) -> None:
+        # {key: when it was seen first and last}. A short absence does not start it anew.
+        self._seen: dict[str, tuple[float, float]] = {}
+        self._missed: dict[str, float] = {}
+        self._heard: dict[str, float] = {}
+        self._due_since: float | None = None
+        self.lasting: frozenset[str] = frozenset()
+
+    def due(self, found: Survey, news: Mapping[str, News], journal: Journal,
+            now: float) -> Batch | None:
+        """What to tell now. The caller must note it in the journal."""
+        told = journal.open_problems()
+        self._seen = {key: each for key, each in self._seen.items() if now - each[1] < HOLD_S}
+        self._seen |= {key: (self._seen.get(key, (now, now))[0], now) for key in found.problems}
+        self._heard = {ident: self._heard.get(ident, now) for ident in news}
+        self._missed = {key: self._missed.get(key, now) for key in told
+                        if key not in found.problems and not found.hides(key)}
+        self.lasting = frozenset(key for key in found.problems
+                                 if key in told or now - self._seen[key][0] >= HOLD_S)
+        batch = Batch(
+            {key: text for key, text in found.problems.items()
+             if key in self.lasting and key not in told},
+            {key: told[key].text for key, since in self._missed.items()
+             if now - since >= (FLAP_S if told[key].is_flapping else HOLD_S)}, news)
+        if not (batch.begun or batch.ended or news):
+            self._due_since = None
+            return None
+        self._due_since = now if self._due_since is None else self._due_since
+        is_changing = any([found.is_changing, len(self.lasting) < len(found.problems),
+                           *(now - since < HOLD_S for since in self._missed.values()),
+                           *(now - since < _AFTERMATH_S for since in self._heard.values())])
+        if is_changing and now - self._due_since < LONGEST_WAIT_S:
+            return None
+        self._due_since = None
+        return batch

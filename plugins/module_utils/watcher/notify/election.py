@@ -1,0 +1,92 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Chooses the one host that tells people. It needs no ring: the guards serve the candidacies."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, replace
+
+from ...cluster.hints.notice import Content
+from ...from_dict import FromDict
+
+KEY = 'notify'
+PERIOD_S = 10.0
+# A guard goes on serving the notice of a watcher that has died.
+_SILENT_S = 45.0
+# Until a new watcher has heard from the others.
+_WARM_UP_S = 25.0
+# Shorter failures of tasks are common, and must not change the sender.
+_BLIND_S = 20.0
+
+
+@dataclass(frozen=True)
+class Candidate(FromDict):
+    """``is_blind``: its ``status`` cannot see the fleet. ``is_cut_off``: it reaches none of its
+    URLs. ``beat`` changes while it lives.
+    """
+
+    host: str
+    has_urls: bool = False
+    has_ping: bool = False
+    is_blind: bool = False
+    is_cut_off: bool = False
+    is_sender: bool = False
+    beat: int = 0
+
+    def flaws(self) -> tuple[bool, ...]:
+        """What makes it a worse sender, the worst first."""
+        return not self.has_urls, self.is_blind, self.is_cut_off, not self.has_ping
+
+    def rank(self) -> tuple[tuple[bool, ...], bool, str]:
+        """The lowest one sends. A host that returns does not displace the sender."""
+        return self.flaws(), not self.is_sender, self.host
+
+
+class Election:
+    """``sender``: the host that tells people as this one sees it, or '' before it knows.
+
+    :param notices: returns {other host: its verified notice}. :param publish: replaces this part
+        of the own notice, and raises OSError. :param now: returns monotonic seconds.
+    """
+
+    def __init__(self, me: Candidate, notices: Callable[[], Mapping[str, Content]],
+                 publish: Callable[[Content], None], is_failing: Callable[[], bool],
+                 is_cut_off: Callable[[], bool], now: Callable[[], float]) -> None:
+        self._me = me
+        self._notices = notices
+        self._publish = publish
+        self._is_failing = is_failing
+        self._is_cut_off = is_cut_off
+        self._now = now
+        self._started = self._has_seen = now()
+        self._heard: dict[str, tuple[Candidate, float]] = {}
+        self._is_mute = False
+        self.sender = ''
+
+    def run(self) -> None:
+        """Decide again. Call it every PERIOD_S."""
+        now, others = self._now(), self._living()
+        self._has_seen = self._has_seen if self._is_failing() else now
+        me = replace(self._me, is_blind=now - self._has_seen > _BLIND_S,
+                     is_cut_off=self._is_cut_off(), beat=self._me.beat + 1)
+        if now - self._started >= _WARM_UP_S:
+            # The others take a host that cannot write its notice for dead.
+            is_out = self._is_mute and any(each.flaws() <= me.flaws() for each in others)
+            self.sender = min([*others, *[me] * (not is_out)], key=Candidate.rank).host
+        self._me = replace(me, is_sender=self.sender == me.host)
+        try:
+            self._publish({KEY: self._me.to_dict()})
+            self._is_mute = False
+        except OSError:
+            self._is_mute = True
+
+    def _living(self) -> list[Candidate]:
+        now = self._now()
+        for host, notice in self._notices().items():
+            if KEY in notice:
+                found = Candidate.from_dict(notice[KEY])
+                if host not in self._heard or self._heard[host][0] != found:
+                    self._heard[host] = found, now
+        return [each for each, at in self._heard.values() if now - at < _SILENT_S]

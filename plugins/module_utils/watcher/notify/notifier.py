@@ -1,0 +1,103 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Tells people what has changed, if this host is the sender. See docs/contributing/notify.md."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+
+from ...lib.clock import Clock
+from ...lib.observability import hooks
+from . import wording
+from .batching import Batch, Batcher
+from .delivery import Delivery
+from .election import Election
+from .journal import FLAP_S, Journal, Problem
+from .news import Reporter
+from .receivers import PING
+from .shared_journal import SharedJournal
+from .survey import Survey
+
+PERIOD_S = 15.0
+_MINUTE_S = 60.0 - PERIOD_S / 2
+# The ring keeps this much of a problem, to say that it is over.
+_KEPT_CHARACTERS = 200
+
+
+class Notifier:
+    """:param fleet: its name in messages. :param look: returns the present Survey."""
+
+    def __init__(self, *, clock: Clock, delivery: Delivery, election: Election, fleet: str,
+                 hook: hooks.Hooks, host: str, journal: SharedJournal, look: Callable[[], Survey],
+                 new_id: Callable[[], str], reporter: Reporter) -> None:
+        self._clock = clock
+        self._delivery = delivery
+        self._election = election
+        self._fleet = fleet
+        self._hook = hook
+        self._host = host
+        self._journal = journal
+        self._look = look
+        self._new_id = new_id
+        self._reporter = reporter
+        self._batcher = Batcher()
+        self._sync_due = self._ping_due = 0.0
+
+    def run(self) -> None:
+        """Call it every PERIOD_S on a worker. It also works without the ring."""
+        now, is_sender = self._clock.monotonic(), self._election.sender == self._host
+        if is_sender or now >= self._sync_due:
+            self._sync_due = now + _MINUTE_S
+            self._journal.sync()
+        if not is_sender:
+            self._batcher = Batcher()
+            return
+        if not self._journal.now.since:
+            self._journal.put(replace(self._journal.now, since=self._clock.wall()))
+        found, journal = self._look(), self._journal.now
+        batch = self._batcher.due(found, self._reporter.untold(journal), journal, now)
+        if batch is not None:
+            self._tell(batch, found)
+        # A failing call must not end the calls.
+        is_well = all(key in found.risks or PING in key for key in self._batcher.lasting)
+        if is_well and found.first and now >= self._ping_due:
+            self._ping_due = now + _MINUTE_S
+            self._delivery.ping()
+        self._journal.put(self._delivery.send(self._journal.now))
+
+    def problems(self) -> list[str]:
+        """Sentences for "ringfleet status"."""
+        is_sender = self._election.sender == self._host
+        return self._delivery.problems(self._journal.now) if is_sender else []
+
+    def _tell(self, batch: Batch, found: Survey) -> None:
+        now = self._clock.wall()
+        journal = _noted(self._journal.now, batch, now)
+        message = wording.message(batch, found, journal, self._fleet, self._host, now)
+        self._journal.put(replace(journal, messages={**journal.messages, self._new_id(): message}))
+        for text in batch.begun.values():
+            self._hook.tell(hooks.PROBLEM_BEGAN, _host_in(text), reason=wording.with_remedy(text))
+        for text in batch.ended.values():
+            self._hook.tell(hooks.PROBLEM_ENDED, _host_in(text), reason=wording.line(text))
+        for each in batch.news.values():
+            self._hook.tell(each.kind, each.host, each.name, each.target, wording.line(each.text))
+
+
+def _noted(journal: Journal, batch: Batch, now: int) -> Journal:
+    """The times of a problem rise even if a clock goes back, or a merge would undo the change."""
+    problems = dict(journal.problems)
+    for key, text in batch.begun.items():
+        before = problems[key].at if key in problems else 0
+        problems[key] = Problem(text[:_KEPT_CHARACTERS].partition('. ')[0], max(now, before + 1),
+                                is_flapping=now - before < FLAP_S * 1000)
+    for key in batch.ended:
+        problems[key] = replace(problems[key], at=max(now, problems[key].at + 1), is_open=False)
+    return replace(journal, problems=problems, events={
+        **journal.events, **{ident: each.at for ident, each in batch.news.items()}})
+
+
+def _host_in(text: str) -> str:
+    start = text.partition(': ')[0].split()
+    return start[1] if len(start) == 2 and start[0] == 'host' else ''
