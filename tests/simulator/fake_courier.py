@@ -7,14 +7,14 @@ from __future__ import annotations
 
 
 class Services:
-    """What is behind the URLs. ``away``: those that refuse. ``got``: [(URL, sending host, Message or None for a ping)]."""
+    """The simulated notification services. ``away``: the URLs that return an error. ``got``: [(URL, sending host, Message or None for a ping)]."""
 
     def __init__(self):
         self.away, self.got = set(), []
 
 
 class FakeCourier:
-    """That of one host. A host that is ``alone`` reaches nothing."""
+    """The courier of one host. A host that is ``alone`` reaches nothing."""
 
     def __init__(self, host, services):
         self._host, self._services = host, services

@@ -15,7 +15,7 @@ _LAST_BYTES = 2000
 
 
 def scope(description: str, *properties: str) -> list[str]:
-    """The words before a command that systemd shall run outside the limits of the watcher."""
+    """The prefix that runs a command in a systemd scope, outside the watcher's limits."""
     return ['systemd-run', '--scope', '--quiet', '--collect', '--description', description,
             *(word for each in properties for word in ('-p', each)), '--']
 

@@ -56,7 +56,7 @@ def _end_of(words: str, now: int) -> datetime:
 
 
 def _day(words: str, now: datetime) -> datetime:
-    """The begin of a day. :raises ValueError: the words name none, or two."""
+    """The start of a day. :raises ValueError: the words name none, or two."""
     today = now.replace(hour=0, minute=0, second=0)
     back = {'today': 0, 'yesterday': 1,
             **{day: (today.weekday() - number - 1) % 7 + 1 for number, day in enumerate(_DAYS)}}

@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Replaces the containers of an application on this host by those of a restore point.
 
-The former containers only give up their names, and the former data is only renamed. So until the
-new containers are healthy, everything can be undone. Each stage can be repeated after a crash.
-The reconciler leaves the application alone meanwhile, and a lock keeps it from moving.
+The former containers and their data are only renamed. So until the new containers are healthy,
+everything can be undone. Each stage can be repeated after a crash. The reconciler leaves the
+application alone meanwhile, and a lock keeps it from moving.
 """
 
 from __future__ import annotations

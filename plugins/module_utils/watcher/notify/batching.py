@@ -33,7 +33,7 @@ class Batcher:
     """The timers of one sender. ``lasting``: the keys of the present problems that count."""
 
     def __init__(self) -> None:
-        # {key: when it was seen first and last}. A short absence does not start it anew.
+        # {key: (first seen, last seen)}. A short gap does not reset the first time.
         self._seen: dict[str, tuple[float, float]] = {}
         self._missed: dict[str, float] = {}
         self._heard: dict[str, float] = {}

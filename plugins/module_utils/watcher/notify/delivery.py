@@ -55,7 +55,7 @@ class Delivery:
             if waiting and not self._tries.ready(url):
                 return
             while waiting:
-                # After a failure the newest, in case the service refuses only the oldest.
+                # After a failure, try the newest, in case the service refuses only the oldest.
                 ident, message = waiting.pop(-1 if failure else 0)
                 why = self._courier.send(url, message)
                 if not why:
@@ -84,7 +84,7 @@ class Delivery:
             self._log.warning('%s cannot be reached: %s', name, failure)
 
     def _failure(self, name: str) -> _Failure | None:
-        """One that another sender has taken over is forgotten after a while."""
+        """The last failure of a URL. It expires, because another sender may have taken over."""
         found: _Failure | None = self._failures.get(name)
         return found if found and self._clock.monotonic() - found.at < _PROBLEM_S else None
 

@@ -72,7 +72,7 @@ class Election:
         me = replace(self._me, is_blind=now - self._has_seen > _BLIND_S,
                      is_cut_off=self._is_cut_off(), beat=self._me.beat + 1)
         if now - self._started >= _WARM_UP_S:
-            # The others take a host that cannot write its notice for dead.
+            # A host that cannot write its notice looks dead to the others.
             is_out = self._is_mute and any(each.flaws() <= me.flaws() for each in others)
             self.sender = min([*others, *[me] * (not is_out)], key=Candidate.rank).host
         self._me = replace(me, is_sender=self.sender == me.host)

@@ -60,7 +60,7 @@ class Notifier:
         batch = self._batcher.due(found, self._reporter.untold(journal), journal, now)
         if batch is not None:
             self._tell(batch, found)
-        # A failing call must not end the calls.
+        # A failed ping is a problem too, but must not stop further pings.
         is_well = all(key in found.risks or PING in key for key in self._batcher.lasting)
         if is_well and found.first and now >= self._ping_due:
             self._ping_due = now + _MINUTE_S
