@@ -48,6 +48,11 @@ class Point(FromDict):
         """Whether it contains the data of its application."""
         return self.why not in (VERSION, REMOVAL)
 
+    @property
+    def is_complete(self) -> bool:
+        """Whether it is enough to bring its application back."""
+        return self.has_data or bool(self.release) and not self.needs_data
+
 
 def new_id(*parts: object) -> str:
     """The id of a point. All hosts that have the same copy compute the same one."""

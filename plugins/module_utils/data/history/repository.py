@@ -87,9 +87,10 @@ class Repository:
         self._restic.copy(self.where(), other.where(), [self._snapshot(key) for key in keys])
         other.refresh()
 
-    def remove(self, points: Collection[str], is_full: bool = False) -> bool:
-        """Remove points by their ids, and images that no point needs. Returns whether there were
-        any. :param is_full: as for Restic.prune.
+    def remove(self, points: Collection[str], is_full: bool = False) -> None:
+        """Remove points by their ids, and images that no point needs.
+
+        :param is_full: as for Restic.prune.
         """
         needed = {key for each in self._points if each.id not in points for key in each.images}
         keys = {*points, *self.images() - needed}
@@ -98,7 +99,6 @@ class Repository:
                 each.id for key in sorted(keys) for each in self._snapshots[key]])
             self.refresh()
             self._restic.prune(self.where(), is_full)
-        return bool(keys)
 
     def _snapshot(self, key: str) -> str:
         found = self._snapshots.get(key)

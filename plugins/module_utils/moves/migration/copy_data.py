@@ -49,8 +49,8 @@ class Destinations:
         """
         if '-' not in ident:
             return self._received.arriving_path(source, ident, number)
-        if self._restoring(source, ident):
-            return self._restoring(source, ident)
+        if restored := self._restoring(source, ident):
+            return restored
         move = self._store.move(ident)
         plan = plan_of(move) if move is not None else None
         row = self._store.read(WorkloadRow, plan.name) if plan is not None else None

@@ -291,8 +291,7 @@ def _application(name: str, points: Sequence[Point], history: History, exists: b
     trial = history.trials.get(name)
     return {
         'name': name, 'exists': exists, 'is_removed': points[-1].why == REMOVAL and not exists,
-        'can_be_restored': any(each.has_data or each.release and not each.needs_data
-                               for each in points),
+        'can_be_restored': any(each.is_complete for each in points),
         'trial': trial and trial.to_dict(),
         'points': [dict(_point(each, history), next_version=next((
             first.version for first in firsts

@@ -35,7 +35,7 @@ def for_restore(name: str, points: Sequence[Point], to: str, now: int) -> Choice
 
     :param points: of the application, oldest first. :raises HistoryError: there is none.
     """
-    usable = [each for each in points if each.has_data or each.release and not each.needs_data]
+    usable = [each for each in points if each.is_complete]
     if not usable:
         raise HistoryError(
             'Application %s has no restore point%s' % (name, ' with data' if points else ''),

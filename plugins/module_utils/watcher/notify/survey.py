@@ -8,7 +8,6 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
-from types import SimpleNamespace
 from typing import Any
 
 from ...cluster.detector import liveness
@@ -18,7 +17,7 @@ from ...failover.pending import PendingWorkloads
 from ...lib.observability.own_problems import MOST_TEXTS
 from ...lib.texts import listed
 from ...rpc.registry import Registry
-from ..status.problems import examine
+from ..status.problems import AskedOnce, examine
 from .receivers import PING
 
 UNKNOWN = 'the state of the fleet is unknown'
@@ -85,25 +84,22 @@ def survey(api: Registry, uptime_s: Callable[[str], float], unanswered: list[str
 
     :param uptime_s: of the watcher of a host. :param unanswered: hosts whose guards do not answer.
     """
-    answers: dict[str, Any] = {}
-
-    def call(name: str, **params: object) -> object:
-        return answers.setdefault(name, api.call(name, **params))
-
+    once = AskedOnce(api)
     try:
-        status = examine(SimpleNamespace(call=call), is_for_all=True)
+        status = examine(once, is_for_all=True)
     except RingfleetError as exc:
         return _blind(api.call('watcher.status'), [str(exc)], unanswered)
     if status['failures']:
         return _blind(status, status['failures'].values(), unanswered)
-    hosts = [each for each in answers['host.info']['hosts'] if each['state'] != 'left']
+    hosts = [each for each in once.call('host.info')['hosts'] if each['state'] != 'left']
     unseen = ['host %s: ' % each['host'] for each in hosts
               if uptime_s(each['host']) < _YOUNG_S or not _reports_all(each)]
-    if not answers['failover.plan']['armed']:
+    if not once.call('failover.plan', accept=[])['armed']:
         unseen += ['if ', 'no failover']
-    is_changing = any(each['trigger'] == DOWN for each in answers['move.info']['moves']) or any(
+    moves = once.call('move.info', open=True)['moves']
+    is_changing = any(each['trigger'] == DOWN for each in moves) or any(
         each['under_way'] or PendingWorkloads.is_temporary(each['reason'])
-        for each in answers['fleet.info']['failover']['pending'])
+        for each in once.call('fleet.info')['failover']['pending'])
     return Survey(
         _by_key(status['problems']), frozenset(map(key_of, status['risks'])), tuple(unseen),
         tuple('host %s: ' % each['host'] for each in hosts if not each['heartbeat']['silent']),

@@ -14,7 +14,7 @@ from ...lib.clock import Clock
 from ...lib.workers import Lock
 from ...rpc.registry import Registry, method, query
 from ...settings import Settings
-from .problems import examine
+from .problems import AskedOnce, examine
 from .server import is_loopback
 
 # Reuse the data for at least this many seconds, so that many viewers cost as much as one, and for this many times the time needed to compute it. In a
@@ -23,19 +23,6 @@ _REUSED_S, _TIMES = 1.5, 5
 _HOURS, _MOVES, _DECISIONS = 24, 50, 50
 _QUERIES = {'hosts': 'host.info', 'fleet': 'fleet.info', 'load': 'load.info', 'events': 'event.info',
             'ports': 'port.info', 'copies': 'standby.info', 'decisions': 'decision.info'}
-
-
-class _AskedOnce:
-    """Calls each query with the same parameters once. The status is computed from many of the answers that the page shows too."""
-
-    def __init__(self, api):
-        self._api, self._answers = api, {}
-
-    def call(self, name, /, **params):
-        key = name, repr(sorted(params.items()))
-        if key not in self._answers:
-            self._answers[key] = self._api.call(name, **params)
-        return self._answers[key]
 
 
 class Page:
@@ -65,7 +52,7 @@ class Page:
             return self._text
 
     def _data(self):
-        api = _AskedOnce(self._api)
+        api = AskedOnce(self._api)
         found = {'at': self._clock.wall(), 'status': examine(api)}
         if found['status']['failures']:
             return found

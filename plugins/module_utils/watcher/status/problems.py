@@ -13,6 +13,19 @@ from . import losses
 from .workload_states import TROUBLED
 
 
+class AskedOnce:
+    """Calls each query with the same parameters once. The status is computed from many of the answers that its callers need too."""
+
+    def __init__(self, api):
+        self._api, self._answers = api, {}
+
+    def call(self, name, /, **params):
+        key = name, repr(sorted(params.items()))
+        if key not in self._answers:
+            self._answers[key] = self._api.call(name, **params)
+        return self._answers[key]
+
+
 def examine(api, accept=(), is_for_all=False):
     """The answer of watcher.status with more keys: ``headline``, what is down and what is done about it; ``problems``, a list of texts; ``risks``, those
     of them that only the loss of another host would cause; ``summary`` and ``remedy`` about that loss; ``tolerance`` as in fleet.info; ``drill``, the
