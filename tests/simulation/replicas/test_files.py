@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
 
 from simulator.fixtures import project
-from simulator.fixtures.replicas import boxes, deploy, end_hold, fleet_with_replicas, hold, set_of, settle
+from simulator.fixtures.replicas import boxes, deploy, end_hold, fleet_with_replicas, healthy, hold, set_of, settle
 from simulator.fleet import Fleet
 
 SITE, ENV = "/srv/shop/site.conf", "/srv/shop/.env"
@@ -147,3 +147,32 @@ def test_the_data_of_a_replica_is_neither_sent_nor_overwritten() -> None:
         sent = fleet[source].call("compose.send", name="shop", host=target, folder="/srv/shop", named=[], used=[uploads])
         assert not sent["write"]
     assert texts(fleet, f"{uploads}/index") == ["edited", "empty", "empty"]
+
+
+def updated_elsewhere(image):
+    """A host has deployed the former Compose file, and h1 a new one. Returns the function that sends the former one again."""
+    compose, fleet = "/srv/shop/compose.yaml", Fleet()
+    fleet["h1"].host_files.write(compose, "former")
+    labels = {"com.docker.compose.project": "shop", "com.docker.compose.service": "web", "com.docker.compose.project.working_dir": "/srv/shop"}
+    deploy(fleet["h1"], label="2", labels=labels)
+    settle(fleet)
+    (idle,) = fleet.hosts.keys() - healthy(fleet)
+    fleet[idle].host_files.write(compose, "former")
+
+    def send():
+        return fleet[idle].call("compose.send", name="shop", host="h1", folder="/srv/shop", named=[compose], used=[])
+
+    send()
+    fleet["h1"].host_files.edit(compose, image)
+    deploy(fleet["h1"], image, "2", labels)
+    settle(fleet)
+    return send
+
+
+def test_the_former_compose_file_may_undo_an_update_that_has_stopped():
+    assert updated_elsewhere("broken:1")()["keep"] == ("/srv/shop/compose.yaml",)
+
+
+def test_the_former_compose_file_may_not_undo_a_healthy_version():
+    with pytest.raises(FilesError, match="this host has an older version"):
+        updated_elsewhere("web:2")()

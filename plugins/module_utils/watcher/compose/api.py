@@ -158,7 +158,10 @@ class ComposeApi:
         """Bring the files of a project to its host. Arguments, result and errors as for
         ProjectFiles.send.
         """
-        sent = self._files.send(self._lookups.hosts_of(host)[0], name, folder, named, used, check)
+        found = self._replicas.sets.read(check_workload_name(name))
+        # People go back from an update that has stopped by deploying the former files.
+        sent = self._files.send(self._lookups.hosts_of(host)[0], name, folder, named, used, check,
+                                may_undo=found.proven not in ('', found.version))
         renewed = self._renewed.send_to(self._store.read(WorkloadRow, name), check)
         return {**sent, 'write': (*sent['write'], *renewed)}
 

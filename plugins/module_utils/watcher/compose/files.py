@@ -47,16 +47,16 @@ class ProjectFiles:
 
     # -- on the host where Compose runs -----------------------------------------------------------
 
-    def send(
-        self, row: HostRow, name: str, folder: str, named: list[str], used: list[str], check: bool
-    ) -> dict[str, Any]:
+    def send(self, row: HostRow, name: str, folder: str, named: list[str], used: list[str],
+             check: bool, *, may_undo: bool) -> dict[str, Any]:
         """Bring the files of a project to another host. Returns Merged as a dictionary, and what
         stays here with changes: ``large``, paths that are too large, and ``data``, paths to which
         containers write there.
 
         :param named: the Compose files. :param used: what the project mounts of its host.
-        :param check: only compare.
-        :raises FilesError: files that the project needs have changed on both hosts.
+        :param check: only compare. :param may_undo: the Compose files here may be the older ones.
+        :raises FilesError: files that the project needs have changed on both hosts, or Compose
+            files only there.
         """
         paths, large = self._paths(name, folder, named, used)
         here = {
@@ -82,7 +82,7 @@ class ProjectFiles:
             {path: digest for path, digest in common.items() if path not in data},
             there['digests'],
             [*named, *used],
-            named,
+            () if may_undo else named,
         )
         outdated = [path for path in found.refuse if here[path] == common.get(path)]
         if outdated:
