@@ -47,7 +47,7 @@ class DataHistory:
 
     def _run(self):
         actions = (self._move, self._move, self._fail, self._down, self._down, self._deploy_anywhere, self._deploy_anywhere, self._deploy_again,
-                   self._run_one_off, self._prune, self._roll_back, self._roll_back, self._accept)
+                   self._run_one_off, self._prune, self._roll_back, self._roll_back, self._go_back, self._accept)
         for _step in range(STEPS):
             for host in self._hosts:
                 if host.name not in self._snapshots or self._chance.random() < 0.2:
@@ -127,6 +127,16 @@ class DataHistory:
         # A standby copy on that host goes back with it.
         self._has_lost_copy = host.name in ledger.copied(self._fleet)
         ledger.roll_back(host, self._snapshots[host.name])
+
+    def _go_back(self, host):
+        """Take it down, and deploy it on the snapshot of a former host, which has an old generation of the same data."""
+        owner = self._owner()
+        former = next((each for each in self._hosts if each is not owner and ledger.has_rows(self._snapshots[each.name])), host)
+        ledger.down(owner)
+        self._fleet.run(_STEP_S)
+        self._roll_back(former)
+        self._fleet.run(_STEP_S)
+        ledger.deploy(former, self._labels)
 
     def _accept(self, host):
         """The accepted rows become the newest ones, as they do for the person."""
