@@ -15,6 +15,8 @@ from typing import Any
 from .shell import run, succeeds
 
 WATCHER = "ringfleet-watcher.service"
+# The word of the write that commits a first move. The epoch alone also matches other rows.
+COMMIT = "name='{name}', owner='{host}', epoch=2"
 _PROGRAM = "/var/lib/ringfleet/crashing_watcher.py"
 _FOLDER = f"/etc/systemd/system/{WATCHER}.d"
 _DROP_IN = f"{_FOLDER}/a-rflab-crash.conf"

@@ -66,8 +66,9 @@ class Project:
     def remove(self, host):
         """Remove the containers, networks, volumes and files of the project and its neighbours. Much faster than ``docker compose down``."""
         for project in filter(None, (self.name, self.neighbours)):
+            # The watcher of a former host may put a placeholder into the folder while that is being removed.
             host.sh('sh', '-c', ('docker ps -aq {0} | xargs -r docker rm -fv; docker network ls -q {0} | xargs -r docker network rm; '
-                                 'docker volume ls -q {0} | xargs -r docker volume rm; rm -rf {1}').format(
+                                 'docker volume ls -q {0} | xargs -r docker volume rm; rm -rf {1} || rm -rf {1}').format(
                                      '--filter label=%s' % _label(project), self._path_of(project)))
 
     def containers(self, host, project=''):

@@ -19,14 +19,14 @@ def crashing_fleet(fleet):
 @pytest.mark.parametrize('mode, side, call, word, when', [
     ('stop-first', 1, '_cas', "move='0", 'after'),
     ('start-first', 2, 'put_move', "'created'", 'before'),
-    ('start-first', 2, '_cas', 'epoch=2', 'before'),
+    ('start-first', 2, '_cas', crashing.COMMIT, 'before'),
     ('start-first', 1, 'put_move', "'cleaned'", 'before')])
 def test_the_container_runs_once_after_a_crash_during_its_move(crashing_fleet, name, mode, side, call, word, when):
     fleet, victim = crashing_fleet, crashing_fleet[side]
     fleet[1].run(name, '--label', 'ringfleet.mode=%s' % mode, '--restart', 'unless-stopped',
                  '--health-cmd', 'wget -q -O /dev/null http://127.0.0.1/', '--health-interval', '1s')
     fleet.wait_for_adoption(name)
-    crashing.order(victim.name, call, word, when)
+    crashing.order(victim.name, call, word.format(name=name, host=victim.name), when)
     ident = fleet[3].call('move.ask', name=name, target=fleet[2].name)['id']
     fleet.until(lambda: crashing.is_done(victim.name), 'the kill')
     move = fleet.wait_for_move(ident)

@@ -31,8 +31,8 @@ def crashing_fleet(fleet):
     (1, 'put_move', "'stopped'", 'before'),
     (1, 'put_move', "'copying data'", 'after'),
     (1, 'put_move', "'stopped'", 'after'),
-    (2, '_cas', 'epoch=2', 'before'),
-    (2, '_cas', 'epoch=2', 'after')])
+    (2, '_cas', crashing.COMMIT, 'before'),
+    (2, '_cas', crashing.COMMIT, 'after')])
 def test_a_watcher_is_killed(crashing_fleet, name, volume, side, call, word, when):
     fleet, victim = crashing_fleet, crashing_fleet[side]
     start(fleet, name, volume)
@@ -40,7 +40,7 @@ def test_a_watcher_is_killed(crashing_fleet, name, volume, side, call, word, whe
         # Little data is copied only after the stop.
         fleet[1].docker('exec', name, 'dd', 'if=/dev/urandom', 'of=/rows/large', 'bs=1M', 'count=5')
     written = len(rows_of(fleet[1], name))
-    crashing.order(victim.name, call, word, when)
+    crashing.order(victim.name, call, word.format(name=name, host=victim.name), when)
     ident = fleet[3].call('move.ask', name=name, target=fleet[2].name)['id']
     fleet.until(lambda: crashing.is_done(victim.name), 'the kill')
     assert fleet.wait_for_move(ident)['outcome'] == 'done'
