@@ -10,7 +10,8 @@ import contextlib
 import pytest
 
 LISTING = """docker ps -a --format '{{.Names}}' | sort; docker images -aq | sort; docker volume ls -q; docker network ls -q -f type=custom
-             find /var/lib/docker/ringfleet /var/lib/ringfleet/transfer/incoming -mindepth 1 ! -name standby; grep -l drill /var/lib/ringfleet/*.json; true"""
+             find /var/lib/docker/ringfleet /var/lib/ringfleet/transfer/incoming -mindepth 1 -name history -prune -o ! -name standby -print
+             grep -l drill /var/lib/ringfleet/*.json; true"""
 CONTAINERS = "/var/lib/docker/containers"
 
 
@@ -48,6 +49,8 @@ def nothing_stays(fleet):
     before = listings(fleet)
     yield
     fleet.until(lambda: listings(fleet) == before, f"the hosts to be as before: {before}", 90)
+    # The listings leave out the history, which still gets points of the applications of former tests.
+    assert "ringfleet.drill" not in [each["name"] for each in fleet[1].call("history.info")["applications"]]
 
 
 def test_a_drill_passes_behind_a_reject_at_the_end_of_forward(fleet):
