@@ -76,5 +76,5 @@ def relieve_first(views: list[HostView]) -> None:
 
 
 def relieve_none(views: list[HostView]) -> None:
-    """No container is worth moving, so each is tried on every host."""
-    assert not relieve(views[0], tenants(0.1), views, Weights(), ("cpu",), REASONS).name
+    """No host has room for a container, so each is tried on every host."""
+    assert not relieve(views[0], tenants(20.0), views, Weights(), ("cpu",), REASONS).name

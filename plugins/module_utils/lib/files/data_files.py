@@ -61,6 +61,7 @@ class DataFiles:
     @staticmethod
     def duplicate(path: str, new: str) -> None:
         """Copy a folder, file or link with all its attributes. Raises FilesError."""
+        # A failover waits for this, and rsync takes several times as long for a local copy.
         done = subprocess.run(['cp', '-a', '--reflink=auto', '-T', '--', path, new],
                               capture_output=True, text=True, errors='replace', check=False)
         if done.returncode:
