@@ -22,11 +22,11 @@ class KnownStops(Protocol):
     def is_stopping(self, name: str) -> bool:
         """Whether a person may have stopped a container, and no row has that."""
 
-    def was_running(self, container: Inspected) -> bool:
-        """Whether a container that is down ran until Docker or this host went away."""
+    def has_just_ended(self, container: Inspected) -> bool:
+        """Whether Docker's events may still tell who ended a container."""
 
     def awaits_start(self, container: Inspected) -> bool:
-        """The same, once its end is certain to have been noted."""
+        """Whether a container that is down ran until Docker or this host went away."""
 
 
 class Starts(Protocol):

@@ -236,6 +236,17 @@ class Stops:
         noted_before = max(self.booted_at(), self._clock.wall() - round(SETTLED_S * 1000))
         return ident in self._interrupted or self._seen.get(ident, 0) < noted_before
 
+    def has_just_ended(self, container: Inspected) -> bool:
+        """Whether Docker's events may still tell who ended an inspected container. 10 s at most."""
+        if container['State']['Status'] != 'exited':
+            return False
+        with self._lock:
+            run = self._runs.get(container['Id'], _Run())
+            if run.is_signalled and run.ended_at is not None:
+                # The loop may take the events between "die" and "stop".
+                return self._clock.boottime() < run.ended_at + SETTLED_S
+            return self.was_running(container) and not self.awaits_start(container)
+
     def has_failed(self, container: Inspected) -> bool:
         """Whether an inspected container was just deployed, and could not start or has crashed."""
         state, run = container['State'], self._runs.get(container['Id'], _Run())

@@ -67,6 +67,29 @@ def test_a_stop_lasts():
     assert (fleet.row(name).desired_state, running(fleet, name)) == ("stopped", [])
 
 
+@pytest.mark.parametrize("is_planned", [False, True])
+def test_a_stop_lasts_if_the_watcher_hears_of_the_end_before_it_hears_of_the_stop(is_planned):
+    """Docker reports "die" and then "stop". The watcher may take its events between the two."""
+    fleet = fleet_of(3)
+    h1, h2 = fleet["h1"], fleet["h2"]
+    h1.engine.run("app", "web:1", {**MANAGED, "ringfleet.mode": "stop-first"})
+    fleet.run(20)
+    poll = h2.replace_task("moves", lambda: None)
+    if is_planned:
+        h1.call("move.ask", name="app", target="h2")
+        fleet.run_until(lambda: fleet.row("app").move)
+    h1.engine.stop("app", 1)
+    late = h1.engine.queue.pop()
+    fleet.run(1.5)
+    if not is_planned:
+        h1.call("move.ask", name="app", target="h2")
+    h2.replace_task("moves", poll)
+    fleet.run(6)
+    h1.engine.queue.append(late)
+    fleet.run(40)
+    assert (fleet.row("app").desired_state, running(fleet, "app")) == ("stopped", [])
+
+
 def test_a_stop_lasts_if_the_new_copy_starts_first():
     fleet = fleet_with("start-first", image_on_target=True)
     fleet["h1"].call("move.ask", name="web", target="h2")

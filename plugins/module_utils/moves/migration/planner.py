@@ -41,7 +41,6 @@ from ...workloads.workloads import Workloads
 from ..giving_away import GivingAway
 from ..needs import KnownStops
 from . import state_machine
-from .aborts.late_changes import has_just_ended
 from .cluster_snapshot import ClusterSnapshot, need_of
 from .context import Recorder, awaits_start, idle_of, to_run_again
 from .data.project_folder import ProjectFolders
@@ -125,7 +124,7 @@ class Planner:
                                                           'Recreate it there under the same name.') from exc
         if workload.name != name:
             raise MoveRefused('Application %s is called %s now' % (name, workload.name), 'Request the move again.')
-        if may_wait and any(has_just_ended(self._stops, each) or self._stops.is_stopping(name_of(each)) for each in containers):
+        if may_wait and any(self._stops.has_just_ended(each) or self._stops.is_stopping(name_of(each)) for each in containers):
             # Only the owner can record a stop, and not during a move.
             raise NotAdopted('A container of %s has just been stopped' % name)
         if workload.is_changing:

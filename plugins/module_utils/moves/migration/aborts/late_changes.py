@@ -31,13 +31,6 @@ OUTDATED = 'its plan is outdated: '
 _UNSETTLED = 'the confirmation that a container was stopped'
 
 
-def has_just_ended(stops: KnownStops, container: dict[str, Any]) -> bool:
-    """Whether Docker's events have yet to tell who ended an inspected container. 10 s at most."""
-    if container['State']['Status'] != 'exited':
-        return False
-    return stops.was_running(container) and not stops.awaits_start(container)
-
-
 class LateChanges:
     """``untouched``: ids of the moves to check."""
 
@@ -70,7 +63,7 @@ class LateChanges:
         reasons = [*self._of_hosts(plan), *self._of_containers(plan, row, containers)]
         if reasons:
             return Action(ABORT, OUTDATED + '; '.join(reasons))
-        if any(has_just_ended(self._stops, each) for each in containers):
+        if any(map(self._stops.has_just_ended, containers)):
             return Action(WAIT, _UNSETTLED)
         self.untouched.drop(plan.id)
         return action
