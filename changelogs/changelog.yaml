@@ -248,6 +248,15 @@ releases:
     fragments:
       - notify.yml
     release_date: '2026-12-31'
+  1.10.1:
+    changes:
+      bugfixes:
+        - Moves - a container that a person stopped within a second of the move's
+          own stop could be started on the target.
+      release_summary: A move no longer undoes a stop by a person.
+    fragments:
+      - 1.10.1.yml
+    release_date: '2026-12-31'
   1.2.0:
     changes:
       breaking_changes:
