@@ -36,7 +36,7 @@ def test_a_host_dies_during_a_backup_and_during_a_prune(fleet, shops):
     shop.host.docker("exec", shop.container, "sh", "-c", "head -c 40M /dev/urandom > /data/ballast")
     before = {each["id"] for each in shop.points() if host.name in each["places"]}
     with ThreadPoolExecutor() as pool:
-        frozen = pool.submit(freeze_in, host, "backup")
+        frozen = pool.submit(freeze_in, host, "backup.*why=manual")
         asked = fleet[1].call("history.backup", name=shop.name)["asked"]
         frozen.result()
     with fleet.without(host):

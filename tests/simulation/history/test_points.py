@@ -8,7 +8,7 @@ from __future__ import annotations
 from unittest.mock import Mock
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.errors import HistoryError
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, HistoryError
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.disk import Room
 from simulator.crash_injection import Crash
 from simulator.fixtures import ledger
@@ -69,6 +69,47 @@ def test_a_person_asks_for_a_point_although_nothing_has_changed():
     fleet = fleet_with_history()
     point = backup(fleet)
     assert (point["why"], point["places"], rows_in(fleet["h2"], point)) == ("manual", ["h2", "h3"], ["first"])
+
+
+def manual_points(fleet):
+    return [each["places"] for each in points(fleet) if each["why"] == "manual"]
+
+
+def test_a_request_for_a_point_outlasts_copies_that_fail_and_causes_no_more_of_them():
+    fleet = fleet_with_history()
+    transfer = fleet["h1"].transfer
+    real, transfer.copy = transfer.copy, Mock(side_effect=EngineError("no route to host"))
+    fleet["h1"].call("history.backup", name="shop")
+    fleet.run(50)
+    assert (transfer.copy.call_count, manual_points(fleet)) == (2, [])
+    transfer.copy = real
+    fleet.run(150)
+    assert (manual_points(fleet), problems(fleet)) == ([["h2", "h3"]], [])
+
+
+def test_a_backup_that_keeps_failing_causes_no_further_points():
+    fleet = fleet_with_history()
+    transfer, real = fleet["h1"].transfer, fleet["h1"].transfer.copy
+    transfer.copy = lambda row, *args, **options: (real if row.host == "h2" else Mock(side_effect=EngineError("full")))(row, *args, **options)
+    fleet["h1"].call("history.backup", name="shop")
+    fleet.run(200)
+    assert manual_points(fleet) == [["h2"]]
+
+
+def test_a_request_for_a_point_during_a_copy_gets_its_own_copy_at_once():
+    fleet = fleet_with_history({"ringfleet.standby": "1h"})
+    transfer, real = fleet["h1"].transfer, fleet["h1"].transfer.copy
+
+    def ask_again(*args, **options):
+        transfer.copy = real
+        fleet["h1"].clock.jump(5)
+        fleet["h1"].call("history.backup", name="shop")
+        return real(*args, **options)
+
+    transfer.copy = ask_again
+    fleet["h1"].call("history.backup", name="shop")
+    fleet.run(30)
+    assert manual_points(fleet) == [["h2", "h3"]] * 2
 
 
 def slow_backup(fleet, host, seconds, meanwhile):

@@ -143,9 +143,14 @@ class StandbyCopier:
         self._due.retain({key for key in self._due.all() if key[0] != row.instance})
 
     def ask(self, row):
-        """Copy a workload now, even if nothing has changed, and let the copies become restore points. :param row: its WorkloadRow."""
-        self._asked.put(row.name, self._clock.wall())
+        """Copy a workload now, even if nothing has changed, and let the copies become restore points. If no backup gets a copy, the next try counts.
+
+        :param row: its WorkloadRow. Returns the wall-clock millisecond of the request. The copies are not older.
+        """
+        asked = self._clock.wall()
+        self._asked.put(row.name, asked)
         self.hurry(row)
+        return asked
 
     def forget(self, name):
         """Forget when the copies of a workload were filled, because it will not return."""
@@ -168,12 +173,13 @@ class StandbyCopier:
                 keys.update(_key(row, backup) for backup in backups)
                 wanted.extend([(workload, row)] if not row.move else ())
         self._due.retain(keys)
-        self._asked.retain({row.name for _workload, row in wanted})
-        self.period_s = 1.0 if self._asked.all() or any(standby_s(workload.labels) < STRETCHED_S for workload, _row in wanted) else 5.0
+        # A pass that does not know the status of a workload must not end a request.
+        self._asked.retain({workload.name for workload in view.managed})
+        self.period_s = 1.0 if any(self._asked.get(row.name) or standby_s(workload.labels) < STRETCHED_S for workload, row in wanted) else 5.0
         for notes in (self.taken, self._problems):
             notes.retain({(row.name, backup.host) for _workload, row in wanted for backup in backups})
         for workload, row in wanted:
-            due = [backup for backup in backups if now >= self._due.get(_key(row, backup), now) or self._asked.get(row.name)]
+            due = [backup for backup in backups if now >= self._due.get(_key(row, backup), now)]
             if due:
                 self._jobs.start('copy ' + row.name, lambda workload=workload, row=row, due=due: self._copy_to(due, backups, workload, row))
 
@@ -184,6 +190,7 @@ class StandbyCopier:
     def _copy_to(self, due, backups, workload, row):
         """Copy the data of a workload to the backups that are due, unless their last copies are new enough."""
         period_s, problems, asked = standby_s(workload.labels), self._problems.all(), self._asked.get(row.name)
+        due = backups if asked else due
         shipments = [_Shipment(backup, wait_s=period_s, is_asked=bool(asked)) for backup in due]
         try:
             request = self._request(workload, row)
@@ -203,14 +210,17 @@ class StandbyCopier:
                 each.fail(exc)
         finally:
             self.copying.drop(row.name)
-            if self._asked.get(row.name) == asked:
-                self._asked.drop(row.name)
         for each in shipments:
             if not each.error:
                 self._problems.drop((row.name, each.backup.host))
             elif not self._is_moving(row):
                 self._problems.put((row.name, each.backup.host), 'the data of %s could not be copied to %s: %s' % (row.name, each.backup.host, each.error))
             self._due.put(_key(row, each.backup), self._clock.monotonic() + (_AGAIN_S if each.error else each.wait_s))
+        if self._asked.get(row.name) != asked:
+            self.hurry(row)
+        elif asked and not all(each.error for each in shipments):
+            # One backup is enough: with one that keeps failing, the other would store a point every minute.
+            self._asked.drop(row.name)
 
     def _is_moving(self, row):
         """Whether a move has claimed or taken a workload since its row was read. That ends a copy, and is no problem."""

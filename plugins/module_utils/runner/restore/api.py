@@ -129,10 +129,9 @@ class HistoryApi:
         self._check_versions()
         if row.owner != self._host:
             return self._ask(row.owner, 'history.backup', name=name, check=check)
-        if not check:
-            self._standby.ask(row)
-            self._hurry('standby copies')
-        return {'name': name, 'host': row.owner, 'asked': self._clock.wall()}
+        asked = self._clock.wall() if check else self._standby.ask(row)
+        self._hurry('standby copies')
+        return {'name': name, 'host': row.owner, 'asked': asked}
 
     @query('history.asked')
     def asked(self, name: str, asked: int) -> Answer:
