@@ -42,7 +42,7 @@ class FakeTransfer:
         self.files[(row.host, move)] = data = b''.join(chunks)
         return hashlib.sha256(data).hexdigest()
 
-    def copy(self, row, move, number, path, since_ns=0, progress=lambda sent: None, limit_s=None, without=(), is_last=False, original=''):
+    def copy(self, row, move, number, path, since_ns=0, progress=lambda sent: None, limit_s=None, without=(), is_last=False, original='', is_paused=False):
         """Like transfer.ssh.SshTransfer."""
         target = self.host.fleet[row.host]
         if self.refuses or not target.up or not target.alive:

@@ -103,7 +103,7 @@ class HostTransfer:
             return self._inner.send(row, move, chunks)
         return self._host.do('send', (row.host, move), once, before_s=_SEND_S)
 
-    def copy(self, row, move, number, path, since_ns=0, progress=lambda sent: None, limit_s=None, without=(), is_last=False, original=''):
+    def copy(self, row, move, number, path, since_ns=0, progress=lambda sent: None, limit_s=None, without=(), is_last=False, original='', is_paused=False):
         def once():
             if not self._host.reaches(row.address):
                 raise EngineError('Data could not be copied to %s' % row.host)

@@ -303,7 +303,7 @@ class StandbyCopier:
 
                     def send(each):
                         self._sender.send(each.backup, row.instance, {number: path for number, path in changed.items() if number not in snapshots}, since_ns,
-                                          limit_s=self._settings.standby_pause_s)
+                                          limit_s=self._settings.standby_pause_s, is_paused=True)
                         # For each one, so that a slow backup does not cost the other its copy.
                         check()
 

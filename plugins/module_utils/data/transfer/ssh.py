@@ -20,7 +20,7 @@ import time
 from urllib.parse import quote
 
 from ...errors import EngineError
-from ...lib.files.changes import QUICK, SKIP_NOT_DATA, changed_after, has_changes, search
+from ...lib.files.changes import QUICK, SKIP_NOT_DATA, changed_after, has_changes, is_only_overwritten, search
 from ...lib.ssh import USER, known_host, refusal, ssh_command
 from ...names import NOT_DATA
 from ...rpc import envelope
@@ -91,7 +91,7 @@ class SshTransfer:
             yield [*ssh_command(row, self._settings.ssh_key_file, known.name, '%s/ssh-%%C' % self._settings.state_dir),
                    '-o', 'ControlMaster=auto', '-o', 'ControlPersist=60']
 
-    def copy(self, row, move, number, path, since_ns=0, progress=lambda sent: None, limit_s=None, without=(), is_last=False, original=''):
+    def copy(self, row, move, number, path, since_ns=0, progress=lambda sent: None, limit_s=None, without=(), is_last=False, original='', is_paused=False):
         """Make a piece of data on the host of ``row`` equal to a folder or file of this host. Returns the number of bytes that were sent.
 
         :param number: that of the data in the creation request of the workload. :param since_ns: compare the content of files that have changed after
@@ -100,6 +100,7 @@ class SshTransfer:
         :param limit_s: longest duration in seconds, or None. :param without: rsync's patterns of names that are neither sent nor deleted.
         :param is_last: whether nothing writes any more, and the last copy began at ``since_ns`` by a clock that nobody has set since.
         :param original: of which ``path`` is a snapshot. Only its times tell what has changed, because all files of a snapshot are new.
+        :param is_paused: like ``is_last``, but this host keeps the data. So the times of folders may spare the comparison of all files.
         :raises EngineError: with the first line that rsync printed.
         """
         # A symbolic link may lead to the data.
@@ -122,6 +123,8 @@ class SshTransfer:
             if since_ns:
                 _list_modified(original, since_ns, modified, ends_at)
             sent = _send_listed(send, modified.name) if os.fstat(modified.fileno()).st_size else 0
+            if is_paused and sent and is_only_overwritten(path, since_ns - 1):
+                return sent
             if is_last and since_ns and search(path, ['-false'], QUICK) is None:
                 # ACLs and extended attributes take half of the time. Those that have changed were in the list, except for the folder itself.
                 statistics = send('--delete', '--no-acls', '--no-xattrs')

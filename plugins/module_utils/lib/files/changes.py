@@ -11,9 +11,13 @@ import time
 
 from ...errors import FilesError
 from ...names import NOT_DATA
+from ..clock import STEP_MS
 
 # A search of so many files takes a second at most, even if they are not in memory.
 QUICK = 50_000
+# By so much the time of a change may be too early: some file systems count whole seconds, and a
+# small step of the clock is not noticed.
+_MARGIN_NS = 10**9 + STEP_MS * 10**6
 # What "find" prints for each entry.
 _MATCH, _OTHER = b'\1', b'\2'
 _NAMES = [word for name in NOT_DATA for word in ('-o', '-name', name)]
@@ -34,6 +38,17 @@ def changed_after(at_ns: int) -> list[str]:
     """The condition of "find" for what has changed after a time, in nanoseconds since the epoch."""
     since = find_time(at_ns)
     return ['-newermt', since, '-o', '-newerct', since]
+
+
+def is_only_overwritten(folder: str, at_ns: int) -> bool:
+    """Whether it is certain that since a time nothing was created, renamed or deleted in a folder,
+    and that ``changed_after`` finds each file that was written. False with hard links, and with
+    more than QUICK files. Arguments and errors as for ``has_changes``.
+    """
+    is_recent = ['(', *changed_after(at_ns - _MARGIN_NS), ')']
+    is_found = ['(', '-type', 'f', '(', *changed_after(at_ns), ')', ')']
+    is_linked = ['-type', 'f', '-links', '+1']
+    return search(folder, [*is_recent, '!', *is_found, '-o', *is_linked], QUICK) is False
 
 
 def changed_here_since(path: str, at_ns: int, most: int | None = None) -> bool:

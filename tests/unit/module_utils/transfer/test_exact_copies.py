@@ -19,6 +19,7 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
 from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer import data_server, ssh
 from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.ssh import SshTransfer
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files import changes
 
 from unit.module_utils.transfer.conftest import MOVE, TARGET
 
@@ -231,3 +232,63 @@ def test_the_last_copy_of_many_files_is_exact_and_reads_all_attributes_only_if_i
     assert everything(source.parent / "target") == everything(source)
     is_slow = any("--delete" in each and "--no-xattrs" not in each for each in commands)
     assert is_slow == (change == "folder renamed")
+
+
+# {what happens besides a write to "rows": (its function, whether the folders must be compared)}
+PAUSED_CHANGES = {
+    **{name: (change, name not in ("attribute of a file", "attribute removed")) for name, change in LAST_CHANGES.items()},
+    "nothing": (lambda folder: None, False),
+    "file truncated": (lambda folder: os.truncate(folder / "mail/new/1", 2), False),
+    "file created": (lambda folder: (folder / "mail/new/2").touch(), True),
+    "folder deleted": (lambda folder: shutil.rmtree(folder / "mail/new"), True),
+}
+
+
+@pytest.fixture
+def copy_in_a_pause(transfer: SshTransfer, source: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[..., bool]:
+    """Copies the source, calls a function, writes to a file and copies again, which must be exact. Returns whether that has compared all files."""
+    monkeypatch.setattr(changes, "_MARGIN_NS", 0)
+    (source / "mail/new").mkdir(parents=True)
+    (source / "mail/new/1").write_text("hello", encoding="utf-8")
+    os.setxattr(source / "mail/new/1", "user.a", b"1")
+
+    def copy(change: Callable[[Path], object], is_stamped_early: bool = False) -> bool:
+        transfer.copy(TARGET, MOVE, 0, str(source))
+        began_ns = time.time_ns()
+        # The clock of file times is coarse.
+        time.sleep(0.02)
+        change(source)
+        since_ns = time.time_ns() if is_stamped_early else began_ns
+        if is_stamped_early:
+            monkeypatch.setattr(changes, "_MARGIN_NS", since_ns - began_ns)
+            time.sleep(0.02)
+        (source / "rows").write_text("row 2", encoding="utf-8")
+        commands, run = [], transfer._rsync
+        monkeypatch.setattr(transfer, "_rsync", lambda *args: commands.append(args[1]) or run(*args))
+        transfer.copy(TARGET, MOVE, 0, str(source), since_ns, is_paused=True)
+        assert everything(source.parent / "target") == everything(source)
+        return any("--delete" in each for each in commands)
+
+    return copy
+
+
+@pytest.mark.parametrize("name", PAUSED_CHANGES)
+def test_a_copy_in_a_pause_is_exact_and_compares_all_files_only_if_it_must(copy_in_a_pause: Callable[..., bool], name: str) -> None:
+    change, is_compared = PAUSED_CHANGES[name]
+    assert copy_in_a_pause(change) == is_compared
+
+
+@pytest.mark.parametrize("name", ["file truncated", "file deleted"])
+def test_a_copy_in_a_pause_has_a_change_whose_time_is_too_early(copy_in_a_pause: Callable[..., bool], name: str) -> None:
+    """Some file systems count whole seconds, and a clock may be set back a little."""
+    assert copy_in_a_pause(PAUSED_CHANGES[name][0], is_stamped_early=True)
+
+
+def test_a_copy_in_a_pause_keeps_hard_links(copy_in_a_pause: Callable[..., bool], source: Path) -> None:
+    os.link(source / "rows", source / "mail/rows")
+    assert copy_in_a_pause(lambda folder: None)
+
+
+def test_a_copy_in_a_pause_compares_many_files_without_searching_them_first(copy_in_a_pause: Callable[..., bool], monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(changes, "QUICK", 1)
+    assert copy_in_a_pause(lambda folder: None)
