@@ -63,7 +63,8 @@ def backup(client: Client, name: str, timeout_s: float, say: Say = bool) -> Answ
         now = client.poll(lambda now: now['point'] and not now['waiting'], 'history.asked',
                           timeout_s=5.0, every_s=1.0, name=name, asked=asked)
         if now['point'] and not now['waiting']:
-            return dict(now['point'], problems=[])
+            is_single = len(now['point']['places']) == 1
+            return dict(now['point'], problems=_problems(client, name) if is_single else [])
         # A problem of the last attempt may still be shown.
         problems = _problems(client, name) if time.monotonic() - began > 20 else []
         if now['point'] and (problems or time.monotonic() > until):

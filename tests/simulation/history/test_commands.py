@@ -14,13 +14,13 @@ from unittest.mock import Mock
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cli.main import main
-from ansible_collections.ringfleet.core.plugins.module_utils.errors import HistoryError
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, HistoryError
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc import client, history
 from ansible_collections.ringfleet.core.plugins.modules import backup, data, history_info, maintenance, restore, rollback
 from gates.part import ROOT
 from simulator.fixtures import ledger
 from simulator.fixtures.exclusive import power_off
-from simulator.fixtures.history import CONTAINER, deploy, fleet_with_history, new_fleet, points, read, running, write
+from simulator.fixtures.history import CONTAINER, deploy, fleet_with_history, new_fleet, points, problems, read, running, write
 
 OPTIONS = {"name": "shop", "to": "latest", "copy": None, "into": None, "trial": False, "if_absent": False, "with_data": False, "timeout": 600}
 
@@ -83,6 +83,34 @@ def test_the_commands_of_the_manual_work(fleet):
         code, output = command(*words, *["--yes"] * (words[0] in ("restore", "rollback")))
         assert code == 0, (words, output)
         fleet.run(40)
+
+
+def test_a_backup_does_not_wait_for_a_host_that_has_missed_its_copy(fleet):
+    transfer, real = fleet["h1"].transfer, fleet["h1"].transfer.copy
+    transfer.copy = lambda row, *args, **options: (real if row.host == "h2" else Mock(side_effect=EngineError("away")))(row, *args, **options)
+    asked = fleet["h1"].call("history.backup", name="shop")["asked"]
+    fleet.run(20)
+    transfer.copy = real
+    fleet.run(60)
+    found = fleet["h3"].call("history.asked", name="shop", asked=asked)
+    assert ("h3" in found["point"]["places"], found["waiting"], problems(fleet)) == (False, [], [])
+
+
+def test_a_backup_waits_for_a_slow_host_that_has_newer_copies(fleet):
+    host, seen = fleet["h3"], []
+
+    def slowly():
+        host.restic.meanwhile = lambda: None
+        keeper = host.replace_task("restore points", lambda: None)
+        write(fleet["h1"], "later")
+        fleet.run(70)
+        seen.append((ledger.copied(fleet)["h3"], fleet["h2"].call("history.asked", name="shop", asked=asked)["waiting"]))
+        host.replace_task("restore points", keeper)
+
+    host.restic.meanwhile = slowly
+    asked = fleet["h1"].call("history.backup", name="shop")["asked"]
+    fleet.run(20)
+    assert seen == [("later", ["h3"])]
 
 
 def test_a_backup_that_no_host_can_store_says_why(fleet):

@@ -142,8 +142,11 @@ class HistoryApi:
         point = next((each for each in reversed(history.points)
                       if each.why == MANUAL and each.taken_at >= asked), None)
         places = history.places[point.id] if point else ()
+        # A host with a later copy may have missed the requested one. Then it has nothing to store.
+        is_open = point is None or history.is_pending
         return {'point': point and _point(point, history), 'waiting': sorted(
-            host for host, each in copies.items() if each.taken_at >= asked and host not in places)}
+            host for host, each in copies.items()
+            if each.taken_at >= asked and host not in places and (each.is_asked or is_open))}
 
     @query('history.deployment')
     def deployment(self, name: str) -> Answer:
