@@ -35,7 +35,9 @@ class Repository:
         self.tags = {'fleet': fleet}
         self._unfinished = unfinished
         self._snapshots: dict[str, list[Snapshot]] = {}
-        self._points: list[Point] = []
+        # By application, and all of them under ''.
+        self._points: dict[str, list[Point]] = {}
+        self._images: frozenset[str] = frozenset()
         self.incomplete: list[str] = []
         self.is_listed = self.exists = False
 
@@ -59,16 +61,20 @@ class Repository:
         for each in listed:
             if key_of(each) and each.id not in self.incomplete:
                 found.setdefault(key_of(each), []).append(each)
-        self._snapshots, self.is_listed, self.exists = found, True, True
-        self._points = in_order(filter(None, (point_in(each[0].tags) for each in found.values())))
+        points: dict[str, list[Point]] = {}
+        for point in in_order(filter(None, (point_in(each[0].tags) for each in found.values()))):
+            for name in ('', point.name):
+                points.setdefault(name, []).append(point)
+        self._images = frozenset(key for key, each in found.items() if 'image' in each[0].tags)
+        self._snapshots, self._points, self.is_listed, self.exists = found, points, True, True
 
     def points(self, name: str = '') -> list[Point]:
         """The points of an application or of all, oldest first."""
-        return [each for each in self._points if name in ('', each.name)]
+        return list(self._points.get(name, ()))
 
     def images(self) -> set[str]:
         """The keys of its images."""
-        return {key for key, each in self._snapshots.items() if 'image' in each[0].tags}
+        return set(self._images)
 
     def sizes(self) -> dict[str, int]:
         """{key: the bytes that it has added}."""
@@ -92,7 +98,7 @@ class Repository:
 
         :param is_full: as for Restic.prune.
         """
-        needed = {key for each in self._points if each.id not in points for key in each.images}
+        needed = {key for each in self.points() if each.id not in points for key in each.images}
         keys = {*points, *self.images() - needed}
         if keys:
             self._restic.forget(self.where(), [
