@@ -141,6 +141,19 @@ def test_half_of_an_image_is_not_stored(real, tmp_path):
     real.prune(location(tmp_path), False)
 
 
+@pytest.mark.lab
+@pytest.mark.parametrize("said", ["vault@nas: Permission denied (publickey).", "ssh: connect to host nas port 22: Connection refused",
+                                  "Host key verification failed."])
+def test_the_error_of_an_sftp_repository_is_that_of_ssh(real, tmp_path, monkeypatch, said):
+    """restic itself only says that the connection was closed."""
+    (tmp_path / "ssh").write_text(f"#!/bin/sh\nprintf '%s\\n' 'Warning: Permanently added nas' '{said}' >&2; sleep 1; exit 255\n")
+    (tmp_path / "ssh").chmod(0o755)
+    monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
+    with pytest.raises(HistoryError) as raised:
+        real.snapshots(Location("sftp:vault@nas:points", "the password", f"{tmp_path}/scratch"), TAGS)
+    assert str(raised.value).endswith(said)
+
+
 @pytest.mark.parametrize("shown, problem", [("restic 0.14.0 compiled with go1.19", 'this host has "restic 0.14.0"'), ("restic 1.0.0 compiled", "")])
 def test_an_old_restic_is_not_used(tmp_path, shown, problem):
     (tmp_path / "restic").write_text(f"#!/bin/sh\necho {shown}\n")

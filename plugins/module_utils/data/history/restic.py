@@ -29,6 +29,8 @@ _OF_CGROUP_V2 = '/sys/fs/cgroup/cgroup.controllers'
 _MISSING, _LOCKED = 10, 11
 _LIST_S = 90.0
 _LAST_BYTES = 4000
+# The last two are from ssh, whose errors restic reports only as a closed connection.
+_CAUSE = re.compile('error|fatal|fail|unable|denied|ssh: ssh:', re.IGNORECASE)
 # The folder of the files to store. It may be renamed after the context has ended.
 Folder = Callable[[], ContextManager[str]]
 
@@ -222,7 +224,7 @@ def _cause(said: str, where: Location) -> str:
         with contextlib.suppress(ValueError, KeyError, TypeError):
             line = json.loads(line)['message'].partition('\n')[0]
         lines.append(line.strip())
-    causes = [each for each in lines if re.search('error|fatal|fail|unable', each, re.IGNORECASE)]
+    causes = [each for each in lines if _CAUSE.search(each)]
     found = next(iter(causes), next(filter(None, reversed(lines)), ''))
     in_url = re.findall(r'://[^/:@]*:([^/]*)@', where.repository)
     for secret in (where.password, *in_url, *map(unquote, in_url), *where.environment.values()):
