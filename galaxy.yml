@@ -1,7 +1,7 @@
 ---
 namespace: ringfleet
 name: core
-version: 1.10.1
+version: 1.10.2
 readme: README.md
 authors:
   - the ringfleet.core authors (https://github.com/ringfleet)

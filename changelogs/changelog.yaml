@@ -257,6 +257,24 @@ releases:
     fragments:
       - 1.10.1.yml
     release_date: '2026-12-31'
+  1.10.2:
+    changes:
+      bugfixes:
+        - History - ``ringfleet backup`` could wait six hours for a host that had
+          missed the copy.
+        - History - ``ringfleet status`` shows why SSH cannot connect to an SFTP repository.
+        - History - if the copy for ``ringfleet backup`` failed, no point followed.
+          The fleet now tries again every minute.
+      minor_changes:
+        - History - the time to list the points of one application no longer grows
+          with the points of others.
+        - Standby copies - the pause is half as long if the application has only written
+          to existing files.
+      release_summary: A requested restore point outlasts a failed copy, and many
+        copies pause their application half as long.
+    fragments:
+      - points.yml
+    release_date: '2026-12-31'
   1.2.0:
     changes:
       breaking_changes:

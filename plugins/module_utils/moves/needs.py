@@ -26,7 +26,7 @@ class KnownStops(Protocol):
         """Whether Docker's events may still tell who ended a container."""
 
     def awaits_start(self, container: Inspected) -> bool:
-        """Whether a container that is down ran until Docker or this host went away."""
+        """Whether a container ran until Docker or this host went away, once its end is noted."""
 
 
 class Starts(Protocol):
