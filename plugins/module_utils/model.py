@@ -234,6 +234,7 @@ class MovePlan(FromDict):
     {name: ImageIdentity as a dictionary}. ``changed_files`` are not copied. ``replacement``: what differs for the target (moves/migration/request.py).
     ``data``: names of what only the source has. ``lineage``, ``seals``: its identity and history (data/entries.py). ``data_size``: in bytes, with layers.
     ``source_digest``: of a large project folder from which images are built (lib/files/source_digest.py). ``again``: those in ``idle`` that the target starts.
+    ``host_names``: {container: the host name that it keeps}.
     """
     id: str
     name: str
@@ -264,6 +265,7 @@ class MovePlan(FromDict):
     replacement: dict = field(default_factory=dict)
     source_digest: str = ''
     again: tuple = ()
+    host_names: dict = field(default_factory=dict)
 
 
 @dataclass(frozen=True)

@@ -45,6 +45,8 @@ LABEL_REPLICAS = 'ringfleet.replicas'
 LABEL_IGNORE = 'ringfleet.ignore'
 # Set by ringfleet: the name of a container's image, if another image has that name on its host (engine/images.py).
 LABEL_IMAGE_NAME = 'ringfleet.image'
+# Set by ringfleet: the default host name of a former container, which this one has kept (workloads/host_names.py).
+LABEL_HOST_NAME = 'ringfleet.kept_hostname'
 LABEL_STANDBY = 'ringfleet.standby'
 LABEL_STANDBY_MAX_AGE = 'ringfleet.standby.max_age'
 LABEL_STANDBY_BEFORE = 'ringfleet.standby.before'

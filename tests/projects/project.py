@@ -14,7 +14,8 @@ from integration.fleet import sh
 FOLDER = Path(__file__).parent
 LABEL = 'com.docker.compose.'
 # The id of an image depends on the host's image store. ringfleet.move names the move that created the container.
-OTHER_LABELS = (LABEL + 'image', 'ringfleet.move')
+SHORT_ID = re.compile('[0-9a-f]{12}')
+OTHER_LABELS = ('ringfleet.kept_hostname', LABEL + 'image', 'ringfleet.move')
 # Options with which a container can use the namespaces of another one.
 SHARED = ('NetworkMode', 'IpcMode', 'PidMode')
 # Docker gives an anonymous volume another name on each host.
@@ -150,7 +151,7 @@ def _settings(inspected, by_id):
     """The settings of a container without what belongs to this copy, such as ids and addresses. Unset options are left out."""
     config, host = dict(inspected['Config']), dict(inspected['HostConfig'])
     config['Labels'] = {key: value for key, value in config['Labels'].items() if key not in OTHER_LABELS}
-    if host['NetworkMode'] == 'host' or config['Hostname'] in [ident[:12] for ident in by_id]:
+    if host['NetworkMode'] == 'host' or SHORT_ID.fullmatch(config['Hostname']):
         del config['Hostname']
     # Docker shows the policy "no" as Compose wrote it: with its name or without.
     host['RestartPolicy'] = dict(host['RestartPolicy'], Name=host['RestartPolicy']['Name'] or 'no')
@@ -163,7 +164,7 @@ def _settings(inspected, by_id):
     for key in SHARED:
         kind, _colon, ident = host[key].partition(':')
         host[key] = '%s %s' % (kind, by_id.get(ident, ident))
-    networks = {name: {'aliases': sorted(set(each['Aliases'] or ()) - {inspected['Id'][:12]}), 'links': each['Links'],
+    networks = {name: {'aliases': sorted({alias for alias in each['Aliases'] or () if not SHORT_ID.fullmatch(alias)}), 'links': each['Links'],
                        'addresses': each['IPAMConfig'] or None, 'options': each['DriverOpts']}
                 for name, each in inspected['NetworkSettings']['Networks'].items()}
     return {'running': inspected['State']['Running'], 'networks': networks,

@@ -65,13 +65,14 @@ def why(client, arguments):
     name = arguments.name
     answers = (client.call('workload.info', name=name), client.call('load.info', name=name),
                client.call('decision.info', name=name, days=7), client.call('move.info', name=name))
-    row, plan, files = answers[0]['workloads'][0], None, None
+    row, plan, files, host_names = answers[0]['workloads'][0], None, None, None
     if row['owner'] and row['name'] == name and arguments.output != 'json':
         files = row['changed_files'] if row['owner'] == answers[0]['observer'] else client.call('workload.uncopied', name=name)
+        host_names = client.call('workload.host_names', name=name)
         # There is no forecast for a host that is down.
         with contextlib.suppress(StateRefused):
             plan = client.call('failover.plan', hosts=[row['owner']])
-    return dict(zip(('workloads', 'load', 'decisions', 'moves'), answers)), tables.why(name, *answers, files, plan), True
+    return dict(zip(('workloads', 'load', 'decisions', 'moves'), answers)), tables.why(name, *answers, files, plan, host_names), True
 
 
 def plan(client, arguments):

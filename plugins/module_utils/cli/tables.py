@@ -171,10 +171,11 @@ def replicas(found):
         for each in found['replicas'])])
 
 
-def why(name, workloads_answer, load_answer, decisions_answer, moves_answer, uncopied=None, plan_answer=None):
+def why(name, workloads_answer, load_answer, decisions_answer, moves_answer, uncopied=None, plan_answer=None, host_names=None):
     """Sentences that explain the state of a workload and why it runs where it does.
 
     :param uncopied: the files that a move would lose, None if that is not known. :param plan_answer: that of failover.plan for its host, or None.
+    :param host_names: the answer of workload.host_names, or None.
     """
     row = workloads_answer['workloads'][0]
     if name in workloads_answer.get('replicas', {}):
@@ -215,6 +216,10 @@ def why(name, workloads_answer, load_answer, decisions_answer, moves_answer, unc
         lines.extend('If %s fails, it stays down: %s.' % (host['host'], each['reason'])
                      for host in plan_answer['hosts'] for each in host['waits'] if each['name'] == name and not each['stopped'])
     lines.extend('Note: %s.' % each['text'] for each in (plan_answer or {}).get('dependencies', {}).get(name, ()))
+    if host_names:
+        lines.append('The fleet keeps the host names of its containers, but Compose changes them when it recreates a container. If a service names its data '
+                     'after its host name, as RabbitMQ does, add its line to the Compose file:')
+        lines.extend('    %s  hostname: "%s"' % each for each in sorted(host_names.items()))
     if uncopied:
         lines.append('A move would lose the files that changed in its containers: %s.' % ', '.join(uncopied))
     for decision in decisions_answer['decisions'][:3]:

@@ -7,20 +7,25 @@ Any member can then create the workload without asking the host that ran it. The
 """
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from ..engine.images import ImageIdentity
 from ..errors import EngineError
 from ..store.encryption import seal, spec_hash, unseal
+from ..workloads.host_names import host_names
 from ..workloads.workload import merged_labels
 
 
 @dataclass(frozen=True)
 class Spec:
-    """``request``: as returned by workloads.workloads.Workloads.request. ``digest``: its keyed hash. ``images``: {name: ImageIdentity}."""
+    """``request``: as returned by workloads.workloads.Workloads.request. ``digest``: its keyed hash. ``images``: {name: ImageIdentity}.
+
+    ``host_names``: {container: the host name that it keeps}. A standby copy has those of its own data.
+    """
     request: dict
     digest: str
     images: dict
+    host_names: dict = field(default_factory=dict)
 
     @property
     def configs(self):
@@ -39,13 +44,13 @@ def spec_of(workloads, key, workload, containers):
     :param containers: the inspected containers of the workload.
     """
     request = workloads.request(workload, containers)
-    return Spec(request, spec_hash(key, request), workloads.images(containers))
+    return Spec(request, spec_hash(key, request), workloads.images(containers), host_names(request, containers))
 
 
 def keep(store, key, name, spec):
     """Store the Spec of the workload ``name``, and return it sealed. :raises SpecTooLarge: it has more than 1 MiB."""
     images = {image: each.to_dict() for image, each in spec.images.items()}
-    sealed = seal(key, name, spec.digest, {'request': spec.request, 'images': images})
+    sealed = seal(key, name, spec.digest, {'request': spec.request, 'images': images, 'host_names': spec.host_names})
     store.put_spec(name, spec.digest, sealed)
     return sealed
 
@@ -55,9 +60,15 @@ def kept(store, key, name, digest):
     return opened(store.spec(name, digest), key, name, digest)
 
 
+def kept_host_names(store, key, name, digest):
+    """Spec.host_names of a stored Spec; {} if there is none. :raises SealError: it cannot be decrypted."""
+    sealed = store.spec(name, digest) if digest else None
+    return opened(sealed, key, name, digest).host_names if sealed is not None else {}
+
+
 def opened(sealed, key, name, digest):
     """The same for what the store has returned."""
     if sealed is None:
         raise EngineError('The specification of %s is not in the store' % name, 'Its owner stores it when it adopts the application and at every move.')
     found = unseal(key, name, digest, sealed)
-    return Spec(found['request'], digest, {name: ImageIdentity.from_dict(each) for name, each in found['images'].items()})
+    return Spec(found['request'], digest, {name: ImageIdentity.from_dict(each) for name, each in found['images'].items()}, found.get('host_names', {}))

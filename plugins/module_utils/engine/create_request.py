@@ -13,7 +13,7 @@ import copy
 import posixpath
 
 from .devices.shared import pinning
-from ..names import ALIAS, LABEL_IMAGE, LABEL_IMAGE_NAME, LABEL_MOVE, LABEL_STANDBY_AFTER, LABEL_STANDBY_BEFORE
+from ..names import ALIAS, LABEL_HOST_NAME, LABEL_IMAGE, LABEL_IMAGE_NAME, LABEL_MOVE, LABEL_STANDBY_AFTER, LABEL_STANDBY_BEFORE
 from .connection import numbers_of
 
 # Options that inspect returns in the form that create accepts.
@@ -66,6 +66,17 @@ def labels_of(inspected):
     return inspected['Config'].get('Labels') or {}
 
 
+def default_host_name(inspected):
+    """The host name of an inspected container unless its user chose one: its short id, or the one that it has kept from a former container."""
+    kept = labels_of(inspected).get(LABEL_HOST_NAME)
+    return kept if kept and kept == inspected['Config'].get('Hostname') else inspected['Id'][:12]
+
+
+def chosen_aliases(inspected, endpoint):
+    """The sorted aliases of a container's endpoint, without the short id and the default host name, which the engine adds."""
+    return sorted(each for each in endpoint.get('Aliases') or () if each not in (inspected['Id'][:12], default_host_name(inspected)))
+
+
 def image_name(inspected):
     """The name of the image of an inspected container as its user wrote it, also if the container was created with an alias."""
     name = inspected['Config']['Image']
@@ -91,7 +102,7 @@ def request_of(inspected, image, names=None):
     """
     source, host = inspected['Config'], inspected['HostConfig']
     config = {key: copy.deepcopy(source[key]) for key in _CONFIG if source.get(key) is not None}
-    if config.get('Hostname') == inspected['Id'][:12] or host.get('NetworkMode') == 'host' \
+    if config.get('Hostname') == default_host_name(inspected) or host.get('NetworkMode') == 'host' \
             or host.get('UTSMode') == 'host':
         config.pop('Hostname', None)
         config.pop('Domainname', None)
@@ -102,7 +113,7 @@ def request_of(inspected, image, names=None):
     if not source.get('Entrypoint') and (image.get('Config') or {}).get('Entrypoint'):
         # With null, the new container would inherit the image's entrypoint. The daemon treats [""] as no entrypoint.
         config['Entrypoint'] = ['']
-    config['Labels'] = {key: value for key, value in labels_of(inspected).items() if key not in (LABEL_MOVE, LABEL_IMAGE_NAME)}
+    config['Labels'] = {key: value for key, value in labels_of(inspected).items() if key not in (LABEL_MOVE, LABEL_IMAGE_NAME, LABEL_HOST_NAME)}
     config.update({'Image': image_name(inspected)} if 'Image' in config else {})
     config['HostConfig'] = {key: copy.deepcopy(host[key]) for key in _HOST if host.get(key) is not None}
     # With cgroup v2, Docker drops this default at the start. Without it, each move between v1 and v2 would store a new specification.
@@ -119,7 +130,7 @@ def request_of(inspected, image, names=None):
 
 def _endpoints(inspected, names):
     networks = (inspected.get('NetworkSettings') or {}).get('Networks') or {}
-    return {names.get(name, name): _endpoint(each or {}, inspected['Id'][:12]) for name, each in networks.items() if name not in PREDEFINED_NETWORKS}
+    return {names.get(name, name): _endpoint(each or {}, inspected) for name, each in networks.items() if name not in PREDEFINED_NETWORKS}
 
 
 def _network_ids(inspected, names):
@@ -141,9 +152,9 @@ def _network_mode(host_config, endpoints, names):
     return {'NetworkMode': next((name for ident, name in names.items() if name in endpoints and ident.startswith(mode)), min(endpoints))}
 
 
-def _endpoint(endpoint, short_id):
-    """What the user chose for an endpoint. The engine itself adds the container's short id to the aliases."""
-    found = {'Aliases': sorted(each for each in endpoint.get('Aliases') or () if each != short_id), 'Links': endpoint.get('Links'),
+def _endpoint(endpoint, inspected):
+    """What the user chose for an endpoint."""
+    found = {'Aliases': chosen_aliases(inspected, endpoint), 'Links': endpoint.get('Links'),
              'IPAMConfig': endpoint.get('IPAMConfig'), 'DriverOpts': endpoint.get('DriverOpts'), 'GwPriority': endpoint.get('GwPriority')}
     return {key: value for key, value in found.items() if value}
 

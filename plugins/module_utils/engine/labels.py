@@ -13,6 +13,7 @@ from ..notation import MOST_REPLICAS, duration_s, replica_count, unit_s, unquote
 from ..model import START_FIRST, STOP_FIRST
 from ..names import (
     LABEL_EXCLUSIVE,
+    LABEL_HOST_NAME,
     LABEL_IGNORE,
     LABEL_IMAGE_NAME,
     LABEL_LOG_ERRORS,
@@ -187,7 +188,7 @@ def contradiction(labels):
 def unknown(name, labels):
     """A message for each ``ringfleet.*`` label of the container ``name`` that ringfleet does not know, as a tuple."""
     found = ['Container %s has the unknown label %s, which has no effect. %s' % (name, label, _advice(label))
-             for label in sorted(labels) if _OURS.match(label) and label not in (*USER_LABELS, LABEL_MOVE, LABEL_IMAGE_NAME)]
+             for label in sorted(labels) if _OURS.match(label) and label not in (*USER_LABELS, LABEL_MOVE, LABEL_IMAGE_NAME, LABEL_HOST_NAME)]
     return (*found, *history_label.problems(labels),
             *('Container %s has %r in its label %s, which has no effect. Use %s.' % (name, each, LABEL_IGNORE, ', '.join(IGNORABLE))
               for each in ignored(labels) if each not in IGNORABLE))

@@ -669,7 +669,7 @@ class Watcher:
         adoption = Adoption(self.store, self.events, self.host)
         self.inspector = Inspector(
             self.store, self.workloads, self.clock, self.key, self.new_pool('inspections', 2),
-            look_again, self.surroundings, self.ledger)
+            look_again, self.surroundings, self.ledger, self.host)
         self.takeovers = Takeovers(
             self.store, self.workloads, self.clock, adoption, self.inspector, self.start_gate,
             self.stops, self.new_pool('takeovers', 4), self.host, look_again, self.log)
@@ -1131,7 +1131,7 @@ class Watcher:
             StatusApi(
                 api=self.api, applications=self.applications, clock=self.clock,
                 detector=self.detector, engine_watch=self.engine_watch, for_each=self.for_each,
-                heartbeats=self.heartbeats, host=self.host, last_pass=self.last_pass,
+                heartbeats=self.heartbeats, host=self.host, key=self.key, last_pass=self.last_pass,
                 lease=self.lease, lease_watch=self.lease_watch, leases=self.leases,
                 lookups=self.lookups, loop=self.loop, members=self.members,
                 own_problems=self.own_problems, reconciler=self.reconciler, refusals=self.refusals,

@@ -28,6 +28,7 @@ from . import layers, networks, start_order
 from .configuration import Configuration
 from .data import data_in, loses_layer, mode_of
 from .host_files import MISSING
+from .host_names import with_host_name
 from .listing import Listing
 from .local_data import LocalData
 from .mounts import ANONYMOUS, other_volumes
@@ -206,11 +207,12 @@ class Workloads:
 
     # -- changes ----------------------------------------------------------------------------------------------------
 
-    def create(self, request, move, images=None):
+    def create(self, request, move, images=None, host_names=None):
         """Create the containers of a workload, which do not start yet, with all that they need. Returns the id of the workload.
 
         :param request: as returned by ``request``. :param move: id of the move, stored as a label of the containers.
         :param images: {name: ImageIdentity}, or None if the names are known to mean these images.
+        :param host_names: {container: the host name that it keeps}.
         :raises EngineError: also if a new container would differ from the original.
         """
         key, images = (move, request.get('name')), images or {}
@@ -220,11 +222,11 @@ class Workloads:
                 refs = {name: for_creation(self._engine, name, image, request['name'], [each[1] for each, names in others.items() if full_name(name) in names])
                         for name, image in images.items()}
                 self._arriving.put(key, set(map(full_name, images)))
-            return self._create(request, move, images, refs)
+            return self._create(request, move, images, refs, host_names or {})
         finally:
             self._arriving.drop(key)
 
-    def _create(self, request, move, images, refs):
+    def _create(self, request, move, images, refs, host_names):
         """:param refs: {name of an image: that name, or its alias}."""
         for mount in (mount for each in request['containers'] for mount in each['config']['HostConfig'].get('Mounts') or ()):
             if mount.get('Type') == 'image' and refs.get(mount['Source'], mount['Source']) != mount['Source']:
@@ -245,20 +247,20 @@ class Workloads:
                 # A crash interrupted its creation before it was attached to all of its networks.
                 self._engine.remove(ident)
                 ident = None
-            ident = self.create_container(each, move, idents, ident, refs.get(each['config']['Image'], ''), image)
+            ident = self.create_container(each, move, idents, ident, refs.get(each['config']['Image'], ''), image, host_names.get(each['name'], ''))
             if each['copied']:
                 self._engine.write_files(ident, base64.b64decode(each['copied']))
         return idents[min(each['name'] for each in request['containers'])]
 
-    def create_container(self, request, move, idents, ident=None, alias='', image=None):
+    def create_container(self, request, move, idents, ident=None, alias='', image=None, host_name=''):
         """Create one container, unless its ``ident`` is given, and compare it with its request. Returns its id.
 
         :param idents: {name: id} of the containers of its workload, to which it is added. :param alias: that of its image, or ''.
-        :param image: the ImageIdentity that it must get, or None. :raises EngineError: as ``create``.
+        :param image: the ImageIdentity that it must get, or None. :param host_name: the one that it keeps, or ''. :raises EngineError: as ``create``.
         """
         if not ident:
             wanted = with_image(self._with_image_id(request), alias or request['config']['Image'])
-            ident = self._engine.create(with_ids(wanted, idents), move, NO_RESTART)
+            ident = self._engine.create(with_ids(with_host_name(wanted, host_name), idents), move, NO_RESTART)
         idents[request['name']] = ident
         differ = self._differences(request, ident, idents, image)
         if differ:

@@ -13,7 +13,7 @@ from __future__ import annotations
 import contextlib
 import posixpath
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from logging import Logger
 
 from ...cluster.spec_store import Spec, kept
@@ -46,6 +46,8 @@ class Hold:
     idle: tuple[str, ...]
     folder: str
     is_own: bool = False
+    # Those of this data. The stored specification has those of the newest containers.
+    host_names: dict[str, str] = field(default_factory=dict)
 
 
 def point_id(name: str, copy: StandbyCopy, why: str) -> str:
@@ -85,7 +87,8 @@ class Holds:
     def all(self) -> list[Hold]:
         """All, oldest first."""
         found = [Hold(Point.from_dict(each['point']), each['spec_hash'], tuple(each['idle']),
-                      each['folder'], each['is_own']) for each in self._record.entries().values()]
+                      each['folder'], each['is_own'], each.get('host_names', {}))
+                 for each in self._record.entries().values()]
         return sorted(found, key=lambda each: each.point.taken_at)
 
     def add(self, hold: Hold) -> None:
@@ -124,7 +127,8 @@ class Holds:
         if is_due(point):
             row = self._store.read(WorkloadRow, name) or WorkloadRow(name)
             self._add_if_complete(
-                Hold(replace(point, host=row.owner), copy.spec_hash, row.stopped, folder), copy)
+                Hold(replace(point, host=row.owner), copy.spec_hash, row.stopped, folder,
+                     host_names=copy.host_names), copy)
 
     def is_off(self, name: str, copy: StandbyCopy) -> bool:
         """Whether the application of a copy wants no history."""

@@ -269,6 +269,7 @@ class Keeper:
         try:
             if not self.repository.has(point.id):
                 spec = kept(self._store, self._key, point.name, hold.spec_hash)
+                spec = replace(spec, host_names=hold.host_names or spec.host_names)
                 self._store_point(point, spec, hold.idle, folder)
         except HistoryError:
             if point.why == PERIODIC:

@@ -83,6 +83,7 @@ def write(files: HostFiles, folder: str, spec: Spec, idle: Sequence[str]) -> Non
     files.delete(inside)
     files.write_private(inside + '/point.json', json.dumps({
         'format': _FORMAT, 'request': spec.request, 'idle': list(idle),
+        'host_names': spec.host_names,
         'images': {name: each.to_dict() for name, each in spec.images.items()}}, indent=1))
     files.write_private(inside + '/start.sh', start_script(spec, packed_paths(files, spec)))
     if spec.request['files']:
@@ -100,4 +101,5 @@ def read(files: HostFiles, folder: str, key: bytes, name: str) -> Manifest:
         raise HistoryError('A newer version of ringfleet has made this point', 'Upgrade this host.')
     request = dict(found['request'], name=name)
     images = {image: ImageIdentity.from_dict(each) for image, each in found['images'].items()}
-    return Manifest(Spec(request, spec_hash(key, request), images), tuple(found['idle']))
+    spec = Spec(request, spec_hash(key, request), images, found.get('host_names', {}))
+    return Manifest(spec, tuple(found['idle']))

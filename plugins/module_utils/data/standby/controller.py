@@ -33,6 +33,7 @@ from ...store.encryption import spec_hash
 from ...store.interface import Store
 from ...workloads.data import data_in
 from ...workloads.host_files import MISSING, HostFiles
+from ...workloads.host_names import host_names
 from ...workloads.workloads import Workloads
 from .. import texts
 from ..ledger import Ledger
@@ -327,7 +328,7 @@ class StandbyCopier:
         if not generation:
             raise MoveRefused('another host has taken it over')
         copy = StandbyCopy(0, 0, row.instance, row.spec_hash, taken_at, size, pause_ms, verdict.identity, verdict.history, deployment=deployment,
-                           generation=generation, stretched_s=stretched_s(standby_s(workload.labels), pause_ms))
+                           generation=generation, stretched_s=stretched_s(standby_s(workload.labels), pause_ms), host_names=host_names(request, containers))
         for each in done:
             each.attempt(lambda each: self._record(workload, row, each.backup.host, each.last,
                                                    replace(copy, slot=next_slot(each.last), is_asked=each.is_asked)))

@@ -96,7 +96,7 @@ def plan_from(spec, row, used, **more):
     mode = mode_of(spec.labels, spec.request['data'] + spec.request['shared']) if more['running'] else STOP_FIRST
     return MovePlan(
         name=row.name, exclusive=row.exclusive, epoch=row.epoch, instance=row.instance, spec_hash=spec.digest,
-        images={name: image.to_dict() for name, image in spec.images.items()},
+        images={name: image.to_dict() for name, image in spec.images.items()}, host_names=spec.host_names,
         stop_timeout=sum(stop_timeout_s({'Config': config}) for config in configs), health_grace=sum(grace_s({'Config': config}) for config in configs),
         ports=tuple(port for each in requests for port in ports_of(each)),
         memory=max(sum(config['HostConfig'].get('MemoryReservation') or 0 for config in configs), used.memory_used if used else 0),
@@ -111,6 +111,8 @@ def replacement_of(row, version):
 
 def failover_plan(spec, row, used, copy, **more):
     """The MovePlan of a workload whose host is down. Arguments as for ``plan_from``. :param copy: the StandbyCopy with which it starts, or None."""
+    if copy is not None and copy.host_names:
+        spec = replace(spec, host_names=copy.host_names)
     return plan_from(spec, row, used, source=row.owner, target='', trigger=HOST_IS_DOWN, mode=FAILOVER, running=True, idle=row.stopped,
                      data=tuple(map(str, data_in(spec.request))), data_size=copy.size if copy is not None else 0, **more)
 

@@ -248,9 +248,9 @@ class Replacements:
     def _ask(self, here: Workload, entry: dict[str, Any], row: Any) -> None:
         """Request the move. :raises RingfleetError: the new version cannot have the data."""
         name = row.name
-        old = kept(self._store, self._key, name, row.spec_hash).request
+        old = kept(self._store, self._key, name, row.spec_hash)
         version = store_version(self._workloads, self._store, self._key, here, old)
-        reason = misfit(old, version.request)
+        reason = misfit(old.request, version.request)
         if reason:
             raise MoveRefused(reason, _BY_HAND % (name, self._host))
         ident = self._new_id()

@@ -7,9 +7,6 @@ workload is on another one.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import Any
-
 from ...cluster.spec_store import Spec, keep
 from ...errors import MoveRefused
 from ...store.encryption import spec_hash
@@ -21,16 +18,16 @@ from ..migration.planner import pinned
 
 
 def store_version(workloads: Workloads, store: Store, key: bytes, workload: Workload,
-                  old: Mapping[str, Any]) -> Spec:
+                  old: Spec) -> Spec:
     """Store the specification of a stopped deployment. Returns it.
 
     Its folders may be empty, or have placeholders. That they have data is known from the old
     version.
 
-    :param old: the creation request of the old version.
+    :param old: the old version.
     :raises MoveRefused: the new version cannot be created without its present containers.
     """
-    written = [each for each in data_in(old) if each.kind != VOLUME and not each.read_only]
+    written = [each for each in data_in(old.request) if each.kind != VOLUME and not each.read_only]
     workloads.data.written.record([each.path for each in written])
     containers = workloads.inspect(workload.id)
     reasons = pinned(workloads, workload, containers)
@@ -40,6 +37,6 @@ def store_version(workloads: Workloads, store: Store, key: bytes, workload: Work
     # In place of a folder there may be a placeholder, which is a file.
     known = {each.path: each for each in written}
     request['data'] = [known.get(each.path, each).to_dict() for each in data_in(request)]
-    spec = Spec(request, spec_hash(key, request), workloads.images(containers))
+    spec = Spec(request, spec_hash(key, request), workloads.images(containers), old.host_names)
     keep(store, key, workload.name, spec)
     return spec

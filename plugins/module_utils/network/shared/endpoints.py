@@ -13,7 +13,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ...engine.create_request import labels_of, name_of
+from ...engine.create_request import chosen_aliases, labels_of, name_of
 from ...engine.interface import Summary
 from ...from_dict import FromDict
 from ...names import LABEL_PROJECT, LABEL_SERVICE, UP, workload_of
@@ -105,8 +105,7 @@ def _endpoint(container: Mapping[str, Any], network: str, attached: Mapping[str,
               managed: frozenset[str]) -> Endpoint:
     labels, name = labels_of(container), name_of(container)
     application = workload_of(name, labels)
-    # The engine adds the short id. It differs on each host, and programs do not use it.
-    names = {name, *(attached.get('Aliases') or ())} - {container['Id'][:12]}
+    names = {name, *chosen_aliases(container, attached)}
     config, chosen = container['Config'], attached.get('IPAMConfig') or {}
     return Endpoint(
         network, name, application, application in managed,

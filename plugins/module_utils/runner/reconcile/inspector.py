@@ -13,11 +13,12 @@ from dataclasses import dataclass, field, replace
 from fnmatch import fnmatchcase
 
 from ...cluster.name_conflict import is_same_project, rival_of
-from ...cluster.spec_store import keep, spec_of
+from ...cluster.spec_store import keep, kept_host_names, spec_of
 from ...data import texts
 from ...engine.labels import is_exclusive
 from ...errors import EngineError, EngineUnavailable, FilesError, NetworkError, NoSuchContainer, NoSuchImage, SpecTooLarge, StoreError
 from ...lib.notes import Notes
+from ...model import WorkloadRow
 from ...moves.migration.planner import pinned
 from ...names import is_replica
 from ...workloads.data import bound_to_host, data_in
@@ -62,7 +63,8 @@ class Inspector:
     :param surroundings: network.surroundings.controller.Surroundings. :param ledger: data.ledger.Ledger.
     """
 
-    def __init__(self, store, workloads, clock, key, jobs, done, surroundings, ledger):
+    def __init__(self, store, workloads, clock, key, jobs, done, surroundings, ledger, host):
+        self._host = host
         self._ledger = ledger
         self.surroundings = surroundings
         self._store = store
@@ -177,11 +179,19 @@ class Inspector:
         if reasons:
             return Inspection(reasons, replaced=other, has_data=bool(self._workloads.mounts(containers).data))
         spec = spec_of(self._workloads, self._key, workload, containers)
-        if spec.digest != stored:
-            keep(self._store, self._key, workload.name, spec)
+        self._keep(workload.name, spec, stored)
         return Inspection((), spec.digest, tuple(spec.request['paths']), bound_to_host(spec.request, is_exclusive(workload.labels)), began,
                           self._workloads.devices(containers), other, bool(data_in(spec.request)), self._rebuilt(workload.name, containers),
                           spec.request.get('names', {}))
+
+    def _keep(self, name, spec, stored):
+        """Store a Spec if it is new. Other containers with the same options have the same digest, but other host names."""
+        known = kept_host_names(self._store, self._key, name, spec.digest) if spec.host_names else {}
+        if known and known != spec.host_names and (self._store.read(WorkloadRow, name) or WorkloadRow(name)).owner not in ('', self._host):
+            # A duplicate must not rename the containers of the original.
+            spec = replace(spec, host_names=known)
+        if spec.digest != stored or spec.host_names != known:
+            keep(self._store, self._key, name, spec)
 
     def _wrong_data(self, workload, containers):
         """What is wrong with the data of a workload, or ''."""

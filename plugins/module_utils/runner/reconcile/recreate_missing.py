@@ -118,7 +118,7 @@ class MissingWorkloads:
             waits = self._bring(wanted, image)
             if waits:
                 return 'its image %s is not here, and no registry has it: %s' % (wanted, waits)
-        made = self._workloads.create(spec.request, ident, spec.images)
+        made = self._workloads.create(spec.request, ident, spec.images, spec.host_names)
         # Write the index first. If a failover was faster, this copy is then known as a leftover copy.
         self._store.put_placement(Placement(self._host, name, made, row.epoch))
         if not row.exclusive:

@@ -60,7 +60,8 @@ class FormerData:
             for name, path in entry.former.items():
                 files.create_empty(posixpath.join(folder, name), files.kind(path))
                 self._transfer.copy_back(path, posixpath.join(folder, name))
-            self._holds.add(Hold(point, digest, entry.down, folder, is_own=True))
+            self._holds.add(Hold(point, digest, entry.down, folder, is_own=True,
+                                 host_names=dict(entry.old_host_names)))
         except (EngineError, FilesError) as exc:
             self._log.warning('application %s: its former data is no point: %s', entry.name, exc)
             self._holds.lost[entry.name] = point

@@ -39,7 +39,8 @@ class Sandbox:
             for image, each in spec.images.items()}
         request = cut_off(spec.request, name, folder, inspected,
                           lambda path: self._resolved(path, folder))
-        instance = self._workloads.create(request, '')
+        instance = self._workloads.create(request, '', host_names={
+            new: spec.host_names.get(old, '') for old, new in names.items()})
         self._places.fill_layers(spec, folder, self._workloads.inspect(instance), names)
         yield from self._first_start.run(
             name, instance, spec, [names[each] for each in manifest.idle if each in names], False)

@@ -41,6 +41,7 @@ from ...names import LABEL_MOVE, UP, leftover_name
 from ...store.interface import Store
 from ...workloads.data import VOLUME, data_in, layer_of
 from ...workloads.host_files import FILE, FOLDER, HostFiles
+from ...workloads.host_names import host_names
 from ...workloads.workloads import NO_RESTART, Workloads, stop_timeout_s
 from ..starter import Starter
 from ..stops import Stops
@@ -94,15 +95,18 @@ class Switch:
         if reasons:
             raise HistoryError('Application %s cannot be restored: %s' % (entry.name,
                                                                           '; '.join(reasons)))
-        keep(self._store, self._key, entry.name, spec)
-        entry = self._journal.put(replace(entry, spec_hash=spec.digest, idle=manifest.idle))
+        # Both may have the same digest, and the restore may yet be undone.
+        keep(self._store, self._key, entry.name,
+             replace(spec, host_names=(present or spec).host_names))
+        entry = self._journal.put(replace(entry, spec_hash=spec.digest, idle=manifest.idle,
+                                          host_names=spec.host_names if entry.with_data else {}))
         try:
             self._workloads.data.placeholders.remove(entry.name)
             self._workloads.files.create_parents(spec.request)
             entry = self._places.prepare(
                 entry, spec, self._folder_of(entry.id), present,
                 present is None or release_of(self._key, present) != release_of(self._key, spec))
-            self._lock(entry, before)
+            self._lock(entry, before, present or spec)
         except RingfleetError as exc:
             self._journal.put(replace(self._journal.of(entry.name), failure=str(exc)))
         return (yield from self.resume(entry.name))
@@ -160,7 +164,7 @@ class Switch:
     def _row(self, name: str) -> WorkloadRow:
         return self._store.read(WorkloadRow, name) or WorkloadRow(name)
 
-    def _lock(self, entry: Entry, before: WorkloadRow) -> None:
+    def _lock(self, entry: Entry, before: WorkloadRow, present: Spec) -> None:
         row, now = self._row(entry.name), self._clock.wall()
         here = [each for each in self._workloads.list() if each.name == entry.name]
         if (row.owner, row.epoch, row.instance) != (before.owner, before.epoch, before.instance):
@@ -176,6 +180,7 @@ class Switch:
         self._journal.put(replace(
             entry, stage=STOPPING, before=row.to_dict(), stopped_at=now,
             old={each['Id']: name_of(each) for each in old},
+            old_host_names=host_names(present.request, old),
             down=tuple(name_of(each) for each in old if each['State']['Status'] not in UP),
             policies={name_of(each): each['HostConfig'].get('RestartPolicy') or NO_RESTART
                       for each in old}))
@@ -213,7 +218,8 @@ class Switch:
             if name_of(each) == entry.old[each['Id']]:
                 self._engine.rename(each['Id'], leftover_name(name_of(each), first))
         entry = self._journal.rename_all(entry)
-        instance = self._workloads.create(dict(spec.request, files=''), entry.id, spec.images)
+        instance = self._workloads.create(dict(spec.request, files=''), entry.id, spec.images,
+                                          {**entry.old_host_names, **entry.host_names})
         new = self._workloads.inspect(instance)
         if entry.with_data:
             self._places.fill_layers(spec, self._folder_of(entry.id), new)

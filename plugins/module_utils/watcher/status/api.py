@@ -18,6 +18,7 @@ from ...cluster.load.engine_watch import EngineWatch
 from ...cluster.locks.lock import lock_of, released
 from ...cluster.lookups import Lookups
 from ...cluster.membership import Membership
+from ...cluster.spec_store import kept_host_names
 from ...data.transfer.ssh import SshTransfer
 from ...engine.create_request import masked
 from ...errors import EngineError, EngineUnavailable, NoSuchContainer, ProtocolError
@@ -55,9 +56,10 @@ class StatusApi:
     """The API methods that only read."""
 
     def __init__(self, *, api: Registry, applications: Applications, clock: Clock, detector: FailureDetector, engine_watch: EngineWatch, for_each: ForEach,
-                 heartbeats: Heartbeats, host: str, last_pass: LastPass, lease: Lease, lease_watch: ExpiryWatch, leases: LeaseController, lookups: Lookups,
-                 loop: Loop, members: Membership, own_problems: OwnProblems, reconciler: Reconciler, refusals: FleetRefusals, replicas: Replicas,
-                 routes: Routes, scheduler: ClusterSnapshot, settings: Settings, store: Store, transfer: SshTransfer, version: str, workloads: Workloads):
+                 heartbeats: Heartbeats, host: str, key: bytes, last_pass: LastPass, lease: Lease, lease_watch: ExpiryWatch, leases: LeaseController,
+                 lookups: Lookups, loop: Loop, members: Membership, own_problems: OwnProblems, reconciler: Reconciler, refusals: FleetRefusals,
+                 replicas: Replicas, routes: Routes, scheduler: ClusterSnapshot, settings: Settings, store: Store, transfer: SshTransfer, version: str,
+                 workloads: Workloads):
         self._api = api
         self._applications = applications
         self._clock = clock
@@ -66,6 +68,7 @@ class StatusApi:
         self._for_each = for_each
         self._heartbeats = heartbeats
         self._host = host
+        self._key = key
         self._last_pass = last_pass
         self._lease = lease
         self._lease_watch = lease_watch
@@ -218,6 +221,12 @@ class StatusApi:
         except (EngineError, ProtocolError):
             # SSH fails, or that host has an older version.
             return None
+
+    @query('workload.host_names')
+    def workload_host_names(self, name: str):
+        """{container: the default host name that the fleet keeps for it}."""
+        row = self._lookups.rows_of(name)[0]
+        return kept_host_names(self._store, self._key, row.name, row.spec_hash)
 
     def _masked(self, view, name):
         workload = next(each for each in view.managed if each.name == name)

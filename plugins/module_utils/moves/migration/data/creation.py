@@ -56,7 +56,7 @@ class Creation:
             workloads.files.create_parents(request)
             self._arriving.folders.reserve(plan.id, request)
         images = {name: ImageIdentity.from_dict(each) for name, each in plan.images.items()}
-        instance: str = workloads.create(request, plan.id, images)
+        instance: str = workloads.create(request, plan.id, images, plan.host_names)
         local.storage.record(plan.name, [instance], request['host_paths'])
         self._projects.expect(plan.id, project)
         if is_committed:
