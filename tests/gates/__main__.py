@@ -6,14 +6,18 @@
 from __future__ import annotations
 
 import argparse
-import subprocess
 import sys
 import time
 from collections.abc import Sequence
 
+import yaml
+
 from gates import lab, parts
 from gates.part import LOGS, ROOT, Plan
 from gates.running import Run, interrupt_on_sigterm
+
+# The parts that create hosts.
+_LABS = {"lab", "lab-disks"}
 
 
 def summary(plan: Plan, run: Run, seconds: float) -> str:
@@ -28,15 +32,17 @@ def summary(plan: Plan, run: Run, seconds: float) -> str:
     return "\n".join(lines)
 
 
-def turn(commits: int) -> Plan:
-    """The share of a commit that is number ``commits`` of its branch."""
-    return parts.SHARES[commits % len(parts.SHARES)]
+def turn(version: str) -> Plan:
+    """The share of a version. Only its minor number counts, so the fix for a failed share runs that share again."""
+    return parts.SHARES[int(version.split(".")[1]) % len(parts.SHARES)]
 
 
 def of_parts(names: Sequence[str]) -> Plan:
     """A plan with these parts, each in the stage that it has in its own plan."""
     stages = {stage: tuple({part.name: part for plan in parts.PLANS for part in getattr(plan, stage) if part.name in names}.values())
               for stage in ("early", "background", "setup")}
+    # The hosts come first, whichever plan has them.
+    stages["setup"] = tuple(sorted(stages["setup"], key=lambda part: part.name not in _LABS))
     # In the order of the names, because a part may remove the fleet.
     on_lab = {part.name: part for plan in parts.PLANS for part in plan.on_lab}
     return Plan(" ".join(names), **stages, on_lab=tuple(on_lab[name] for name in dict.fromkeys(names) if name in on_lab))
@@ -49,7 +55,7 @@ def _chosen() -> Sequence[Plan]:
     parser.add_argument("parts", nargs="*", metavar="PART", help=f"one of: {' '.join(names)}")
     parser.add_argument("--fast", action="store_true", help="run the parts of make fast")
     parser.add_argument("--share", type=int, nargs="?", const=0, choices=range(len(parts.SHARES) + 1), metavar="N",
-                        help=f"run share 1 to {len(parts.SHARES)}; without a number, the one whose turn this commit is")
+                        help=f"run share 1 to {len(parts.SHARES)}; without a number, that of this minor version")
     parser.add_argument("--all", action="store_true", help="run make test and every share")
     parser.add_argument("--list", action="store_true", help="list the parts")
     options = parser.parse_args()
@@ -62,7 +68,7 @@ def _chosen() -> Sequence[Plan]:
     if options.all:
         return [parts.TEST, *parts.SHARES, *[parts.WITH_REGISTRY] * lab.has_registry()]
     if options.share == 0:
-        return [turn(int(subprocess.check_output(["git", "rev-list", "--count", "--first-parent", "HEAD"], cwd=ROOT)))]
+        return [turn(yaml.safe_load((ROOT / "galaxy.yml").read_text(encoding="utf-8"))["version"])]
     if options.share:
         return [parts.SHARES[options.share - 1]]
     return [of_parts(options.parts) if options.parts else parts.FAST if options.fast else parts.TEST]
@@ -77,7 +83,7 @@ def main() -> int:
     for plan, run in zip(plans, runs, strict=True):
         begun = time.monotonic()
         # Even an idle fleet takes CPU time from the parts in the background.
-        run.follow(plan, lab.down if "lab" in [part.name for part in plan.setup] else lambda: None)
+        run.follow(plan, lab.down if _LABS & {part.name for part in plan.setup} else lambda: None)
         summaries.append(summary(plan, run, time.monotonic() - begun))
     print("", *summaries, sep="\n\n", end="\n\n")
     ran = {part.name for plan in plans for part in plan.parts}

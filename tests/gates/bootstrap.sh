@@ -39,7 +39,7 @@ find_python() {
 
 purpose=${1:-tests}
 programs="git:git rsync:rsync mmdebstrap:mmdebstrap ssh-keygen:openssh-client java:openjdk-17-jdk-headless mvn:maven"
-[ "$purpose" = demo ] || programs="$programs chromium-headless-shell:chromium-headless-shell mkfs.xfs:xfsprogs fence_dummy:fence-agents
+[ "$purpose" = demo ] || programs="$programs chromium-headless-shell:chromium-headless-shell mkfs.xfs:xfsprogs mkfs.ext4:e2fsprogs fence_dummy:fence-agents
     nft:nftables conntrack:conntrack wg:wireguard-tools wireguard-go:wireguard-go coreutils:rust-coreutils faketime:faketime"
 missing=""
 for pair in $programs; do

@@ -22,13 +22,13 @@ CREATOR = "default"
 REPORT = CACHE / "logs" / "molecule.xml"
 
 
-def up(log: Log) -> Outcome:
-    """Remove the hosts of an earlier run and create new ones. Each host counts as one test."""
+def up(log: Log, disks: bool = False) -> Outcome:
+    """Remove the hosts of an earlier run and create new ones. Each host counts as one test. ``disks``: as in lab/own_disk.py."""
     if not (ROOT / "tests" / "lab").is_dir():
         return Outcome(0, 1, "missing: tests/lab")
     log.run(["molecule", "reset", "-s", CREATOR])
     for command in ([sys.executable, "-m", "lab", "engine"], [sys.executable, "-m", "lab", "down"], ["molecule", "create", "-s", CREATOR]):
-        code = log.run(command)
+        code = log.run(command, env={"LAB_DISKS": "1"} if disks else {})
         if code:
             return Outcome(0, 1, f"{' '.join(command[1:])}: exit code {code}", tuple(log.read().strip().splitlines()[-1:]))
     return Outcome(HOSTS, 0, f"{HOSTS} hosts")

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import os
+from functools import partial
 
 from gates import importer, lab, lint, newer_files, sanity
 from gates.part import IDLE_MINUTES, Part, Plan
@@ -60,16 +61,17 @@ TEST = Plan(
         _UNITS,
         _without_lab("playbooks", "roles and playbooks on simulated fleets", *_ANSIBLE),
     ),
-    setup=(_LAB, _on_lab("upgrade", "a fleet of 91df784 with data, copies and a lock is upgraded", f"{_UPGRADE}[91df784]")),
+    setup=(Part("lab-disks", "create three hosts with disks of their own", partial(lab.up, disks=True)),
+           _on_lab("upgrade", "a fleet of 3316a51 with data, copies, points and a lock is upgraded", f"{_UPGRADE}[3316a51]")),
     on_lab=(
         Part("members", "the hosts and their ring, checked from outside", lab.molecule("join", "converge")),
-        _on_lab("story", "PostgreSQL behind Traefik is drained, moves and survives its host", "tests/integration/story"),
+        _on_lab("story", "PostgreSQL behind Traefik moves, survives its host, is restored and rolled back", "tests/integration/story"),
         _on_lab("contract", "contract tests on real Cassandra and Docker", "tests/contract", marker="lab"),
     ),
 )
 # Of about equal length. A part that removes the fleet is the last of its share.
 SHARES = (
-    Plan("share 1", setup=(_LAB, _FLEET), on_lab=(
+    Plan("share 1", setup=(_LAB, _on_lab("upgrade-1.4", "a fleet of 91df784 is upgraded", f"{_UPGRADE}[91df784]")), on_lab=(
         Part("failover", "a host is killed and returns", lab.molecule("failover", "converge")),
         _on_lab("moves", "moves with crashes, full disks and slow links", "tests/integration/moves"),
         _on_lab("projects", "Compose projects move and fail over as a whole, or are refused", "tests/projects"),

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The surface of the collection: every name that a playbook, a script or a dashboard can use.
 
-``python -m gates.surface`` prints it as JSON, in the format of released.json.
+``PYTHONPATH=tests:.cache python -m gates.surface`` prints it as JSON, in the format of released.json.
 """
 
 from __future__ import annotations

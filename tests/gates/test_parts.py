@@ -37,9 +37,13 @@ def test_every_scenario_of_molecule_is_a_part():
     assert scenarios - {part.name for plan in parts.SHARES for part in plan.parts} == set()
 
 
-def test_every_share_has_its_turn_within_as_many_commits():
-    for first in range(700, 705):
-        assert {runner.turn(commits).name for commits in range(first, first + len(parts.SHARES))} == {plan.name for plan in parts.SHARES}
+def test_every_share_has_its_turn_within_as_many_minor_versions():
+    for first in range(10, 15):
+        assert {runner.turn(f"1.{minor}.0").name for minor in range(first, first + len(parts.SHARES))} == {plan.name for plan in parts.SHARES}
+
+
+def test_a_fix_runs_the_share_that_has_failed():
+    assert len({runner.turn(f"1.11.{patch}").name for patch in range(7)}) == 1
 
 
 def test_the_shares_run_every_slice_of_the_variants():

@@ -4,7 +4,7 @@
 """Everything that a released version offered still works.
 
 released.json has the surface of the released versions together. Only add to it:
-``python -m gates.surface`` prints the present surface.
+``PYTHONPATH=tests:.cache python -m gates.surface`` prints the present surface.
 """
 
 from __future__ import annotations

@@ -15,7 +15,7 @@ import re
 import subprocess
 import zlib
 
-from . import compose, image, jars, newest, web
+from . import compose, image, jars, newest, own_disk, web
 from .shell import LabError, run, say, succeeds, wait_for
 
 # LAB_NAME=rflab2 makes a second, independent lab with its own names and addresses.
@@ -170,12 +170,17 @@ def _start(number: int, base: str, cgroup: str) -> None:
         run("docker", "start", host)
         return
     say(f"starting {host} at {address(number)}")
-    run("docker", "run", "-d", "--name", host, "--hostname", host, "--network", NETWORK, "--ip", address(number),
+    has_disk = own_disk.is_wanted()
+    storage = ("-v", own_disk.VOLUME, base, *own_disk.BOOT) if has_disk else ("-v", "/var/lib/docker", "-v", "/var/lib/containerd", base)
+    run("docker", "create", "--name", host, "--hostname", host, "--network", NETWORK, "--ip", address(number),
         "--ip6", address6(number), "--sysctl", "net.ipv6.conf.all.forwarding=1",
         "--cpus", CPUS, "--memory", MEMORY, "--memory-swap", MEMORY, "--cgroupns=private", "-e", f"LAB_CGROUP={cgroup}", "--label", f"rflab.cgroup={cgroup}",
         *(word for capability in CAPABILITIES for word in ("--cap-add", capability)),
         "--security-opt", "seccomp=unconfined", "--security-opt", "apparmor=unconfined", "--device-cgroup-rule", "a *:* rwm",
-        "-v", "/var/lib/docker", "-v", "/var/lib/containerd", "--label", "rflab=host", base)
+        "--label", "rflab=host", *storage)
+    if has_disk:
+        own_disk.create(host)
+    run("docker", "start", host)
 
 
 def _ready(host: str) -> None:

@@ -18,7 +18,7 @@ from typing import Any
 
 import pytest
 from integration.fleet import IMAGE, Fleet
-from lab import engine, hosts, inventory
+from lab import engine, hosts, inventory, jars
 from lab.shell import succeeds
 
 from ansible_collections.ringfleet.core.plugins.module_utils.version import VERSION
@@ -26,7 +26,9 @@ from ansible_collections.ringfleet.core.plugins.module_utils.version import VERS
 from life.released import unpack
 from life.visitors import Visitors
 
-RELEASES = ("91df784", "f63470f")
+RELEASES = ("3316a51", "91df784", "f63470f")
+# The Cassandra of all these releases.
+CASSANDRA = "5.0.8"
 # A firewall that does not know the tunnel, which f63470f does not have.
 NO_TUNNEL = ("INPUT", "-p", "udp", "--dport", "9045:9046", "-j", "DROP")
 MIXED_S = 60 * float(os.environ.get("MIXED_MINUTES", "0"))
@@ -49,7 +51,11 @@ def old_fleet(release: str, tmp_path: Path) -> Iterator[Fleet]:
     names = hosts.up(3)
     inventory.write(names)
     fleet = Fleet(names)
-    code, output = fleet.playbook("join", collections=unpack(release, tmp_path / "released"))
+    archive = jars.archive(CASSANDRA)
+    cassandra = {"ringfleet_cassandra_archive": str(archive), "ringfleet_cassandra_checksum": f"sha256:{jars.sha256(archive)}"}
+    # The drill comes after the upgrade. The older releases have none, and refuse its variable.
+    variables = dict(cassandra, ringfleet_drill=False) if release == "3316a51" else cassandra
+    code, output = fleet.playbook("join", "-e", json.dumps(variables), collections=unpack(release, tmp_path / "released"))
     assert code == 0, output
     yield fleet
     fleet[3].sh("iptables", "-D", *NO_TUNNEL, check=False)
@@ -70,7 +76,7 @@ def _start_applications(fleet: Fleet) -> None:
         host.docker("run", "-d", "--name", GUEST, "--network", NETWORK, IMAGE)
     fleet[1].run("up-web", "-p", "8080:80", "--network", NETWORK)
     fleet[2].run("up-files", "-v", "up-files:/data", "--label", "ringfleet.standby=1m")
-    # On cgroup v2, these versions move only containers that have never run.
+    # On cgroup v2, versions up to 1.4 move only containers that have never run.
     fleet[3].docker("run", "--rm", "-v", "up-moved:/data", IMAGE, "sh", "-c", "echo the data of up-moved > /data/file")
     fleet[3].docker("create", "--name", "up-moved", "--label", "ringfleet.managed=true", "-v", "up-moved:/data", IMAGE)
     fleet.wait_for_adoption(*APPLICATIONS)
@@ -172,6 +178,7 @@ def test_an_upgrade_loses_nothing(old_fleet: Fleet, release: str) -> None:
         old_fleet[1].run(REPLICATED, "--label", "ringfleet.replicas=2")
         old_fleet.until(lambda: f"moved to {old_fleet[1].name}" in _placeholder(old_fleet), "the placeholder")
         old_fleet.wait_for_adoption(f"{REPLICATED}@{old_fleet[1].name}")
+    point = json.loads(old_fleet[1].sh("ringfleet", "backup", "up-files", "--json"))["id"] if release == "3316a51" else ""
     # If the machine has cgroup v2, the old version cannot create the second one.
     replicas = _replicas(old_fleet)
     before = old_fleet.until(lambda: _state(old_fleet), "answers of all hosts")
@@ -200,6 +207,11 @@ def test_an_upgrade_loses_nothing(old_fleet: Fleet, release: str) -> None:
     old_fleet.until(lambda: _answers_by_name(old_fleet[2]), "an answer by name on another host")
     code, output = old_fleet.playbook("upgrade", drill=True)
     assert (code, set(old_fleet.changes(output).values()), "The drill of" in output) == (0, {0}, False), output
-    # The old version could not move it, because its host has cgroup v2.
+    # Versions up to 1.4 could not move it, because its host has cgroup v2.
     old_fleet.move("up-files", old_fleet[3])
     assert old_fleet[3].run_in("up-files", "cat /data/file") == "the data of up-files\n"
+    assert all(jars.VERSION in each for each in old_fleet.each(lambda host: host.sh("/opt/ringfleet/bin/ringfleet-nodetool", "version")))
+    if point:
+        old_fleet.until(lambda: old_fleet[3].run_in("up-files", "echo a mistake > /data/file; cat /data/file") == "a mistake\n", "a write")
+        old_fleet[1].sh("ringfleet", "restore", "up-files", "--to", point, "--yes")
+        assert old_fleet.until(lambda: old_fleet[3].docker("exec", "up-files", "cat", "/data/file"), "an answer") == "the data of up-files"
