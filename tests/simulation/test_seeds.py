@@ -34,6 +34,10 @@ def test_the_invariants_hold_in_every_seed(seed):
     assert simulate(seed).problem == ''
 
 
+def test_a_user_can_deploy_on_a_host_that_was_reinstalled_after_the_faults():
+    assert simulate(68603132).problem == ''
+
+
 # Each kind of events has another unmarked seed, so that their fleets differ.
 @pytest.mark.parametrize('about, seed', [pytest.param(about, seed, id='%s-%d' % (about[0], seed), marks=[pytest.mark.extended] * (seed != usual))
                                          for usual, about in enumerate(DATA, 1) for seed in range(1, DATA_SEEDS)])

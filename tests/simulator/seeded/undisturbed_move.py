@@ -12,10 +12,11 @@ from ansible_collections.ringfleet.core.plugins.module_utils.errors import Ringf
 from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration import state_machine
 from ansible_collections.ringfleet.core.plugins.module_utils.names import UP
 
+from simulator.fake_images import image_of
 from simulator.invariants.data import DataRule
 from simulator.invariants.safety import Violation
 from simulator.seeded.data_actions import DataUsers
-from simulator.seeded.scenario import KINDS
+from simulator.seeded.scenario import IMAGE, KINDS
 
 _NAME = "newcomer"
 _LIMIT_S = 60
@@ -58,6 +59,8 @@ def move_undisturbed(fleet, with_data):
             answers.append(exc)
 
     fleet.trace("--", f"undisturbed move of {_NAME} ({kind.name}) from {source.name} to {target.name}")
+    # As "docker run" pulls it. A host that was reinstalled after the faults has no image.
+    source.engine.add_image(image_of(IMAGE))
     DataUsers(fleet, {_NAME: kind}, None).run(source, _NAME)
     wait(lambda: runs_on(source), "the application was not adopted")
     fleet.tasks.spawn(source.name, ask, after=_MEASURED_S)
