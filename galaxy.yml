@@ -4,7 +4,7 @@ name: core
 version: 1.10.2
 readme: README.md
 authors:
-  - the ringfleet.core authors (https://github.com/ringfleet)
+  - the ringfleet.core authors
 description: >-
   Docker hosts that share load, move containers away from trouble and survive
   the loss of any host by themselves, over a Cassandra ring, with no master.
@@ -18,10 +18,8 @@ tags:
   - cassandra
   - infrastructure
 dependencies: {}
-repository: https://github.com/ringfleet/ringfleet.core
-documentation: https://github.com/ringfleet/ringfleet.core/blob/main/README.md
-homepage: https://github.com/ringfleet/ringfleet.core
-issues: https://github.com/ringfleet/ringfleet.core/issues
+# Galaxy's checks require a URL. The collection has no public repository, and nobody can register a name below .invalid.
+repository: https://ringfleet.invalid/
 # What makes and checks the collection is not part of it.
 build_ignore:
   - .cache

@@ -6,6 +6,8 @@
   any_errors_fatal: true
   vars:
     fleet_installs: true
+    # Both run in one command after the loss of all hosts, and so get the same extra variables.
+    fleet_next_playbook: recover
   roles:
     - role: ringfleet.core.fleet
 

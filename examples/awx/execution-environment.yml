@@ -14,3 +14,6 @@ dependencies:
   ansible_runner:
     package_pip: ansible-runner>=2.4
   galaxy: collections/requirements.yml
+additional_build_files:
+  - src: collections/ringfleet-core.tar.gz
+    dest: collections

@@ -21,6 +21,8 @@ from .trust import TrustError, check_secret
 SECRET = "ringfleet_secret"
 FENCE = "ringfleet_fence"
 _DURATIONS = ("_deadline", "_timeout")
+# Lists that their playbook also takes as a text with commas, which is what "-e name=a,b" gives.
+_WITH_COMMAS = ("ringfleet_applications",)
 
 
 def problems(given: dict[str, typing.Any], spec: dict[str, dict]) -> list[str]:
@@ -29,7 +31,7 @@ def problems(given: dict[str, typing.Any], spec: dict[str, dict]) -> list[str]:
     known = {name: in_seconds(value) if name.endswith(_DURATIONS) else value for name, value in given.items() if name in spec}
     for name, value in sorted(known.items()):
         kind = spec[name].get("type", "str")
-        if not _fits(value, kind):
+        if not _fits(value, kind) and not (name in _WITH_COMMAS and isinstance(value, str)):
             found.append(f"{name} must have the type {kind}, not {_kind(value)}")
     missing = sorted(name for name, option in spec.items() if option.get("required") and given.get(name) in (None, ""))
     found += [f"{name} is not set: {spec[name]['description']}" for name in missing]

@@ -8,6 +8,7 @@ from __future__ import annotations
 import ast
 import os
 import re
+import subprocess
 import tarfile
 from pathlib import Path
 
@@ -66,6 +67,12 @@ def test_galaxy_metadata_has_no_dependencies_and_valid_tags() -> None:
     galaxy = _yaml("galaxy.yml")
     assert galaxy["dependencies"] == {}
     assert all(tag.isalnum() and tag.islower() for tag in galaxy["tags"])
+
+
+def test_nothing_points_to_a_repository_that_anybody_could_create() -> None:
+    found = subprocess.run(["git", "grep", "-niE", r"(github|gitlab)\.com[/:]ringfleet|collection install ringfleet\.core|name: ringfleet\.core$"],
+                           cwd=ROOT, capture_output=True, text=True, check=False)
+    assert (found.returncode, found.stdout) == (1, "")
 
 
 def test_the_archive_contains_the_collection_without_its_development_files(tmp_path: Path) -> None:

@@ -1,9 +1,9 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The quick start of README.md, as written, on bare hosts with cgroup v2: from the git URL to a host that loses power.
+"""The quick start of README.md, as written, on bare hosts with cgroup v2: from the clone to a host that loses power.
 
-Only the URL, the addresses, the image and the source of Cassandra differ, because the lab has no internet access."""
+Only the addresses, the image and the source of Cassandra differ, because the lab has no internet access."""
 from __future__ import annotations
 
 import json
@@ -71,12 +71,8 @@ def answers(port):
 def test_the_quick_start_works_as_written(bare, run, tmp_path):
     (_sh, install), (_yaml, listed), (_sh, join), (_yaml, project) = blocks()
     assert [host.engine('info')['CgroupVersion'] for host in bare.hosts] == ['2', '2', '2']
-    # A repository with the files of this checkout, also those that are not committed yet.
-    run('git -C %s ls-files -coz --exclude-standard | rsync -a --from0 --ignore-missing-args --files-from=- %s/ origin/' % (ROOT, ROOT))
-    run('cd origin && git init -q && git add -A && git -c user.name=test -c user.email=test@example.com commit -q -m test')
-    install, urls = re.subn(r'git\+https://\S+', 'git+file://%s' % (tmp_path / 'origin'), install)
-    assert (urls, len(install.splitlines())) == (1, 1)
-    run(install)
+    assert len(install.splitlines()) == 1
+    run('cd %s && %s' % (ROOT, install))
     archive = jars.archive()
     (tmp_path / 'hosts.yml').write_text(re.sub(r'10\.0\.0\.1(\d)', lambda found: hosts.address(int(found.group(1))), listed), encoding='utf-8')
     (tmp_path / 'group_vars').mkdir()

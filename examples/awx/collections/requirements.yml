@@ -1,5 +1,6 @@
 ---
 # AWX installs these when it updates the project; the image of execution-environment.yml has them already.
 collections:
-  - name: ringfleet.core
-    version: ">=1.0.0"
+  # The archive of "make build". The collection is not on Galaxy, so one of its name there would be a stranger's.
+  - name: collections/ringfleet-core.tar.gz
+    type: file

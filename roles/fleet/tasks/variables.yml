@@ -6,7 +6,7 @@
   vars:
     fleet_names: "{{ query('ansible.builtin.varnames', '^ringfleet_') | difference(['ringfleet_target'] if fleet_playbook | default('') else []) }}"
     fleet_given: "{{ dict(fleet_names | zip(query('ansible.builtin.vars', *fleet_names))) }}"
-    fleet_known: "{{ fleet_variables | combine(fleet_playbook_variables[fleet_playbook | default('')] | default({})) }}"
+    fleet_known: "{{ fleet_variables | combine(fleet_playbook_variables[fleet_playbook | default(fleet_next_playbook) | default('')] | default({})) }}"
     fleet_target: "{{ {'ringfleet_target': fleet_selected} if fleet_selected else {} }}"
     fleet_problems: "{{ fleet_given | combine(fleet_target) | ringfleet.core.variable_problems(fleet_known) }}"
 

@@ -190,7 +190,7 @@ fleet_playbook_variables:
     ringfleet_applications:
       type: list
       elements: str
-      description: "the applications to bring back (default: all that nobody had removed)"
+      description: "the applications to bring back, separated by commas, or a list (default: all that nobody had removed)"
     ringfleet_to:
       type: str
       description: the time to which they go back, such as "2 days ago" (default latest)

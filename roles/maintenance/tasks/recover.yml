@@ -12,7 +12,7 @@
 
 - name: Choose the applications
   ansible.builtin.set_fact:
-    maintenance_wanted: "{{ (maintenance_named.split(',') if maintenance_named is string else maintenance_named) | map('trim') | list }}"
+    maintenance_wanted: "{{ (maintenance_named.split(',') if maintenance_named is string else maintenance_named) | map('trim') | select | list }}"
     maintenance_absent: "{{ maintenance_history.applications | rejectattr('exists') | map(attribute='name') | list }}"
   vars:
     maintenance_named: >-

@@ -1,22 +1,20 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The commands on the pages for users work as written. tests/gates/test_docs.py checks those of Ansible."""
+"""The commands on the pages for users work as written. tests/unit/playbooks/test_manual.py checks those of Ansible."""
 from __future__ import annotations
 
 import io
-import re
-import shlex
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.cli.main import HEALTHY, UNHEALTHY, main
+from ansible_collections.ringfleet.core.plugins.module_utils.cli.main import COMMANDS, HEALTHY, UNHEALTHY, _parser, main
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify.receivers import Receivers
-from gates.part import ROOT
+from gates import manual
+from gates.manual import PAGES
 from simulator.fake_images import image_of
 from simulator.fleet import Fleet
 from simulator.live_fleet import LiveFleet
 
-PAGES = [ROOT / 'README.md', *sorted((ROOT / 'docs').glob('*.md'))]
 # They follow the fleet without an end, need Docker Compose or old data, or forget an application, which has tests of its own.
 NOT_RUN = {'events -f', 'compose', 'use-copy', 'take-back', 'delete-data', 'accept-data', 'release', 'start'}
 # The pages share one fleet, in which shop runs once. test_actions.py runs this command.
@@ -31,9 +29,15 @@ CREDENTIALS = {'fleet', 'reader'}
 
 def commands(text):
     """The commands on a page, without their comments and without the brackets around optional words."""
-    found = re.findall(r'^ {4,}(ringfleet [^\n]*)$|`(ringfleet [^`\n]*)`', text, re.MULTILINE)
-    words = [shlex.split(re.sub(r'[\[\]]|>.*', '', block or inline), comments=True)[1:] for block, inline in found]
-    return [each for each in words if each[0] not in CREDENTIALS]
+    return [each for each in manual.commands(text, 'ringfleet') if each[0] not in CREDENTIALS]
+
+
+def test_every_command_is_parsed_also_if_it_is_not_run():
+    for words in [words for page in PAGES for words in commands(page.read_text(encoding='utf-8'))]:
+        assert words[0] in COMMANDS, words
+        # A single word only names a command. Compose parses its own arguments.
+        if len(words) > 1 and words[0] != 'compose':
+            _parser(words[0]).parse_args(words)
 
 
 @pytest.fixture(scope='module')

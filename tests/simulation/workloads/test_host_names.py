@@ -36,7 +36,7 @@ def recreate(fleet, **options):
 
 
 def fail_over(fleet):
-    fleet["h1"].up = False
+    fleet["h1"].alive = False
     fleet.run_until(lambda: fleet.row("shop").owner != "h1" and not fleet.row("shop").move, 600)
 
 

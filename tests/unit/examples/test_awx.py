@@ -194,7 +194,9 @@ def test_ansible_builder_accepts_the_execution_environment() -> None:
     definition = UserDefinition(str(PROJECT / "execution-environment.yml"))
     definition.validate()
     assert (definition.version, (PROJECT / definition.raw["dependencies"]["galaxy"]).is_file()) == (3, True)
-    assert [each["name"] for each in read("collections", "requirements.yml")["collections"]] == ["ringfleet.core"]
+    (archive,) = definition.raw["additional_build_files"]
+    assert read("collections", "requirements.yml")["collections"] == [{"name": archive["src"], "type": "file"}]
+    assert archive["src"].rpartition("/")[0] == archive["dest"]
 
 
 def test_the_collection_declares_the_packages_for_an_execution_environment() -> None:
