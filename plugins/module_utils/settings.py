@@ -91,7 +91,7 @@ KEYS = {
     'settle_s': Key(float, 5.0, 1.0, 'seconds after which a running application without a health check counts as healthy'),
     'health_wait_s': Key(float, 60.0, 5.0, 'seconds that a moved application may take to become healthy'),
     'drain_parallel': Key(int, 10, 1, 'number of applications that leave this host at the same time in a drain'),
-    'transfer_s': Key(float, 600.0, 10.0, 'seconds that the transfer of an image may take'),
+    'transfer_s': Key(float, 600.0, 10.0, 'seconds that the transfer of an image may show no progress'),
     'disk_reserve': Key(int, 1 << 30, 0, 'bytes to keep free on the disk with the images'),
     'prefetch_s': Key(float, 60.0, 0.0, 'seconds between checks that images are on the backups, 0 to copy none ahead'),
     'leftover_grace_s': Key(float, 3600.0, 60.0, 'seconds for which a stopped leftover copy is kept before it is removed'),

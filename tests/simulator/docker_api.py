@@ -22,7 +22,7 @@ class _Server(socketserver.ThreadingMixIn, socketserver.UnixStreamServer):
 class DockerApi:
     """Use it as a context manager. Requests without an answer get the status 404.
 
-    ``answers``: {'METHOD /path': JSON, or (status, JSON)}. The path has no version and no query.
+    ``answers``: {'METHOD /path': JSON, (status, JSON), or a function that returns one}. The path has no version and no query.
     ``seen``: the requests as (method, path with query, JSON).
     """
 
@@ -52,6 +52,7 @@ class DockerApi:
         self.seen.append((method, path, json.loads(body) if body else None))
         missing = 404, {"message": f"No such object: {path}"}
         found = self.answers.get(f"{method} {path.partition('?')[0]}", missing)
+        found = found() if callable(found) else found
         status, content = found if isinstance(found, tuple) else (200, found)
         return status, json.dumps(content).encode()
 

@@ -36,6 +36,17 @@ class FakeTransfer:
         self.files = host.fleet.files
         self.refuses = False
 
+    def reconnect(self):
+        """No connection stays open."""
+
+    def is_arriving(self, move):
+        """A stream arrives in one step."""
+        return False
+
+    def local_progress(self):
+        """A copy takes one step."""
+        return 0
+
     def send(self, row, move, chunks):
         if self.refuses:
             raise EngineError('The image could not be sent to %s' % row.host)

@@ -55,7 +55,9 @@ def translated(missing: type[EngineError] = NoSuchContainer) -> Iterator[None]:
         if missing is NoSuchContainer and 'is marked for removal' in (exc.explanation or ''):
             raise missing(exc.explanation) from exc
         raise EngineError('Docker refused: %s' % (exc.explanation or exc)) from exc
-    except (docker.errors.DockerException, requests.exceptions.RequestException, OSError) as exc:
+    except (docker.errors.DockerException, requests.exceptions.RequestException, OSError,
+            # The SDK lets this error of urllib3 pass if Docker stops in the middle of an answer.
+            requests.exceptions.BaseHTTPError) as exc:  # type: ignore[attr-defined]
         raise EngineUnavailable('The Docker engine cannot be reached: %s' % exc,
                                 reader.REMEDY) from exc
 

@@ -20,6 +20,7 @@ from .containerd import Containerd, disk_of
 from .create_request import serious_warnings, with_endpoints
 from .daemon import shutdown, startup
 from .daemon.container_locks import ContainerLocks
+from .daemon.long_requests import LongRequests
 from .interface import LIFE, STATE, Engine, Event, summary_of, without_helpers
 from .layer import folder_of, ns_of, own_changes, timed_on_disk
 from .pauses import Pauses
@@ -36,6 +37,8 @@ _DIRECTORY = 1 << 31
 # The processes of the container wait meanwhile.
 _UNPAUSE_S = 5
 _CHUNK = 1 << 21
+# containerd's image store may show no progress while it unpacks. Even a very slow host manages so many bytes.
+_UNPACKED_PER_S = 128 << 10
 
 
 def log_of(raw):
@@ -55,16 +58,21 @@ def log_of(raw):
 
 
 class DockerEngine(Engine):
-    """The engine at ``url``. The API version is negotiated with it."""
+    """The engine at ``url``. The API version is negotiated with it. :param transfer_s: how long a transfer of images may show no progress."""
 
-    def __init__(self, url):
+    def __init__(self, url, transfer_s=600.0):
         self._url, self._listener = url, shutdown.Listener(url)
         self._api = self._loop_api = None
         self._listed = SharedCall(self._list)  # With containerd's image store, a listing takes 2 ms per container.
         self._daemon = DaemonInfo(lambda: (self._loop_client.version(), self._loop_client.info()))
         self._containerd = Containerd()
         self._locks = ContainerLocks(self._new_client)
+        self._long = LongRequests(transfer_s, self._root)
         self._pauses = Pauses(self._unpause, lambda ref: any(each.id == ref and each.state == 'paused' for each in self.containers()), self._locks)
+
+    def _root(self):
+        with _translated():
+            return self._daemon.read()[1].get('DockerRootDir', '/var/lib/docker')
 
     def _open(self, timeout_s):
         self._listener.check()
@@ -266,28 +274,51 @@ class DockerEngine(Engine):
 
     def pull(self, reference):
         repository, _at, digest = reference.partition('@')
-        with _translated(NoSuchImage):
-            for line in self._client.pull(repository, tag=digest, stream=True, decode=True):
-                if line.get('error'):
-                    raise NoSuchImage('Image %s cannot be pulled: %s' % (reference, line['error']))
+
+        def news():
+            last = {}
+            with self._patient_client() as client, _translated(NoSuchImage):
+                for line in client.pull(repository, tag=digest, stream=True, decode=True):
+                    # With containerd's image store, Docker repeats the state of a layer that has stalled.
+                    state = (line.get('status'), line.get('progressDetail'), line.get('error'))
+                    if last.get(line.get('id')) != state:
+                        last[line.get('id')] = state
+                        yield line
+
+        for line in self._long.run('pull of %s' % reference, news()):
+            if line.get('error'):
+                raise NoSuchImage('Image %s cannot be pulled: %s' % (reference, line['error']))
 
     def save(self, *refs):
-        with _translated(NoSuchImage):
+        def chunks():
             # The SDK's get_image saves a single image.
-            client = self._client
-            with client.get('%s/v%s/images/get' % (client.base_url, client.api_version), params={'names': refs}, stream=True, timeout=_TIMEOUT_S) as answer:
-                if answer.status_code != 200:
-                    raise (NoSuchImage if answer.status_code == 404 else EngineError)('Docker refused to save %s: %s' % (', '.join(refs), answer.text))
-                yield from answer.iter_content(_CHUNK)
+            with self._patient_client() as client:
+                with client.get('%s/v%s/images/get' % (client.base_url, client.api_version), params={'names': refs}, stream=True, timeout=None) as answer:
+                    if answer.status_code != 200:
+                        raise (NoSuchImage if answer.status_code == 404 else EngineError)('Docker refused to save %s: %s' % (', '.join(refs), answer.text))
+                    yield from answer.iter_content(_CHUNK)
+
+        self._long.wait_for_former_exports()
+        yield from self._long.run('export of an image', chunks())
 
     def load(self, stream):
+        def lines():
+            with self._patient_client() as client:
+                yield from client.load_image(stream, quiet=False)
+
         found = []
-        with _translated():
-            for line in self._client.load_image(stream):
-                if line.get('error'):
-                    raise EngineError('The image cannot be loaded: %s' % line['error'])
-                found.extend(re.findall(r'^Loaded image(?: ID)?: (\S+)', line.get('stream') or '', re.MULTILINE))
+        for line in self._long.run('load of an image', lines(), lambda: stream.tell() / _UNPACKED_PER_S):
+            if line.get('error'):
+                raise EngineError('The image cannot be loaded: %s' % line['error'])
+            found.extend(re.findall(r'^Loaded image(?: ID)?: (\S+)', line.get('stream') or '', re.MULTILINE))
         return found
+
+    @contextlib.contextmanager
+    def _patient_client(self):
+        """A client for LongRequests. Only its first contact with the engine has a timeout."""
+        with self._new_client(_TIMEOUT_S) as client:
+            client.timeout = None
+            yield client
 
     def tag(self, ref, name):
         repository, _colon, tag = name.rpartition(':') if ':' in name.rsplit('/', 1)[-1] else (name, '', 'latest')

@@ -92,7 +92,7 @@ def _lock(state_dir):
 
 def _build(settings, secrets, log, wake, make_store):
     clock = SystemClock()
-    engine = DockerEngine(settings.docker_url) if settings.docker_url else AbsentEngine()
+    engine = DockerEngine(settings.docker_url, settings.transfer_s) if settings.docker_url else AbsentEngine()
     me = HostRow(host=settings.host, address=settings.address, more_addresses=settings.more_addresses, ssh_port=settings.ssh_port,
                  boot_id=(read_text('/proc/sys/kernel/random/boot_id') or '').strip(),
                  ssh_host_key=_public_key(settings.ssh_host_key_file),

@@ -803,7 +803,7 @@ class Watcher:
             engine=self.engine, for_each=self.for_each, free_disk=self.free_disk, host=self.host,
             hurry=self.hurry, last_pass=self.last_pass, netfilter=self.netfilter,
             new_lock=self.new_lock, records=self.records, settings=self.settings,
-            standby=self.standby, store=self.store)
+            standby=self.standby, store=self.store, transfer=self.transfer)
         self.drills = Drills(
             self.participant,
             new_script=lambda hosts, port: Script(
@@ -1152,7 +1152,7 @@ class Watcher:
         for part in (
                 self.adopt_release, self.peer_pull, self.deletion, self.preparation,
                 self.project_files, self.participant, self.shelf, self.fetcher, self.history,
-                self.notify_api):
+                self.notify_api, self.migrations):
             self.peer_api.register(part)
         self.peer_api.add(
             UNCOPIED, lambda name: self.lookups.changed_files(self.lookups.row_of(name)),

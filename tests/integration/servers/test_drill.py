@@ -85,6 +85,17 @@ def test_a_drill_names_a_host_without_ssh_and_one_that_forwards_nothing(fleet):
     assert f"{fleet[2].name}: move:" in failed[1] and f"the SSH server of {fleet[2].name}" in failed[1]
 
 
+def test_a_drill_names_a_host_that_refuses_only_new_connections(fleet):
+    # This opens connections to all other hosts, which stay for a minute.
+    fleet.each(lambda host: host.call("history.info"))
+    config = "/etc/ssh/sshd_config"
+    with changed(fleet[2], f"sed -i.before '1i DenyUsers ringfleet' {config} && systemctl reload ssh", f"mv {config}.before {config} && systemctl reload ssh"):
+        assert fleet[2].sh("pgrep", "-u", "ringfleet", "sshd")
+        status, lines = drill(fleet[1], fleet[2].name)
+    failed = [line for line in lines if line.startswith("FAILED")]
+    assert status == 1 and f"{fleet[2].name}: move:" in failed[0] and f"the SSH server of {fleet[2].name}" in failed[0], lines
+
+
 def test_nothing_stays_if_the_watcher_is_killed(fleet):
     fleet[1].call("drill.start", by="ada")
     fleet.until(lambda: len(fleet[2].call("drill.info")["steps"]) >= 3, "the first move")

@@ -336,3 +336,10 @@ def test_nothing_stays_after_a_crash_at_any_write(crashing, write):
     fleet.run_until(lambda: fleet["h3"].call("drill.info")["outcome"] != "running", 900)
     fleet.run(120)
     assert (traces(fleet), fleet["h3"].call("fleet.status")["problems"]) == ([], [])
+
+
+def test_it_does_not_pass_over_connections_that_were_open_before():
+    fleet = settled()
+    for host in fleet.hosts.values():
+        host.transfer.reconnect = lambda transfer=host.transfer: setattr(transfer, "refuses", True)
+    assert ("move", "h2") in steps(drill(fleet), "failed")

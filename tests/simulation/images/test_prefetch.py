@@ -245,6 +245,27 @@ def test_a_transfer_that_never_arrives_is_abandoned():
     fleet.run_until(lambda: prefetched(fleet), 900)
 
 
+def test_a_transfer_may_take_any_time_while_its_stream_is_open():
+    fleet = fleet_with(3, transfer_s=20)
+    send = fleet['h1'].transfer.send
+
+    def slow(*args):
+        raise StoreUnavailable('as if it were still under way')
+
+    fleet['h1'].transfer.send = slow
+    fleet['h2'].transfer.is_arriving = fleet['h3'].transfer.is_arriving = lambda turn: True
+    fleet.run(200)
+    fleet['h1'].transfer.send = send
+    fleet.run_until(lambda: prefetched(fleet), 130)
+
+
+def test_a_target_tells_the_source_of_a_move_that_it_has_just_taken_its_step():
+    fleet = fleet_with(3)
+    fleet['h2'].watcher.store.put_move('m', target_step='image ready')
+    row = fleet['h1'].watcher.members.row('h2')
+    assert [fleet['h1'].transfer.call(row, 'move.makes_progress', move='m', step=step) for step in ('image wanted', 'image ready')] == [True, False]
+
+
 def test_an_owner_that_dies_during_a_transfer_does_not_block_others():
     fleet = fleet_with(3)
 

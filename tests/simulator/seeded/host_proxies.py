@@ -95,6 +95,11 @@ class HostTransfer:
     def __init__(self, host):
         self._host = host
         self._inner = host.transfer
+        self.reconnect, self.is_arriving, self.local_progress = self._inner.reconnect, self._inner.is_arriving, self._inner.local_progress
+
+    def call(self, row, method, /, **params):
+        """The other watcher cannot run on a thread of this host. So the deadlines of moves are never extended."""
+        raise EngineError('%s cannot be reached' % row.host)
 
     def send(self, row, move, chunks):
         def once():

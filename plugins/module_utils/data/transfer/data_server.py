@@ -25,7 +25,8 @@ from .forced_command import SOCKET
 
 # What the rsync of another host asks for with the options of ssh.py. No other option is passed on: some read or write files outside of the folder.
 # Its own script for that, rrsync, creates no device files, but deleted files of an image are device files in the layer of a container.
-_ARGUMENTS = r'--server -[lHogDtpAXSrIR]+e[0-9]*\.[a-zA-Z]* (?:--bwlimit=[0-9]+ )?(?:--delete(?:-during)? )?--stats -@-1 --numeric-ids --inplace \. \./'
+_ARGUMENTS = (r'--server -[lHogDtpAXSrIRz]+e[0-9]*\.[a-zA-Z]* (?:--compress-level=1 )?(?:--bwlimit=[0-9]+ )?(?:--delete(?:-during)? |--size-only )?'
+              r'--stats -@-1 --numeric-ids --inplace \. \./')
 _COMMAND = re.compile(r'([^ ]+) data ([0-9a-zA-Z-]{8,64}) ([0-9]+) ([^ ]+) (%s)\n' % _ARGUMENTS)
 _LOGS = re.compile(r'[^ ]+ logs ([a-zA-Z0-9][a-zA-Z0-9_.@-]{0,381}) ([0-9]{1,5})\n')
 _OTHER = re.compile(r'([^ ]+) (call|docker)\n')
@@ -114,6 +115,17 @@ def _may_have_hard_links(folder):
     return search(folder, ['-type', 'f', '-links', '+1'], QUICK) is not False
 
 
+def _is_empty(folder):
+    with os.scandir(folder) as entries:
+        return next(entries, None) is None
+
+
 def _receive(folder, arguments, files):
     """Run ``rsync --server`` for one folder. Returns its exit status."""
-    return subprocess.run(['rsync', *arguments.split()], stdin=files[0], stdout=files[1], stderr=files[2], check=False, cwd=folder).returncode
+    server, letters, *rest = arguments.split()
+    # With --sparse (S) and --inplace, rsync before 3.3 silently keeps the old bytes where a file now ends with zeros. Without S, existing holes stay.
+    # A transfer with --size-only creates them, and need not be exact (data/transfer/ssh.py).
+    if '--inplace' in rest and '--size-only' not in rest and not _is_empty(folder):
+        letters = letters.replace('S', '', 1)
+    # Without --no-W, rsync 3.2.3 empties a sparse file before it reads the unchanged blocks.
+    return subprocess.run(['rsync', server, letters, '--no-W', *rest], stdin=files[0], stdout=files[1], stderr=files[2], check=False, cwd=folder).returncode

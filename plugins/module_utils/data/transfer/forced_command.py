@@ -15,6 +15,7 @@ It runs without privileges, for the other host that its second argument names. `
 from __future__ import annotations
 
 import contextlib
+import fcntl
 import os
 import re
 import select
@@ -31,6 +32,8 @@ _CHUNK = 1 << 18
 def receive_image(path, stream):
     """Write a stream into a file, which appears only when it is complete."""
     with open(path + '.part', 'wb') as target:
+        # By the lock, the watcher tells a slow stream from what an interrupted one has left.
+        fcntl.flock(target, fcntl.LOCK_SH)
         shutil.copyfileobj(stream, target, 1 << 20)
         target.flush()
         os.fsync(target.fileno())

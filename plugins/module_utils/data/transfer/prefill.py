@@ -10,13 +10,13 @@ only shares the blocks (reflinks).
 from __future__ import annotations
 
 import os
-import subprocess
 from fnmatch import fnmatch
 
 from ...names import NOT_DATA
+from .local_copies import LocalCopies
 
 
-def prefill(path: str, new: str) -> None:
+def prefill(path: str, new: str, copies: LocalCopies | None = None) -> None:
     """Copy the content of the folder ``path`` if ``new`` is a folder without data.
 
     The caller must run rsync afterwards, which completes the copy or reports why it cannot. cp sets
@@ -24,9 +24,7 @@ def prefill(path: str, new: str) -> None:
     """
     # In a folder with content, cp could write through a symbolic link.
     if os.path.isdir(path) and _is_empty(new):
-        subprocess.run(['cp', '-a', '--reflink=auto', '--', path + '/.', new + '/'], check=False,
-                       stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
-                       stderr=subprocess.DEVNULL)
+        (copies or LocalCopies()).run(['cp', '-a', '--reflink=auto', '--', path + '/.', new + '/'])
 
 
 def _is_empty(folder: str) -> bool:

@@ -10,6 +10,7 @@ The source reports the SHA-256 of an image, and the target verifies it before th
 from __future__ import annotations
 
 import contextlib
+import fcntl
 import hashlib
 import os
 import re
@@ -24,6 +25,8 @@ from ...lib.files.changes import QUICK, SKIP_NOT_DATA, changed_after, has_change
 from ...lib.ssh import USER, known_host, refusal, ssh_command
 from ...names import NOT_DATA
 from ...rpc import envelope
+from .holes import sparse_files
+from .local_copies import LocalCopies
 from .prefill import prefill
 
 # Times are compared with their nanoseconds: by default rsync misses a second write of the same size within one second.
@@ -32,6 +35,8 @@ _OPTIONS = ('-aHAXS', '--numeric-ids', '--modify-window=-1', '--stats', '--info=
             '--no-human-readable',
             # Neither sent nor deleted on the target.
             *('--exclude=%s' % pattern for pattern in NOT_DATA))
+# Compressed, holes take next to nothing. Without their times, the files are compared again by the copy that follows, which alone makes them exact.
+_FOR_HOLES = ('--compress', '--compress-level=1', '--size-only', '--no-times')
 _PROGRESS = re.compile(rb'\r *([0-9,]+) +[0-9]+%')
 _WRITTEN = re.compile(rb'^Number of (?:created files|regular files transferred): ([0-9])', re.MULTILINE)
 _SENT = re.compile(rb'^Total bytes sent: ([0-9,]+)$', re.MULTILINE)
@@ -49,6 +54,13 @@ class SshTransfer:
     def __init__(self, settings):
         self._settings = settings
         self._folder = os.path.join(settings.state_dir, 'transfer')
+        self._local = LocalCopies()
+        # Part of the names of the sockets of shared connections.
+        self._generation = 0
+
+    def reconnect(self):
+        """Use new connections from now on. Running transfers keep the old ones, which close when they are idle."""
+        self._generation += 1
 
     def path(self, move):
         """The file in which the target receives the stream of a move."""
@@ -88,7 +100,7 @@ class SshTransfer:
             known.write(known_host(row))
             known.flush()
             # A move copies many small folders one after the other. A new connection takes four times as long as one that is open.
-            yield [*ssh_command(row, self._settings.ssh_key_file, known.name, '%s/ssh-%%C' % self._settings.state_dir),
+            yield [*ssh_command(row, self._settings.ssh_key_file, known.name, '%s/ssh-%d-%%C' % (self._settings.state_dir, self._generation)),
                    '-o', 'ControlMaster=auto', '-o', 'ControlPersist=60']
 
     def copy(self, row, move, number, path, since_ns=0, progress=lambda sent: None, limit_s=None, without=(), is_last=False, original='', is_paused=False):
@@ -118,11 +130,14 @@ class SshTransfer:
             def send(*options, source=path + '/'):
                 return self._rsync(row, [*command, *options, source, target], progress, ends_at)
 
+            # The workload waits for a last copy, and the one before it has created the holes.
+            is_urgent = is_paused or limit_s is not None or is_last and since_ns
+            sent = 0 if is_urgent else self._create_holes(command, path, target, progress)
             if os.path.isfile(path):
-                return _sent(send(*['--ignore-times'] if since_ns and has_changes(original, since_ns - 1) else [], source=path))
+                return sent + _sent(send(*['--ignore-times'] if since_ns and has_changes(original, since_ns - 1) else [], source=path))
             if since_ns:
                 _list_modified(original, since_ns, modified, ends_at)
-            sent = _send_listed(send, modified.name) if os.fstat(modified.fileno()).st_size else 0
+            sent += _send_listed(send, modified.name) if os.fstat(modified.fileno()).st_size else 0
             if is_paused and sent and is_only_overwritten(path, since_ns - 1):
                 return sent
             if is_last and since_ns and search(path, ['-false'], QUICK) is None:
@@ -133,6 +148,20 @@ class SshTransfer:
                     send('--exclude=*')
                     return sent + _sent(statistics)
             return sent + _sent(send('--delete'))
+
+    def _create_holes(self, command, path, target, progress):
+        """Send the sparse files that the target lacks or has in another size. Returns the number of bytes that were sent.
+
+        A failure only costs time: the copy that follows sends the zeros or reports the cause. Versions before 1.11 refuse these options.
+        """
+        names = sparse_files(path)
+        if not names:
+            return 0
+        with tempfile.NamedTemporaryFile(dir=self._settings.state_dir) as listed:
+            listed.writelines(b'./%s\0' % name for name in names)
+            listed.flush()
+            source = [path] if os.path.isfile(path) else ['--ignore-missing-args', '--from0', '--files-from=%s' % listed.name, path + '/']
+            return _sent(self._run([*command, *_FOR_HOLES, *source, target], progress, None)[1])
 
     def logs(self, row, name, lines):
         """The last lines of the logs of a workload on the host of ``row``. :raises EngineError: with the last line that ssh printed."""
@@ -166,11 +195,15 @@ class SshTransfer:
         # From version 3.5, rsync refuses a destination that leads through a link of another user.
         new = os.path.realpath(new)
         if not without:
-            prefill(path, new)
+            prefill(path, new, self._local)
         ends = ['--exclude=%s' % each for each in without] + ([path, new] if os.path.isfile(path) else ['--delete', path + '/', new + '/'])
-        done = subprocess.run(['rsync', *_OPTIONS, *ends], stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
-        if done.returncode:
-            raise EngineError('Data could not be copied to %s: rsync exited with status %d: %s' % (new, done.returncode, done.stderr.partition('\n')[0]))
+        status, error = self._local.run(['rsync', *_OPTIONS, *ends])
+        if status:
+            raise EngineError('Data could not be copied to %s: rsync exited with status %d: %s' % (new, status, error))
+
+    def local_progress(self):
+        """A value that changes while ``copy_back`` makes progress."""
+        return self._local.progress()
 
     def _rsync(self, row, command, progress, ends_at):
         """Run rsync, again if a file has changed too much during its copy, unless the time is limited: then nothing should change.
@@ -199,6 +232,15 @@ class SshTransfer:
             errors.seek(0)
             output = errors.read().decode('utf-8', 'replace').strip().splitlines()
         return rsync.returncode, text, output[0] if output else 'no output'
+
+    def is_arriving(self, move):
+        """Whether another host is sending the stream of a move, or waits for its Docker to prepare it. That host ends a stream that hangs."""
+        try:
+            with open(self.path(move) + '.part', 'rb') as stream:
+                fcntl.flock(stream, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except OSError as exc:
+            return isinstance(exc, BlockingIOError)
+        return False
 
     def receive(self, move, sha256):
         """The complete stream of a move, opened for reading.

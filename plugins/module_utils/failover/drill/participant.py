@@ -12,6 +12,7 @@ from typing import Any
 from ...cluster.last_pass import LastPass
 from ...cluster.scheduler.cooldown import DOWN
 from ...data.standby.controller import StandbyCopier
+from ...data.transfer.ssh import SshTransfer
 from ...engine.interface import Engine, architecture_of
 from ...errors import EngineError, FilesError, NetworkError
 from ...lib.texts import size_text
@@ -50,7 +51,8 @@ class Participant:
                  engine: Engine, for_each: ForEach, free_disk: Callable[[], int], host: str,
                  hurry: Hurry, last_pass: LastPass, netfilter: Netfilter,
                  new_lock: Callable[[], Lock], records: HostFiles, settings: Settings,
-                 standby: StandbyCopier, store: Store, traces: Traces) -> None:
+                 standby: StandbyCopier, store: Store, traces: Traces,
+                 transfer: SshTransfer) -> None:
         self._engine = engine
         self._for_each = for_each
         self._free_disk = free_disk
@@ -65,13 +67,16 @@ class Participant:
         self._busybox = busybox
         self._get = get
         self._traces = traces
+        self._transfer = transfer
         # Held while something is created or removed.
         self._lock = new_lock()
         self.may_have_traces = True
 
     @method(FACTS)
     def facts(self) -> dict[str, Any]:
-        """The Facts of this host. :raises FilesError: its disk is too full."""
+        """Begin a drill. Returns the Facts of this host. :raises FilesError: its disk is full."""
+        # An open connection still works after sshd has begun to refuse the fleet's user.
+        self._transfer.reconnect()
         settings = self._settings
         incoming = settings.state_dir + '/transfer/incoming'
         if room := self._records.room(incoming):

@@ -19,9 +19,9 @@ METHOD = 'image.bring'
 NOWHERE = 'no other host of the fleet has it either'
 
 
-@dataclass(frozen=True)
+@dataclass
 class _Request:
-    """An open request: its id, the host, the id of the stream, and the monotonic second at which it times out."""
+    """An open request: its id, the host, the id of the stream, and the monotonic second at which it times out unless the stream is open."""
     ident: str
     host: str
     turn: str
@@ -72,6 +72,8 @@ class PeerPull:
         if request is not None:
             try:
                 sha256 = peers.answer(self._store, request.ident)
+                if sha256 is None and self._transfer.is_arriving(request.turn):
+                    request.until = self._clock.monotonic() + self._settings.transfer_s
                 if sha256 is None and self._clock.monotonic() < request.until and request.host in self._candidates(first):
                     return 'requested from %s' % request.host
                 if sha256 is not None:

@@ -88,10 +88,10 @@ class PrefetchReceiver:
         since = self._turns.setdefault(before.turn, now)
         if image is None or before.wants in has:
             return Answer()
-        if self._is_busy():
+        turn, note = sent(move)
+        if self._is_busy() or turn != before.turn and self._transfer.is_arriving(before.turn):
             self._turns[before.turn] = now
             return before
-        turn, note = sent(move)
         if turn != before.turn:
             if now - since <= self._settings.transfer_s:
                 return before

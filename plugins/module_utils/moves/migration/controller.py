@@ -18,9 +18,11 @@ from ...lib.notes import Notes
 from ...model import MovePlan, MoveRow
 from ...names import LABEL_MOVE, is_replica
 from ...rpc.peers import is_request
+from ...rpc.registry import method
 from ...store.recent_rows import RecentRows
 from ..needs import KnownStops
 from . import state_machine
+from .aborts.deadlines import MAKES_PROGRESS
 from .copy_data import Destinations
 from .request import coordinator_of, plan_of
 from .source import ITS_TURN, Source
@@ -120,6 +122,14 @@ class MigrationController:
     def waiting(self, ident):
         """What a move waits for on this host, or ''."""
         return self._waiting.get(ident, _NOTHING).reason
+
+    @method(MAKES_PROGRESS)
+    def makes_progress(self, move: str, step: str):
+        """Whether the source should go on waiting for this host. :param step: the last one of this host that the source knows."""
+        if self._target.makes_progress(move):
+            return True
+        found = self._store.move(move)
+        return found is not None and found.target_step != step
 
     def list_changed(self):
         """Read the list of open moves at the next poll."""

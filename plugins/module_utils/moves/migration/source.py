@@ -95,7 +95,7 @@ class Source:
         self.last_copies = last_copies
         self.stops = UnreportedStops(workloads, starter, records)
         self.turns = Turns(clock, scheduler.cores, host)
-        self._deadlines = Deadlines(clock, settings)
+        self._deadlines = Deadlines(clock, settings, members, transfer)
         self.changes = late_changes
         # {id of a move: when the first attempt to restart the old copy failed}
         self._restoring = {}

@@ -75,6 +75,8 @@ class Target:
         self.settles_at = Notes()
         # {id of a move: why its copy could not be started}
         self._refused = {}
+        # {id of a move: [name of the action that runs now, SshTransfer.local_progress at its start or at the source's last question]}
+        self._acting = Notes()
         self._act = {
             state_machine.ADMIT: self._admit, state_machine.GET_IMAGE: self._get_image, state_machine.CREATE: self._create, state_machine.START:
             self._start, state_machine.COMMIT: self._commit, state_machine.RECORD_HEALTHY: self._healthy, state_machine.RECORD_UNHEALTHY: self._unhealthy,
@@ -105,6 +107,7 @@ class Target:
         act = self._act.get(action.name)
         if act is None:
             return action
+        self._acting.put(plan.id, [action.name, self._transfer.local_progress()])
         try:
             self.arriving.check_places(plan, action, copy)
             waits = act(plan, row, move, copy, action.reason)
@@ -113,7 +116,16 @@ class Target:
             raise
         except RingfleetError as exc:
             waits = self._handle_failure(plan, row, move, copy, str(exc))
+        finally:
+            self._acting.drop(plan.id)
         return state_machine.Action(state_machine.WAIT, waits) if waits else action
+
+    def makes_progress(self, ident):
+        """Whether a move is getting its images, or has restored data since the last call. The engine ends a pull or load that hangs."""
+        acting = self._acting.get(ident, ['', None])
+        name, before = acting
+        acting[1] = self._transfer.local_progress()
+        return name == state_machine.GET_IMAGE or name == state_machine.CREATE and acting[1] != before
 
     def _handle_failure(self, plan, row, move, copy, why):
         """Handle a failed action: before the commit the move fails; after it, a workload that has never run here is returned to the source.

@@ -4,6 +4,7 @@
 """The source of a move until it hands the workload over: its deadlines, the copies of the data, and the stop."""
 from __future__ import annotations
 
+import io
 from dataclasses import replace
 from unittest.mock import ANY, Mock, call
 
@@ -216,3 +217,46 @@ def test_a_living_source_aborts_the_failover_if_it_must_keep_the_workload(ring, 
     h1.others.giving_away.prepare.side_effect = MoveRefused('Its data is back', 'It stays.')
     assert move.source().name == 'give away'
     assert_aborted(ring, move, 'Its data is back')
+
+
+@pytest.mark.parametrize('is_progressing', [True, False])
+def test_the_source_waits_for_a_target_that_restores_data_only_while_that_makes_progress(ring, h1, h2, is_progressing):
+    move, seen = ring.run().ask().until('image ready'), []
+    h1.others.transfer.call.side_effect = lambda _row, _method, **params: h2.target.makes_progress(params['move'])
+
+    def create(*_arguments):
+        move.source()
+        for done in (1, 1 + is_progressing):
+            h2.others.transfer.local_progress.return_value = done
+            ring.time.pass_(3600)
+            seen.append(move.source().name)
+        return 'id'
+
+    h2.parts.creation.create_copy = create
+    move.target()
+    assert seen == [WAIT_FOR_OTHER, WAIT_FOR_OTHER if is_progressing else ABORT]
+
+
+def test_the_source_waits_for_a_target_that_loads_the_image(ring, h1, h2):
+    h2.engine.images.clear()
+    h1.others.transfer.send.return_value = 'sum'
+    move, seen = ring.run().ask().until('image sent'), []
+    h1.others.transfer.call.side_effect = lambda _row, _method, **params: h2.target.makes_progress(params['move'])
+
+    def receive(*_arguments):
+        for _hour in range(3):
+            seen.append(move.source().name)
+            ring.time.pass_(3600)
+        return io.BytesIO(b''.join(h1.engine.save('web:1')))
+
+    h2.others.transfer.receive = receive
+    move.target()
+    assert (seen, move.record.target_step, h2.target.makes_progress(move.id)) == ([WAIT_FOR_OTHER] * 3, 'image ready', False)
+
+
+def test_the_deadline_holds_for_a_target_that_cannot_be_asked(ring, h1):
+    h1.others.transfer.call.side_effect = EngineError('h2 cannot be reached')
+    move = ring.run().ask().until('image ready')
+    move.source()
+    ring.time.pass_(61)
+    assert move.source().name == ABORT

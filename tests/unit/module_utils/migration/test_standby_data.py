@@ -131,7 +131,7 @@ def test_a_copy_that_arrives_during_the_search_for_changes_is_no_change(h2, copy
 
 
 def test_a_failover_fills_the_volume_from_the_copy_and_continues_its_lineage(ring, h2, copy):
-    h2.host_files.sync = h2.others.transfer.sync
+    h2.host_files.sync, h2.others.transfer.local_progress = h2.others.transfer.sync, lambda: 0
     move = ring.fail_over().until('created')
     assert h2.others.transfer.mock_calls == [call.copy_back(ROWS, VOLUME.rpartition('/')[0]), call.sync()]
     holding = h2.ledger.holdings.of('web')

@@ -146,3 +146,27 @@ def test_the_configuration_of_ssh_is_not_read(transfer, program):
     runs = program('ssh', 'cat > stream')
     transfer.send(TARGET, MOVE, [b'image'])
     assert runs()[0].startswith('-F /dev/null ')
+
+
+def test_a_connection_is_shared_until_new_ones_are_asked_for(transfer, program):
+    runs = program('ssh', '')
+    for _drill in range(2):
+        transfer.reconnect()
+        transfer.logs(TARGET, 'shop', 1)
+        transfer.logs(TARGET, 'shop', 1)
+    paths = [word for each in runs() for word in each.split() if word.startswith('ControlPath=')]
+    assert paths[0] == paths[1] != paths[2] == paths[3]
+
+
+def test_a_local_copy_shows_its_progress_while_it_runs(transfer, program, data, tmp_path):
+    for name in 'abc':
+        os.mkfifo(tmp_path / name)
+    program('rsync', 'read line < a; read line < b; read line < c')
+    copy, seen = threading.Thread(target=transfer.copy_back, args=(data, str(tmp_path / 'new'))), []
+    copy.start()
+    for name in 'abc':
+        with open(tmp_path / name, 'w', encoding='utf-8') as pipe:
+            seen.append(transfer.local_progress())
+            pipe.write('rows\n')
+    copy.join()
+    assert seen[0] != seen[2] != transfer.local_progress() == transfer.local_progress()

@@ -92,3 +92,15 @@ def test_the_keys_need_the_disk_only_when_they_change(target, folder):
     target.admit([H1])
     with pytest.raises(EngineError, match='SSH keys of the other hosts cannot be written: .* Check the disk'):
         target.admit([])
+
+
+def test_an_image_is_arriving_from_before_its_first_byte_until_its_stream_breaks(target, folder):
+    seen = [target.is_arriving(MOVE)]
+
+    def read(_size):
+        seen.append(target.is_arriving(MOVE))
+        raise ConnectionResetError
+
+    with pytest.raises(ConnectionResetError):
+        main(str(folder), 'h1', 'image ' + MOVE, SimpleNamespace(read=read))
+    assert [*seen, target.is_arriving(MOVE)] == [False, True, False]

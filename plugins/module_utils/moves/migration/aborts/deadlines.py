@@ -5,11 +5,15 @@
 
 from __future__ import annotations
 
+from ....cluster.membership import Membership
+from ....data.transfer.ssh import SshTransfer
+from ....errors import RingfleetError
 from ....lib.clock import Clock
 from ....model import FAILOVER, MovePlan, MoveRow
 from ....settings import Settings
 from .. import state_machine
 
+MAKES_PROGRESS = 'move.makes_progress'
 _ADMISSION_S, _CREATION_S, _COMMIT_S, _MARGIN_S = 20.0, 60.0, 30.0, 10.0
 _COPIED_PER_S = 10 << 20
 # The target may have to read its own checkout of the project, of up to 1 GiB.
@@ -19,7 +23,10 @@ _CHECKOUT_S = 120.0
 class Deadlines:
     """Those of all moves that leave this host."""
 
-    def __init__(self, clock: Clock, settings: Settings) -> None:
+    def __init__(self, clock: Clock, settings: Settings, members: Membership,
+                 transfer: SshTransfer) -> None:
+        self._members = members
+        self._transfer = transfer
         self._clock = clock
         self._settings = settings
         # {id of a move: ((source step, target step), since when)}
@@ -52,4 +59,19 @@ class Deadlines:
         }[what]
         if now - since <= limit:
             return ''
+        is_transfer = what in (state_machine.TO_GET_IMAGE, state_machine.TO_CREATE)
+        if is_transfer and self._makes_progress(plan, move):
+            self._progress[move.id] = (steps, now)
+            return ''
         return '%s did not %s within %d s' % (plan.target, what, limit)
+
+    def _makes_progress(self, plan: MovePlan, move: MoveRow) -> bool:
+        """Ask the target. False if it does not answer, or has a version before 1.11."""
+        if plan.target == self._settings.host:
+            # One job takes the steps of both sides, so the target is idle now.
+            return False
+        try:
+            return self._transfer.call(self._members.row(plan.target), MAKES_PROGRESS,
+                                       move=move.id, step=move.target_step) is True
+        except RingfleetError:
+            return False

@@ -1,0 +1,9 @@
+---
+bugfixes:
+  - Moves and standby copies to a host with rsync before 3.3, as in Ubuntu 22.04 and 24.04, kept the old bytes where the end of a file
+    had been overwritten with zeros. An existing standby copy of such a file is corrected when the file changes again.
+  - Saving or loading an image no longer fails after 60 s, and a retry does not run beside a request that Docker still works on.
+    The setting ``transfer_s`` now limits the time without progress.
+  - A move or failover is no longer aborted while its target pulls or loads images, or restores a standby copy.
+  - The holes of sparse files are no longer sent to other hosts.
+  - The drill opens new SSH connections, so it notices that sshd has begun to refuse the user ``ringfleet``.
