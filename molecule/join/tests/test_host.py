@@ -94,3 +94,19 @@ def test_metrics_are_served_only_on_loopback(host: Host, addresses: dict[str, st
 def test_jmx_listens_only_on_loopback(host: Host, addresses: dict[str, str]) -> None:
     with pytest.raises(OSError, match="refused"):
         send_plaintext(addresses[host.backend.host], JMX_PORT, b"x")
+
+
+def test_only_root_administers_the_ring_node(host: Host) -> None:
+    nodetool, nobody = "/opt/ringfleet/bin/ringfleet-nodetool", "setpriv --reuid=65534 --regid=65534 --clear-groups"
+    assert "ReleaseVersion" in host.check_output(f"{nodetool} version")
+    refused = host.run(f"{nobody} {nodetool} version")
+    assert (refused.rc, "Use sudo" in refused.stderr) == (1, True)
+    # The node itself refuses, not only the script.
+    java = host.file(nodetool).content_string.partition("\nexec ")[2].partition(" -u ")[0]
+    refused = host.run(f"{nobody} {java} version")
+    assert (refused.rc != 0, "Credentials required" in refused.stdout + refused.stderr) == (True, True)
+
+
+def test_the_password_of_jmx_is_in_no_command_line_or_log(host: Host) -> None:
+    password = host.file("/etc/ringfleet/node/jmx.password").content_string.split()[1]
+    assert password not in host.check_output("cat /opt/ringfleet/bin/ringfleet-nodetool /proc/[0-9]*/cmdline; journalctl -o cat")

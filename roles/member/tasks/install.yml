@@ -34,6 +34,14 @@
         secret: "{{ member_certificate.key }}{{ member_certificate.certificate }}{{ member_certificate.ca }}"
         group: ringfleet-node
         mode: "0640"
+      # First the password, then nodetool, then the node's options: nodetool works wherever a run ends. A node that asks for no password ignores it.
+      - path: "{{ member_jmx_password_file }}"
+        secret: "{{ member_jmx_user }} {{ member_secret | ringfleet.core.derived_password('jmx@' ~ inventory_hostname) }}\n"
+        group: ringfleet-node
+        mode: "0640"
+      - path: "{{ member_nodetool }}"
+        content: "{{ lookup('ansible.builtin.template', 'ringfleet-nodetool.j2') }}"
+        mode: "0755"
       - path: "{{ member_config_dir }}/cassandra.yaml"
         content: "{{ lookup('ansible.builtin.template', 'cassandra.yaml.j2', template_vars={'member_seeds': member_current_seeds}) }}"
         group: ringfleet-node
@@ -62,9 +70,6 @@
         content: "{{ lookup('ansible.builtin.template', 'logging.properties.j2') }}"
         group: ringfleet-node
         mode: "0640"
-      - path: "{{ member_nodetool }}"
-        content: "{{ lookup('ansible.builtin.template', 'ringfleet-nodetool.j2') }}"
-        mode: "0755"
       - path: /usr/local/bin/ringfleet
         content: "{{ lookup('ansible.builtin.template', 'ringfleet.j2') }}"
         mode: "0755"

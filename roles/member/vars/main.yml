@@ -26,6 +26,8 @@ member_restic:
   # Without it, "ringfleet status" says what is missing.
   optional: true
 member_nodetool: /opt/ringfleet/bin/ringfleet-nodetool
+member_jmx_user: ringfleet
+member_jmx_password_file: "{{ member_config_dir }}/jmx.password"
 # For this start only: /run is empty after the next boot.
 member_first_start: /run/systemd/system/ringfleet-node.service.d/first_start.conf
 # The watcher's defaults.
