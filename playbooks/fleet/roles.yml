@@ -8,10 +8,22 @@ fleet_secret_file: "{{ inventory_dir | default(lookup('ansible.builtin.env', 'PW
 member_cassandra_archive: "{{ ringfleet_cassandra_archive | default(fleet_cassandra.archive, true) }}"
 member_cassandra_checksum: "{{ ringfleet_cassandra_checksum | default(fleet_cassandra.checksum, true) }}"
 fleet_cassandra:
-  archive: https://archive.apache.org/dist/cassandra/5.0.8/apache-cassandra-5.0.8-bin.tar.gz
-  checksum: "sha512:\
-    06b7af18c8f41dc13dbfdae186d565a5f91e71ea413c3c5373aec8a4e5074c6d\
-    ee5632a0e5e98c21665f08f7291d7ca384f61a323c02610c6bca51e074b5a0c4"
+  archive: "https://archive.apache.org/dist/cassandra/{{ fleet_cassandra_version }}/apache-cassandra-{{ fleet_cassandra_version }}-bin.tar.gz"
+  checksum: "{{ fleet_cassandra_checksums[fleet_cassandra_version] | first }}"
+# Inventories that set only the archive or only the checksum rely on 5.0.8 for the other, unless they name 5.0.9.
+fleet_cassandra_version: >-
+  {{ '5.0.9' if '5.0.9' in ringfleet_cassandra_archive | default('5.0.9', true) | basename
+                and ringfleet_cassandra_checksum | default('', true) | lower in [''] + fleet_cassandra_checksums['5.0.9'] else '5.0.8' }}
+fleet_cassandra_checksums:
+  5.0.9:
+    - sha256:eee1460b47ebe188a29521207230617f22aad7f9e1674f5ea454f10c8f344d61
+    - "sha512:\
+      beaf3df6342ef1a0ccc83fa80214f250b32c35cfbb1af591b00e3fd539eef091\
+      5bc3b89f0e7ae73f6d50cbb03f6075c4e4cf32d3c46ff9c33f745542fcc925df"
+  5.0.8:
+    - "sha512:\
+      06b7af18c8f41dc13dbfdae186d565a5f91e71ea413c3c5373aec8a4e5074c6d\
+      ee5632a0e5e98c21665f08f7291d7ca384f61a323c02610c6bca51e074b5a0c4"
 member_ca_certificate: "{{ ringfleet_ca_certificate | default('') }}"
 member_ca_key: "{{ ringfleet_ca_key | default('') }}"
 member_ring: "{{ ringfleet_ring | default('ringfleet') }}"

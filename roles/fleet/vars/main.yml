@@ -40,10 +40,10 @@ fleet_variables:
     description: "when the host repairs its ring node, in the syntax of systemd's OnCalendar (default: weekly, at a different time on each host)"
   ringfleet_cassandra_archive:
     type: str
-    description: "binary archive of Apache Cassandra 5.0, a path on the controller or a URL (default: that of 5.0.8 on the site of Apache)"
+    description: "binary archive of Apache Cassandra 5.0, a path on the controller or a URL (default: that of 5.0.9 on the site of Apache)"
   ringfleet_cassandra_checksum:
     type: str
-    description: "checksum of that archive, sha256:... or sha512:... (default: that of 5.0.8)"
+    description: "checksum of that archive, sha256:... or sha512:... (default: that of 5.0.9; of 5.0.8 for your own archive without 5.0.9 in its file name)"
   ringfleet_ca_certificate:
     type: str
     description: "PEM certificate of your own certificate authority (default: derived from the secret)"

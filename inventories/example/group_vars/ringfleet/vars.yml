@@ -8,5 +8,5 @@ ansible_become: true
 ringfleet_secret: "{{ vault_ringfleet_secret }}"
 
 # For controllers without internet access: the binary archive of Cassandra 5.0, with its checksum.
-# ringfleet_cassandra_archive: /srv/archives/apache-cassandra-5.0.8-bin.tar.gz
+# ringfleet_cassandra_archive: /srv/archives/apache-cassandra-5.0.9-bin.tar.gz
 # ringfleet_cassandra_checksum: sha256:...
