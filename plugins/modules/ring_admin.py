@@ -20,10 +20,11 @@ options:
       - V(admit) lets the watcher of a host log in, V(settle) drops the password that older versions share, V(expel) takes the access of a host that has left,
         and V(readmit) lets the other ring nodes accept its address again.
       - V(listens) waits until this node accepts clients. Like V(wait), it shows the journal of a node that fails to start.
+      - V(split) shows whether running nodes keep taking each other for dead.
       - V(replication) and V(lower) change the number of copies by one. V(forget) deletes the fleet's tables. V(status) shows the nodes.
     type: str
     required: true
-    choices: [admit, create, expel, find, forget, listens, lower, others, readmit, removed, replication, settle, status, update, wait]
+    choices: [admit, create, expel, find, forget, listens, lower, others, readmit, removed, replication, settle, split, status, update, wait]
   config:
     description: Settings of the command, see C(ringadmin/config.py).
     type: dict
@@ -89,7 +90,7 @@ import json
 
 from ansible.module_utils.basic import AnsibleModule
 
-COMMANDS = ('admit', 'create', 'expel', 'find', 'forget', 'listens', 'lower', 'others', 'readmit', 'removed', 'replication', 'settle', 'status',
+COMMANDS = ('admit', 'create', 'expel', 'find', 'forget', 'listens', 'lower', 'others', 'readmit', 'removed', 'replication', 'settle', 'split', 'status',
             'update', 'wait')
 
 

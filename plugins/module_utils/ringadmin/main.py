@@ -20,6 +20,7 @@ COMMANDS = {
     'update': setup.update,
     'removed': removal.removed,
     'others': others.ensure_up,
+    'split': others.stays_split,
     'listens': unit.listens,
     'wait': status.wait,
     'replication': replication.ensure,

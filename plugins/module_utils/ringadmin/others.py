@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import time
 
-from .config import RingAdminError
+from .config import Config, RingAdminError
 from .session import ADMIN, NOT_EXECUTED, TRANSIENT, Refused, Unreachable, ask_each, connect, on_all
 from .status import POLL_S, members
 
@@ -41,11 +41,24 @@ def ensure_up(config):
         time.sleep(POLL_S)
 
 
-def _down(config):
-    """{address: problem} of the other nodes that do not answer."""
+def stays_split(config: Config) -> dict[str, bool]:
+    """Wait until the nodes see each other after a restart of this one.
+
+    ``split``: all nodes run, and some still take another for dead after the time in which the watchers end that. Those before 1.6 never do.
+    """
+    deadline = time.monotonic() + config.timeout * _HEALING
+    while set(_down(config, with_own=True).values()) == {_APART}:
+        if time.monotonic() > deadline:
+            return {'changed': False, 'split': True}
+        time.sleep(POLL_S)
+    return {'changed': False, 'split': False}
+
+
+def _down(config, with_own=False):
+    """{address: problem} of the other nodes that do not answer, or of all."""
     try:
         with connect(config, ADMIN, config.admin_password) as session:
-            others = [address for address in members(session, config.address) if address != config.address]
+            others = [address for address in members(session, config.address) if with_own or address != config.address]
     except Unreachable:
         return {}
     except Refused as error:

@@ -54,6 +54,31 @@
     program: "{{ member_ringadmin }}"
   register: member_up
 
+- name: Check that the nodes see each other again
+  ringfleet.core.ring_admin:
+    command: split
+    config: "{{ member_ring_config | combine({'timeout': 30}) }}"
+    passwords: "{{ member_passwords }}"
+    program: "{{ member_ringadmin }}"
+  register: member_seen
+  when: member_checked.joined and member_checked.node_running
+
+# The others saw each other before the restart. So this node is one side of the split, and no quorum depends on it.
+- name: End a split that the restart has left
+  when: member_seen.split | default(false)
+  block:
+    - name: Restart the node once more
+      ansible.builtin.systemd_service:
+        name: ringfleet-node.service
+        state: restarted
+
+    - name: Wait until the node is up again
+      ringfleet.core.ring_admin:
+        command: wait
+        config: "{{ member_ring_config }}"
+        passwords: "{{ member_passwords }}"
+        program: "{{ member_ringadmin }}"
+
 - name: Record the membership
   ringfleet.core.host_state:
     absent: ["{{ member_first_start }}"]

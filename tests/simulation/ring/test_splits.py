@@ -186,3 +186,18 @@ def test_an_overdue_repair_is_a_problem_on_every_host():
     assert status(fleet["h1"])["problems"] == []
     fleet.run(20)
     assert [each.split(". ")[0] for each in status(fleet["h1"])["problems"]] == ["host h2: its ring node was not repaired for 9 days"]
+
+
+@pytest.mark.parametrize("runs", [True, False])
+def test_a_split_is_named_although_the_other_hosts_are_too_old_to_report(runs):
+    fleet = calm_fleet()
+    for name in ("h2", "h3"):
+        fleet[name].guard.files.publish = lambda notice: None
+        fleet[name].boot()
+    split(fleet, ("h1", "h3"))
+    fleet["h3"].gossips = runs
+    fleet.run(90)
+    found = status(fleet["h1"])
+    assert any(DEAD in each and "systemctl restart ringfleet-node" in each for each in found["problems"]) == runs
+    assert found["summary"] != "Can tolerate the loss of 1 more host."
+    assert restarts(fleet) == {}

@@ -124,7 +124,9 @@ class Monitor:
         closed = split.intersection(self._dead_since).difference(self._open_since)
         if split - closed:
             yield ('its ring node takes that of %s for dead, although both run. The fleet restarts '
-                   'one of them if that costs no quorum' % self._names(split - closed))
+                   'one of them if it knows that this costs no quorum. If the problem stays while '
+                   'all nodes run, run "systemctl restart ringfleet-node" on that host'
+                   % self._names(split - closed))
         if closed:
             yield ('its ring node cannot reach port %d of %s. Check the network and the firewalls'
                    % (self._ports.storage, self._names(closed)))
@@ -151,8 +153,8 @@ class Monitor:
 
     def _own_report(self, view: View | None, answering: Iterable[str], others: Reports) -> Report:
         now, turn = self._monotonic(), self._report.turn + 1
-        dead = [each for each in sorted(view.down if view else ())
-                if each in others and others[each].serves]
+        doubted = sorted(view.down.intersection(answering)) if view else []
+        dead = [each for each in doubted if self._serves(each, others)]
         self._dead_since = {each: self._dead_since.get(each, now) for each in dead}
         self._open_since = {each: self._open_since.get(each, now) for each in dead
                             if self._node.accepts(each, self._ports.storage)}
@@ -161,10 +163,15 @@ class Monitor:
             return Report(turn, doubted=self._report.doubted)
         split = self._confirmed(self._dead_since, 0.0)
         reached = self._confirmed(self._open_since, _AGREE_S)
-        return Report(turn, True, tuple(sorted(view.down)),
-                      tuple(sorted(view.down.intersection(answering))), tuple(split),
+        return Report(turn, True, tuple(sorted(view.down)), tuple(doubted), tuple(split),
                       tuple(each for each in split if each not in reached),
                       now < self._restarted_at + self._pause_s)
+
+    def _serves(self, address: str, others: Reports) -> bool:
+        """A watcher that is stopped, or older than 1.6, does not report on its node."""
+        if address in others:
+            return others[address].serves
+        return self._node.accepts(address, self._ports.native)
 
     def _confirmed(self, since: Mapping[str, float], wait_s: float) -> list[str]:
         """The nodes that a view from after the wait shows as down. Asks for that view."""

@@ -80,3 +80,16 @@ def test_a_node_that_answers_but_refuses_logins_is_not_restarted(monkeypatch) ->
     monkeypatch.setattr(others, "connect", connect)
     with pytest.raises(RingAdminError, match=r"10\.0\.0\.1: Unable to perform authentication"):
         others.ensure_up(CONFIG)
+
+
+@pytest.mark.parametrize(("split", "down", "restarts"), [((), (), False), ((ME,), (), True), ((B,), (), True), ((ME, A), (B,), False)])
+def test_a_split_asks_for_a_second_restart_only_while_all_nodes_run(ring, split, down, restarts) -> None:
+    ring.split.update(split)
+    ring.down.update(down)
+    assert others.stays_split(CONFIG) == {"changed": False, "split": restarts}
+
+
+def test_a_split_that_the_watchers_end_needs_no_second_restart(ring, monkeypatch) -> None:
+    ring.split.add(ME)
+    monkeypatch.setattr(others.time, "sleep", lambda _seconds: ring.split.clear())
+    assert not others.stays_split(Config(ME, "secret", "secret", timeout=60.0))["split"]
