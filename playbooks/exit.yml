@@ -16,6 +16,15 @@
         name: ringfleet.core.fleet
         tasks_from: speaker
 
+    # Otherwise one member would be drained, and another would lose its ring node.
+    - name: Refuse a host whose machine is another member
+      ansible.builtin.fail:
+        msg: "Nothing was changed. {{ inventory_hostname }} is a member as {{ fleet_answer.observer }}. Give it that name in the inventory."
+      when:
+        - inventory_hostname in fleet_targets
+        - not ringfleet_dead | default(false) | bool
+        - fleet_answer.observer | default(inventory_hostname) != inventory_hostname
+
 - name: Remove the host from the fleet
   hosts: "{{ ringfleet_hosts | default('ringfleet') }}"
   gather_facts: false

@@ -4,6 +4,8 @@
   hosts: "{{ ringfleet_hosts | default('ringfleet') }}"
   gather_facts: false
   any_errors_fatal: true
+  vars_files:
+    - fleet/roles.yml
   vars:
     fleet_playbook: upgrade
     fleet_installs: true
@@ -16,6 +18,12 @@
       ansible.builtin.import_role:
         name: ringfleet.core.fleet
         tasks_from: speaker
+
+    - name: Check the names of the hosts
+      ansible.builtin.include_role:
+        name: ringfleet.core.member
+        tasks_from: identity
+      when: not fleet_answer.unreachable | default(false)
 
     - name: Select the hosts to upgrade
       ansible.builtin.include_role:

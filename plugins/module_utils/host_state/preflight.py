@@ -66,9 +66,7 @@ def gather(wanted, root='/', watcher=None):
         'limits_memory': _limits_memory(path('sys/fs/cgroup/cgroup.controllers')),
         'memory_mb': _memory_mb(),
         'disk_mb': _free_disk_mb(data),
-        # {address: its network interface}
-        'addresses': {address: interface for interface, address in re.findall(
-            r'^\d+: (\S+) +inet6? ([0-9a-f.:]+)/', _output('ip', '-o', 'address') or '', re.M)},
+        'addresses': addresses(),
         'routes': re.findall(r'^(?:local )?([0-9./]+) ', _output('ip', '-4', 'route', 'show', 'table', 'all') or '', re.M),
         'forwards_ipv6': _read(path('proc/sys/net/ipv6/conf/all/forwarding')).strip() == '1',
         'joined': os.path.exists(os.path.join(data, 'joined')),
@@ -84,6 +82,11 @@ def gather(wanted, root='/', watcher=None):
         'tunnel_encryption_port_in_use': _has_other_user(wanted['tunnel_encryption_port'], path('sys/class/net/ringfleet-wg')),
         'unreachable': _unreachable(wanted['peers'], wanted['peer_ports']),
     }
+
+
+def addresses():
+    """{address: its network interface} of this host."""
+    return {address: interface for interface, address in re.findall(r'^\d+: (\S+) +inet6? ([0-9a-f.:]+)/', _output('ip', '-o', 'address') or '', re.M)}
 
 
 def problems(facts, wanted):

@@ -1,5 +1,8 @@
 ---
 # All hosts of the play run these steps together. A host that fails does not stop the others.
+- name: Check the names of the hosts
+  ansible.builtin.import_tasks: identity.yml
+
 - name: Check the host
   ansible.builtin.import_tasks: check.yml
 
