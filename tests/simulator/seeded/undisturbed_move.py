@@ -16,7 +16,8 @@ from simulator.fake_images import image_of
 from simulator.invariants.data import DataRule
 from simulator.invariants.safety import Violation
 from simulator.seeded.data_actions import DataUsers
-from simulator.seeded.scenario import IMAGE, KINDS
+from simulator.seeded.scenario import KINDS
+from simulator.seeded.user_actions import IMAGE
 
 _NAME = "newcomer"
 _LIMIT_S = 60
