@@ -5,8 +5,10 @@
 
 from __future__ import annotations
 
+import difflib
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
+from functools import lru_cache
 
 from ..errors import LabelError
 from ..names import LABEL_HISTORY
@@ -15,6 +17,10 @@ from ..notation import unquoted
 PERIODS = ('hourly', 'daily', 'weekly', 'monthly', 'yearly')
 USUAL = {'hourly': 24, 'daily': 7, 'weekly': 4}
 MOST_POINTS = 1000
+# No version can parse this rule, so hosts of older versions also keep all points for it.
+UNCLEAR = 'unclear'
+# About two wrong letters in the name of the label.
+_SIMILAR = 0.85
 _ON = ('', 'true', 'yes', 'on', 'y', 'default')
 _OFF = ('false', 'no', 'off', 'n', 'none', '0')
 _WORDS = {word: period for period, unit in zip(PERIODS, ('hour', 'day', 'week', 'month', 'year'))
@@ -44,8 +50,30 @@ def policy_of(labels: Mapping[str, str]) -> dict[str, int]:
 
 
 def policy_in_force(labels: Mapping[str, str]) -> dict[str, int]:
-    """The same, but USUAL for an invalid label: a typing error must not cost the history."""
+    """The same, but USUAL for an invalid label: points are still made after a typing error."""
     return dict(USUAL) if problems(labels) else policy_of(labels)
+
+
+def rule_of(containers: Iterable[Mapping[str, str]]) -> str:
+    """The rule in the labels of an application's containers, as ``text_of`` writes it.
+
+    '' if nobody has written one. UNCLEAR after a typing error, or if the containers disagree.
+    """
+    found = set()
+    for labels in containers:
+        if problems(labels) or any(map(is_misspelt, labels)):
+            return UNCLEAR
+        # Compose leaves the value empty if a variable is not set.
+        if unquoted(str(labels.get(LABEL_HISTORY, ''))):
+            found.add(text_of(policy_of(labels)))
+    return UNCLEAR if len(found) > 1 else ''.join(found)
+
+
+@lru_cache(maxsize=1024)
+def is_misspelt(name: str) -> bool:
+    """Whether the name of a label was probably meant to be ``ringfleet.history``."""
+    return name != LABEL_HISTORY and (name.startswith(LABEL_HISTORY) or bool(
+        difflib.get_close_matches(LABEL_HISTORY, [name.lower()], cutoff=_SIMILAR)))
 
 
 def problems(labels: Mapping[str, str]) -> list[str]:
@@ -53,7 +81,7 @@ def problems(labels: Mapping[str, str]) -> list[str]:
     try:
         policy_of(labels)
     except LabelError as exc:
-        return ['%s Until then, the default applies.' % exc]
+        return ['%s Until then, no restore point expires.' % exc]
     return []
 
 

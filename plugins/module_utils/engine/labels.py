@@ -188,7 +188,8 @@ def contradiction(labels):
 def unknown(name, labels):
     """A message for each ``ringfleet.*`` label of the container ``name`` that ringfleet does not know, as a tuple."""
     found = ['Container %s has the unknown label %s, which has no effect. %s' % (name, label, _advice(label))
-             for label in sorted(labels) if _OURS.match(label) and label not in (*USER_LABELS, LABEL_MOVE, LABEL_IMAGE_NAME, LABEL_HOST_NAME)]
+             for label in sorted(labels) if _OURS.match(label) or history_label.is_misspelt(label)
+             if label not in (*USER_LABELS, LABEL_MOVE, LABEL_IMAGE_NAME, LABEL_HOST_NAME)]
     return (*found, *history_label.problems(labels),
             *('Container %s has %r in its label %s, which has no effect. Use %s.' % (name, each, LABEL_IGNORE, ', '.join(IGNORABLE))
               for each in ignored(labels) if each not in IGNORABLE))

@@ -16,7 +16,7 @@ from ...cluster.last_pass import LastPass
 from ...cluster.spec_store import Spec, kept
 from ...cluster.standby_copies import all_copies
 from ...engine import images
-from ...engine.history_label import policy_in_force
+from ...engine.history_label import UNCLEAR, policy_in_force, rule_of
 from ...engine.interface import Engine
 from ...errors import HistoryError, RingfleetError, StoreError
 from ...lib.backoff import Backoff
@@ -26,6 +26,7 @@ from ...lib.notes import Notes
 from ...lib.texts import size_text
 from ...lib.timestamps import time_of
 from ...model import RUNNING
+from ...names import LABEL_MOVE
 from ...settings import Settings
 from ...store.interface import Store
 from ...workloads.host_files import FOLDER, MISSING, HostFiles
@@ -211,8 +212,11 @@ class Keeper:
         if not stored or self._is_read():
             return
         if now >= self._retention_at:
-            self.repository.remove(
-                retention.expired(stored, self._history().points, self._clock.wall()))
+            history = self._history()
+            # A host that does not answer may be the only one to know a rule.
+            if not (history.silent or history.is_pending):
+                self.repository.remove(
+                    retention.expired(stored, history.points, self._clock.wall()))
             self._retention_at = now + _RETENTION_S
         while (excess := self._excess()) > 0:
             if not self._is_compact:
@@ -293,9 +297,23 @@ class Keeper:
             point = manifest.described(point, self._key, spec)
             if policy_in_force(spec.labels):
                 if last is None or last.release != point.release:
+                    point = replace(point, sets_policy=self._sets_policy(point, spec))
                     self._store_point(point, spec, sighting.idle, _fixed(folder))
                 self._want_images(spec)
         self._sightings.done(sighting)
+
+    def _sets_policy(self, version: Point, spec: Spec) -> bool:
+        """Point.sets_policy. Containers from a restore, a move or a failover have LABEL_MOVE."""
+        names = {each['name'] for each in spec.request['containers']}
+        if version.policy in ('', UNCLEAR) or version.policy != rule_of(
+                each.labels for each in self._engine.containers()
+                if each.name in names and LABEL_MOVE not in each.labels):
+            return False
+        # A restored Compose file has the old label, and the next deployment from it is no change.
+        before = [each for each in self._history().by_name().get(version.name, ())
+                  if each.taken_at < version.taken_at
+                  if not each.has_data or each.release != version.release]
+        return bool(before) and before[-1].policy != version.policy
 
     def _store_point(self, point: Point, spec: Spec | None, idle: Sequence[str],
                      folder: Folder) -> None:

@@ -17,7 +17,7 @@ from dataclasses import dataclass
 
 from ...cluster.spec_store import Spec
 from ...engine.create_request import ports_of
-from ...engine.history_label import policy_in_force, text_of
+from ...engine.history_label import rule_of
 from ...engine.images import ImageIdentity
 from ...errors import FilesError, HistoryError
 from ...names import LABEL_CONFIG_HASH
@@ -62,7 +62,7 @@ def described(point: Point, key: bytes, spec: Spec) -> Point:
     return Point(point.id, point.name, point.why, point.taken_at, point.host, release_of(key, spec),
                  ', '.join(sorted(each.partition('@')[0] for each in spec.images)),
                  tuple(sorted(image_key(name, each.layers) for name, each in spec.images.items())),
-                 point.size, text_of(policy_in_force(spec.labels)),
+                 point.size, rule_of(each.get('Labels') or {} for each in spec.configs),
                  bool(data_in(spec.request)))
 
 

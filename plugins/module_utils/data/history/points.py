@@ -28,7 +28,8 @@ class Point(FromDict):
 
     ``taken_at``: wall-clock millisecond of ``host``, which ran it. ``release``: a hash of what was
     deployed. ``version``: its images, for people. ``images``: their keys. ``size``: bytes of the
-    data. ``policy``: the label ringfleet.history. ``needs_data``: the application has data.
+    data. ``policy``: as history_label.rule_of. ``needs_data``: the application has data.
+    ``sets_policy``: with this VERSION, a person has changed the label to a valid rule.
     """
 
     id: str
@@ -42,6 +43,7 @@ class Point(FromDict):
     size: int = 0
     policy: str = ''
     needs_data: bool = False
+    sets_policy: bool = False
 
     @property
     def has_data(self) -> bool:
@@ -74,6 +76,8 @@ def tags_of(point: Point) -> dict[str, str]:
 
 def point_in(tags: Mapping[str, str]) -> Point | None:
     """The point of a snapshot; None if it is something else."""
+    # Older versions do not write this tag.
+    tags = {'sets_policy': 'False', **tags}
     if not {each.name for each in fields(Point)} <= tags.keys():
         return None
     if not (tags['taken_at'].isdecimal() and tags['size'].isdecimal()):
@@ -81,7 +85,7 @@ def point_in(tags: Mapping[str, str]) -> Point | None:
     return Point.from_dict({
         **tags, 'taken_at': int(tags['taken_at']), 'size': int(tags['size']),
         'images': list(filter(None, tags['images'].split('+'))),
-        'needs_data': tags['needs_data'] == 'True'})
+        'needs_data': tags['needs_data'] == 'True', 'sets_policy': tags['sets_policy'] == 'True'})
 
 
 def in_order(points: Iterable[Point]) -> list[Point]:

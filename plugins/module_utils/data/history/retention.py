@@ -5,6 +5,9 @@
 
 Periods are counted between the points themselves, as restic does. So neither a wrong clock nor an
 application that was stopped for a year costs a point.
+
+Each point has the rule of its time. A rule ends only when a person writes another valid one
+(Point.sets_policy). A rule that comes in any other way, as by a restore, applies beside it.
 """
 
 from __future__ import annotations
@@ -26,10 +29,11 @@ _PERIOD_OF: dict[str, Callable[[int], object]] = {
     'monthly': lambda at: day_of(at)[:7], 'yearly': lambda at: day_of(at)[:4]}
 
 
-def wanted(points: Iterable[Point], now: int) -> set[str]:
+def wanted(points: Iterable[Point], now: int, keeps_unclear: bool = True) -> set[str]:
     """The ids of the points of one application that the fleet keeps.
 
     :param points: from all repositories. :param now: wall-clock milliseconds.
+    :param keeps_unclear: False to leave out those that stay only because a rule was unclear.
     """
     points = in_order(points)
     if not points:
@@ -38,10 +42,15 @@ def wanted(points: Iterable[Point], now: int) -> set[str]:
     found = last_ones(points) | {each.id for each in points
                                  if each.why not in (PERIODIC, VERSION, REMOVAL)
                                  if each.taken_at >= since}
+    found |= _evidence(points, now)
     periodic = [each for each in points if each.why == PERIODIC]
-    for period, count in _policy(points[-1]).items():
-        newest = {_PERIOD_OF[period](each.taken_at): each.id for each in periodic}
-        found.update(list(newest.values())[-count:])
+    for last in _ruling(points, now):
+        policy = _policy(last)
+        if not policy and keeps_unclear:
+            found.update(each.id for each in periodic if each.taken_at <= last.taken_at)
+        for period, count in (policy or USUAL).items():
+            newest = {_PERIOD_OF[period](each.taken_at): each.id for each in periodic}
+            found.update(list(newest.values())[-count:])
     releases = {each.release for each in points if each.id in found and each.has_data}
     runs = deployments(points)
     for run, following in zip(runs, [*runs[1:], None]):
@@ -60,35 +69,72 @@ def last_ones(points: Iterable[Point]) -> set[str]:
     return set(found.values())
 
 
-def expired(stored: Collection[Point], everywhere: Iterable[Point], now: int) -> set[str]:
+def expired(stored: Collection[Point], everywhere: Iterable[Point], now: int,
+            keeps_unclear: bool = True) -> set[str]:
     """The ids of the points that one repository no longer needs.
 
     :param everywhere: the points of the other repositories, as far as they are known.
     """
-    by_name: dict[str, list[Point]] = {each.name: [] for each in stored}
-    for each in (*everywhere, *stored):
-        by_name.get(each.name, []).append(each)
-    kept = last_ones(stored).union(*(wanted(points, now) for points in by_name.values()))
-    return {each.id for each in stored} - kept
+    own, kept = {each.id for each in stored}, last_ones(stored)
+    for points in _by_name((*everywhere, *stored)):
+        # The other repositories may be lost, so this one keeps its own evidence.
+        kept |= wanted(points, now, keeps_unclear) | _evidence(
+            [each for each in points if each.id in own or each.sets_policy], now)
+    return own - kept
 
 
 def evicted(stored: Sequence[Point], sizes: Mapping[str, int], excess: int) -> set[str]:
     """The ids of the points to remove next from a repository that is ``excess`` bytes too large:
-    the oldest periodic ones first. Empty if only last points are left.
+    first those that no valid rule keeps, then the oldest periodic ones. Empty if only last points
+    are left.
 
     :param sizes: {id: the bytes that it has added}. Removing it may free fewer.
     """
+    now = max((each.taken_at for each in stored), default=0)
+    spare = expired(stored, (), now, keeps_unclear=False)
+    evidence = {ident for points in _by_name(stored) for ident in _evidence(points, now)}
     last, found = last_ones(stored), set[str]()
-    for each in sorted(stored, key=lambda each: (each.why != PERIODIC, each.taken_at)):
+    for each in sorted(stored, key=lambda each: (each.id in evidence, each.why != PERIODIC,
+                                                 each.id not in spare, each.taken_at)):
         if excess > 0 and each.id not in last:
             found.add(each.id)
             excess -= sizes.get(each.id, 0)
     return found
 
 
-def _policy(newest: Point) -> Mapping[str, int]:
+def _by_name(points: Iterable[Point]) -> Iterable[list[Point]]:
+    found: dict[str, list[Point]] = {}
+    for each in in_order(points):
+        found.setdefault(each.name, []).append(each)
+    return found.values()
+
+
+def _last_change(points: Sequence[Point], now: int) -> int:
+    """The index of the point with which a person last changed the rule, or 0."""
+    # A point from a clock that was ahead would otherwise end the rules that came after it.
+    return max((index for index, each in enumerate(points)
+                if each.sets_policy and each.taken_at <= now), default=0)
+
+
+def _ruling(points: Sequence[Point], now: int) -> Iterable[Point]:
+    """The newest point of each rule that applies. :param points: oldest first."""
+    return {each.policy: each for each in points[_last_change(points, now):]}.values()
+
+
+def _evidence(points: Sequence[Point], now: int) -> set[str]:
+    """The ids of the points without which a rule would be forgotten, or would apply again."""
+    def keeps_more(point: Point) -> bool:
+        policy, present = _policy(point), _policy(points[-1])
+        return not policy or any(count > present.get(period, 0) for period, count in policy.items())
+
+    change = _last_change(points, now)
+    found = {each.id for each in _ruling(points, now) if keeps_more(each)}
+    return found | {points[change].id} if change else found
+
+
+def _policy(point: Point) -> Mapping[str, int]:
+    """Empty if the rule is unclear, or if a newer version has written it."""
     try:
-        return policy_of({LABEL_HISTORY: newest.policy}) or USUAL
+        return policy_of({LABEL_HISTORY: point.policy}) or USUAL
     except LabelError:
-        # A newer version has written it. Keep everything.
-        return {'hourly': 0}
+        return {}

@@ -20,6 +20,8 @@ from ansible_collections.ringfleet.core.plugins.module_utils.data.history.points
     point_in,
     tags_of,
 )
+from ansible_collections.ringfleet.core.plugins.module_utils.engine.history_label import UNCLEAR, rule_of
+from ansible_collections.ringfleet.core.plugins.module_utils.names import USER_LABELS
 
 HOUR, DAY = 3600_000, 86400_000
 # A Sunday, at 23:30.
@@ -72,3 +74,36 @@ def test_nothing_removes_the_last_point_with_data(seed):
 def test_tags_have_the_whole_point():
     found = Point("9d41c07e", "shop", MANUAL, NOW, "h1", "a", "db:1, web:2", ("k1", "k2"), 5, "1 daily", True)
     assert (point_in({**tags_of(found), "newer": "x"}), point_in({"image": "k1"})) == (found, None)
+
+
+def test_the_tags_of_an_older_version_are_a_point():
+    tags = tags_of(point(0))
+    del tags["sets_policy"]
+    assert point_in(tags) == point(0)
+
+
+@pytest.mark.parametrize("containers", [
+    [{"ringfleet.history": "18 montly"}], [{"ringfleet.histroy": "18 monthly"}], [{"ringflet.history": "18 monthly"}],
+    [{"ringfleet.history: 18 monthly": ""}], [{"ringfleet.history": "1 hourly"}, {"ringfleet.history": "18 monthly"}]])
+def test_an_unclear_rule_keeps_everything_also_after_a_restore(containers):
+    points = [point(hours * HOUR, policy=rule_of(containers)) for hours in range(1, 99)]
+    assert retention.expired(points, (), NOW) == retention.expired([*points, point(0)], (), NOW) == set()
+
+
+def test_other_labels_are_no_typing_errors():
+    assert rule_of([dict.fromkeys(USER_LABELS, "")]) == ""
+
+
+def test_a_rule_outlives_its_points_in_each_repository():
+    points, version = [point(999 * DAY, policy="3 monthly")], point(998 * DAY, VERSION, policy="3 monthly")
+    for days in range(400, -1, -1):
+        points.append(point(days * DAY, policy="1 hourly"))
+        gone = retention.expired(points, [version] * (days > 200), NOW)
+        points = [each for each in points if each.id not in gone]
+    assert [(NOW - each.taken_at) // DAY for each in points] == [999, 36, 6, 0]
+
+
+def test_a_typing_error_that_fills_the_repository_does_not_cost_the_oldest_points():
+    old = [point(months * 31 * DAY, policy="12 monthly") for months in range(1, 9)]
+    new = [point(hours * HOUR, policy=UNCLEAR) for hours in range(99)]
+    assert retention.evicted(old + new, {each.id: 1 for each in old + new}, 50) < {each.id for each in new}
