@@ -26,7 +26,7 @@ class Commands:
         """
         try:
             return subprocess.run(argv, input=text, capture_output=True, text=True, check=False,
-                                  timeout=_TIMEOUT_S)
+                                  errors='replace', timeout=_TIMEOUT_S)
         except (OSError, subprocess.TimeoutExpired) as exc:
             raise NetworkError('%s cannot be run: %s' % (argv[0], exc), self._remedy) from exc
 

@@ -55,6 +55,9 @@ class Dependency(FromDict):
 
     A FIREWALL also has its ``fingerprint``, and the ``address`` and the port (``number``) of its
     container on the interface ``bridge``. The ``number`` of an OWNER is the user's id.
+
+    ``fingerprint`` is that of Firewall.former, which all versions can compare. ``rules`` is that of
+    all rules, or '' from a version before 1.11.
     """
 
     kind: str
@@ -64,6 +67,7 @@ class Dependency(FromDict):
     address: str = ''
     bridge: str = ''
     fingerprint: str = ''
+    rules: str = ''
 
     @property
     def text(self) -> str:

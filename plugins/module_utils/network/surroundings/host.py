@@ -12,6 +12,7 @@ import pwd
 import re
 import shutil
 import socket
+import subprocess
 import threading
 from collections.abc import Iterator
 from dataclasses import dataclass, field
@@ -22,7 +23,7 @@ from ..kernel.commands import Commands
 from ..kernel.filter_cache import FilterCache
 from ..kernel.iproute import listed
 from .firewall import iptables, nftables
-from .firewall.rules import Firewall
+from .firewall.rules import LONGEST_SET, Firewall
 from .starters import Starter, scripts_of, units, with_script
 
 _PROGRAMS = Commands('nftables, iptables, iproute2 and systemd')
@@ -36,6 +37,7 @@ _CRON_SCRIPTS = '/etc/cron.*ly/*'
 # Scripts there start no application.
 _SYSTEM = ('/bin/', '/dev/', '/lib/', '/proc/', '/sbin/', '/sys/', '/usr/bin/', '/usr/lib',
            '/usr/sbin/')
+_LEGACY_TABLES = '/proc/thread-self/net/ip_tables_names'
 _OF_DOCKER = re.compile(r'docker.*|br-.*')
 _INSIDE = re.compile(r'lo|veth.*|ringfleet.*')
 
@@ -132,16 +134,40 @@ def _with_scripts(starter: Starter) -> Starter:
 
 
 def _firewall() -> Firewall:
-    found = Firewall()
-    if shutil.which('iptables-save'):
-        found = iptables.parse(_PROGRAMS.run('iptables-save'))
-    # One table at a time: older versions print invalid JSON for the rules of iptables.
-    for table in nftables.filtering_tables(_nft('list', 'chains')) if shutil.which('nft') else ():
-        listing = _nft('--terse', 'list', 'table', *table)
-        for kind, name in nftables.small_sets(listing):
-            listing += _nft('list', kind, *table, name)
-        found += nftables.parse(listing)
+    text = _PROGRAMS.run('iptables-save') if shutil.which('iptables-save') else ''
+    found = iptables.parse(text, _ipsets(text))
+    # The kernel applies the rules of both variants.
+    if text_of(_LEGACY_TABLES) and shutil.which('iptables-legacy-save') and (
+            'nf_tables' in _PROGRAMS.run('iptables-save', '--version')):
+        legacy = _PROGRAMS.run('iptables-legacy-save')
+        found += iptables.parse_legacy(legacy, _ipsets(legacy))
+    if shutil.which('nft'):
+        # One table at a time: older versions print invalid JSON for the rules of iptables.
+        for table in sorted({*nftables.filtering_tables(_nft('list', 'chains')),
+                             *iptables.unlisted_tables(text)}):
+            found += _table(*table)
     return found
+
+
+def _ipsets(text: str) -> dict[str, str]:
+    return {name: _PROGRAMS.execute('ipset', 'save', name).stdout if shutil.which('ipset') else ''
+            for name in iptables.needed_sets(text)}
+
+
+def _table(*table: str) -> Firewall:
+    text, sets = _PROGRAMS.run('nft', '--stateless', '--terse', 'list', 'table', *table), {}
+    try:
+        listing = _nft('--terse', 'list', 'table', *table)
+        for kind, name, is_small in nftables.needed_sets(listing, text):
+            sets[name] = _PROGRAMS.run('nft', '--stateless', 'list', kind, *table, name)
+            if is_small or len(sets[name]) < LONGEST_SET:
+                listing += _nft('list', kind, *table, name)
+    except NetworkError as exc:
+        # A time-out is no property of the rules, and the result would be cached.
+        if isinstance(exc.__cause__, (OSError, subprocess.TimeoutExpired)):
+            raise
+        listing = []
+    return nftables.parse(listing, text, sets)
 
 
 def _nft(*argv: str) -> list[nftables.Item]:

@@ -72,8 +72,10 @@ def dependencies_of(profile: Profile, facts: Facts, firewall: Firewall,
         rules = fingerprint(firewall, path, facts.interfaces, members)
         subject = 'port %s' % path.port if path.port != ANY_PORT else 'the network of the host'
         if rules:
+            former = fingerprint(firewall.former or Firewall(), path, facts.interfaces, members)
             found.append(Dependency(FIREWALL, subject, path.port, path.inner, path.address,
-                                    'br-' if path.out.startswith('br-') else path.out, rules))
+                                    'br-' if path.out.startswith('br-') else path.out, former,
+                                    rules))
     return dependencies.not_ignored((*profile.found, *found), profile.labels)
 
 
@@ -87,8 +89,10 @@ def has_same_rules(protected: Dependency, facts: Facts, firewall: Firewall,
     if forwarded_to:
         path = replace(path, inner=int(path.port.partition('/')[0]), address=forwarded_to,
                        out='ringfleet', is_exact=True)
+    if not protected.rules:
+        firewall = firewall.former or Firewall()
     return protects_alike(fingerprint(firewall, path, facts.interfaces, members),
-                          protected.fingerprint)
+                          protected.rules or protected.fingerprint)
 
 
 class Survey:

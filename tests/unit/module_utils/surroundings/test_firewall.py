@@ -8,8 +8,11 @@ from __future__ import annotations
 import socket
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.dependencies import FIREWALL, Dependency
+from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.firewall import iptables, nftables
 from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.firewall.protection import Path, fingerprint, protects_alike
 from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.host import Host
+from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.survey import has_same_rules
 from lab.namespaces import Network
 
 HOST, STRANGER, CONTAINER = "10.213.98.1", "10.213.98.9", "172.17.0.2"
@@ -131,3 +134,103 @@ def test_long_lists_of_clients_are_compared(network):
 
 def test_a_rule_for_one_container_does_not_count_for_a_new_one(network):
     assert not fingerprint_of(network, f"{USER} -d {CONTAINER} -j DROP", Path("15432/tcp", 5432, CONTAINER, "docker0", is_exact=False))
+
+
+PAIRS = "set no { type inet_proto . inet_service; elements = { tcp . 5432, udp . 80 }; }"
+OFFICE = "set office { type ipv4_addr; elements = { 192.0.2.1 }; }"
+INLINE = nft("tcp dport 5432 jump { ip saddr 192.0.2.1 accept; counter drop; }")
+WEB = Path("8080/tcp", 80, CONTAINER, "docker0")
+
+
+@pytest.mark.parametrize("rules", [
+    INLINE,
+    nft("meta l4proto . th dport @no drop", more=PAIRS),
+    nft("meta l4proto . th dport vmap @m", more="map m { type inet_proto . inet_service : verdict; elements = { tcp . 5432 : drop }; }"),
+    nft("meta l4proto . th dport { tcp . 80, udp . 5432 } accept", policy="drop"),
+    nft("tcp dport 5432 ip saddr vmap @m", more="map m { type ipv4_addr : verdict; counter; elements = { 192.0.2.1 : accept, * : drop }; }"),
+    nft("tcp dport 5432 ip saddr vmap @m", more="map m { type ipv4_addr : verdict; flags interval; elements = { 10.0.0.0/8 : drop }; }"),
+    nft("tcp dport 5432 meta mark set 7; meta mark 7 drop"),
+    nft("tcp dport 80 ct mark set 7 accept; ct mark 0 drop"),
+    nft("tcp dport 5432 ip daddr @office drop", more=OFFICE.replace("192.0.2.1", CONTAINER)),
+    nft("tcp dport 5432 tcp flags & ack == 0 drop"),
+    nft("tcp dport 5432 ip ttl > 1 drop"),
+    nft("fib saddr type local accept; tcp dport 5432 drop"),
+    nft("ip dscp != 0 accept; tcp sport != 1024-65535 accept; tcp dport 5432 drop"),
+    nft("tcp dport 5432 drop", "postrouting"),
+    nft("tcp dport 15432 drop", "prerouting", priority=-110).replace("type filter", "type nat"),
+    "iptables -t mangle -A FORWARD -j ACCEPT; nft insert rule ip mangle FORWARD tcp dport { 1, 5432 } ct state new drop",
+    "iptables -t mangle -A PREROUTING -p tcp --dport 15432 -j MARK --set-mark 4/4; " + nft("meta mark & 4 != 0 drop"),
+    f"iptables -t nat -I PREROUTING -p tcp --dport 15432 -j MARK --set-mark 4/4; {USER} -i eth0 -m mark --mark 4/4 -j DROP",
+    f"{USER} -p tcp --dport 5432 --sport 1024: -j DROP",
+    f"{USER} -p tcp --dport 5432 -j NFQUEUE --queue-num 9",
+    f"{USER} -p tcp --dport 5432 -d 172.0.0.2/255.0.0.255 -j DROP",
+    f"{USER} -p tcp --dport 5432 -m comment --comment \"$(printf 'B\\374ro')\" -j DROP",
+])
+def test_an_unusual_rule_protects_its_port_and_no_other(network, rules):
+    assert not fingerprint_of(network, rules, WEB)
+    before = fingerprint_of(network, rules)
+    assert before and not connects(network, PUBLISHED, 0.2)
+    with network.inside("host"):
+        # Its counters have changed.
+        assert fingerprint(Host().firewall(), PUBLISHED, {"eth0": [HOST]}) == before
+
+
+@pytest.mark.parametrize("rules", [
+    INLINE,
+    nft("ip saddr != @office drop", more=OFFICE),
+    nft("ip saddr != @office drop", more=OFFICE.replace("{ 192", "{ %s, 192" % ", ".join(f"10.{n // 250}.{n % 250}.7" for n in range(2000)))),
+    nft("tcp dport 5432 jump { ip saddr @office accept; drop; }", more=OFFICE),
+    nft("tcp dport 5432 jump { jump other; drop; }", more="chain other { ip saddr 192.0.2.1 accept; }"),
+    nft("ip saddr != 192.0.2.1 meta mark set 7; meta mark 7 drop"),
+], ids=range(6))
+def test_what_a_rule_refers_to_is_compared(network, rules):
+    one, same, other = (fingerprint_of(network, each) for each in (rules, rules, rules.replace("192.0.2.1", "192.0.2.2")))
+    assert one == same != other
+
+
+def test_the_elements_of_an_ipset_are_compared():
+    text = "*filter\n:INPUT ACCEPT [0:0]\n-A INPUT -m set ! --match-set office src -j DROP\n"
+    listings = (f"create office hash:net family inet initval 0x{seed}\nadd office 192.0.2.{last}\n" for seed, last in ((1, 1), (2, 1), (1, 2)))
+    one, same, other = (fingerprint(iptables.parse(text, dict.fromkeys(iptables.needed_sets(text), each)), ON_THE_HOST, {"eth0": [HOST]})
+                        for each in listings)
+    assert one == same != other
+
+
+def test_a_dormant_table_protects_nothing(network):
+    assert not fingerprint_of(network, nft("drop", more="flags dormant;"))
+    assert connects(network, PUBLISHED, 60)
+
+
+def test_a_listing_that_cannot_be_parsed_protects_all_ports():
+    for firewall in (iptables.parse("*filter\n:INPUT\n"), nftables.parse([], "table inet mine {"), nftables.parse([{"rule": {}}])):
+        assert fingerprint(firewall, WEB, {"eth0": [HOST]})
+
+
+@pytest.mark.parametrize("rules", [
+    "iptables -t mangle -A PREROUTING -m mark --mark 8/8 -m comment --comment ringfleet -j NFQUEUE --queue-num 9",
+    """iptables -N ts-forward; iptables -I FORWARD -j ts-forward; iptables -A ts-forward -i tailscale0 -j MARK --set-xmark 0x40000/0xff0000
+    iptables -A ts-forward -m mark --mark 0x40000/0xff0000 -j ACCEPT; iptables -A ts-forward -s 100.64.0.0/10 -o tailscale0 -j DROP
+    iptables -A INPUT -s 100.64.0.0/10 ! -i tailscale0 -j DROP""",
+    """iptables -P INPUT DROP; iptables -N ufw-not-local; iptables -A ufw-not-local -m addrtype --dst-type LOCAL -j RETURN
+    iptables -A ufw-not-local -j DROP; iptables -A INPUT -p icmp --icmp-type 8 -j ACCEPT; iptables -A INPUT -p udp --sport 67 --dport 68 -j ACCEPT
+    iptables -A INPUT -j ufw-not-local; iptables -A INPUT -p tcp --dport 9100 -m recent --set
+    iptables -A INPUT -p tcp --dport 9100 -m recent --update --seconds 30 --hitcount 6 -j REJECT; iptables -A INPUT -p tcp --dport 9100 -j ACCEPT""",
+    nft("meta nfproto ipv6 fib saddr . mark . iif oif missing drop; ct state invalid drop; ct status dnat accept; reject with icmpx admin-prohibited"),
+    nft("tcp dport { 5432, 9100 } ip saddr @office reject", more=OFFICE).replace("mine", "f2b-table"),
+    nft("fib saddr . iif oif missing drop; ip frag-off & 0x1fff != 0 drop; meta pkttype broadcast drop; tcp flags & (fin | syn) == fin | syn drop;"
+        "tcp flags syn tcp option maxseg size set 1300", "prerouting"),
+], ids=["ringfleet", "Tailscale", "ufw", "firewalld", "fail2ban", "odd packets"])
+def test_ordinary_rules_change_nothing(network, rules):
+    assert [fingerprint_of(network, rules, path) for path in (PUBLISHED, ON_THE_HOST)] == ["", ""]
+    assert fingerprint_of(network, f"{ONLY_OFFICE}\n{rules}") == fingerprint_of(network, ONLY_OFFICE)
+
+
+@pytest.mark.parametrize(("rules", "of_1_10"), [
+    (ONLY_OFFICE, "d1a583d36f8a643b"),
+    (nft("ip saddr != @office drop; ip ttl > 99 drop", more=OFFICE), "4a20bdfc39186940"),
+    (nft("drop", more="flags dormant;"), "b5daec29d788c8fd"),
+])
+def test_a_host_of_an_older_version_with_the_same_rules_is_equal(network, rules, of_1_10):
+    network.on("host", "sh", "-ec", DOCKER + rules)
+    with network.inside("host"):
+        assert has_same_rules(Dependency(FIREWALL, "", "15432/tcp", 5432, CONTAINER, "docker0", of_1_10), Host().facts(), Host().firewall(), ())

@@ -6,7 +6,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import replace
 
 from . import rules
 from .rules import Firewall, Hook, Match, Rule
@@ -31,22 +32,75 @@ _ALWAYS = re.compile(r'-m|--comment|--limit.*|--hashlimit-(?!above).*')
 # Rules about these refuse only odd packets.
 _SANITY = ('--mss', '--length', '--ttl-eq', '--validmark')
 _WORD = re.compile(r'"(?:\\.|[^"\\])*"|\S+')
-_PROTOCOLS = {'6': 'tcp', '17': 'udp'}
 # Docker accepts connections to published ports here, and the fleet those that it passes on.
 _ACCEPTED = re.compile(r' -j DOCKER(-FORWARD)?$|--mark .* --comment "?ringfleet"? ')
 _OF_DOCKER = re.compile(r' -j DOCKER-(?:ISOLATION\S*|INGRESS|INTERNAL|CT|BRIDGE)$'
                         r'|^-A DOCKER .*! -i (\S+) -o \1 ')
 # People also put rules into this chain, which only packets to containers reach.
 _TO_DOCKER = Rule((Match(rules.OUT, ('docker0', 'br-*')),), rules.JUMP, 'filter DOCKER')
+_MORE_STAGES = {'security FORWARD': rules.FORWARD, 'security INPUT': rules.INPUT,
+                'mangle POSTROUTING': rules.FORWARD}
+_OF_THE_FLEET = re.compile(r'--comment "?ringfleet"? -j (ACCEPT|NFQUEUE)')
+# Targets that refuse no packet.
+_HARMLESS = re.compile('(NF|U)?LOG|AUDIT|TRACE|TCPMSS|TCPOPTSTRIP|TOS|DSCP|ECN|TTL|CLASSIFY|CT|SET'
+                       '|NOTRACK|CHECKSUM|(CONN)?SECMARK|TEE|RATEEST|IDLETIMER|LED|[DS]NAT|NETMAP'
+                       '|MASQUERADE|REDIRECT')
+# Options that hold for few clients or for odd packets, and those that only refine another option.
+_RARE = re.compile('-f|--(rcheck|update|(conn|hash)limit-above|mac-source|invert|physdev-is-.*)')
+_REFINING = re.compile('--(name|mask|rsource|rdest|rttl|reap|seconds|hitcount|loose|accept-local'
+                       '|connlimit-(mask|[sd]addr))')
+_SET_OF_ADDRESSES = re.compile(r'create \S+ (hash:ip|hash:net|bitmap:ip) (?!.*netmask)')
 
 
-def parse(text: str) -> Firewall:
-    """The Firewall in a listing. Chains are named ``TABLE CHAIN``."""
-    table, hooks, is_accepted = '', [], False
-    chains: dict[str, list[Rule]] = {}
+def needed_sets(text: str) -> set[str]:
+    """The names of the ipsets whose elements ``parse`` needs. Lists of bans may be huge."""
+    bans = re.findall(r'(?m)^(?!.*(?:port|! --match-set| -d )).*--match-set (\S+) src '
+                      r'.*-j (?:DROP|REJECT)', text)
+    return {name for name in re.findall(r'--match-set (\S+)', text)
+            if name not in bans and not rules.BANS.search(name)}
+
+
+def unlisted_tables(text: str) -> list[tuple[str, str]]:
+    """(family, name) of the tables with rules that only nft can show."""
+    return [('ip', name) for name in re.findall(r"(?m)^# Table `(\w+)' .*incompatible", text)
+            if name != 'nat']
+
+
+def parse(text: str, sets: Mapping[str, str] | None = None) -> Firewall:
+    """The Firewall in a listing. Chains are named ``TABLE CHAIN``.
+
+    :param sets: {name: the output of "ipset save"} for ``needed_sets``.
+    """
+    chains = set(re.findall(r'(?m)^:(\S+)', text))
+
+    def read(table: str, words: list[str]) -> Iterable[Rule]:
+        return _strict_rules(table, words, chains, sets or {})
+
+    try:
+        return replace(_parse(text, {**_STAGES, **_MORE_STAGES}, read), former=_former(text))
+    except (LookupError, ValueError):
+        return rules.unreadable('iptables', re.sub(r'(?m)^#.*|\[\d+:\d+\]', '', text))
+
+
+def parse_legacy(text: str, sets: Mapping[str, str]) -> Firewall:
+    """The same for the rules of iptables-legacy on a host that also has those of iptables-nft."""
+    found = parse(text, sets)
+    return Firewall(tuple(replace(each, chain='legacy ' + each.chain) for each in found.hooks), {
+        'legacy ' + name: tuple(replace(each, chain='legacy ' + each.chain) for each in its)
+        for name, its in found.chains.items()})
+
+
+def _former(text: str) -> Firewall:
     # A rule that sets one of these marks is as good as one that drops.
     for mark in re.findall(r'(?m)^-A \S+ -m mark --mark (\w+) -j (?:DROP|REJECT)', text):
         text = text.replace('-j MARK --set-xmark %s/' % mark, '-j DROP ')
+    return _parse(text, _STAGES, _former_rules)
+
+
+def _parse(text: str, stages: Mapping[str, str],
+           read: Callable[[str, list[str]], Iterable[Rule]]) -> Firewall:
+    table, hooks, is_accepted = '', [], False
+    chains: dict[str, list[Rule]] = {}
     for line in text.splitlines():
         words = _WORD.findall(line)
         if line.startswith('*'):
@@ -54,36 +108,97 @@ def parse(text: str) -> Firewall:
         elif line.startswith(':'):
             name = '%s %s' % (table, words[0][1:])
             chains[name] = []
-            if name in _STAGES:
+            if name in stages:
                 # Docker sets this policy itself, and accepts published ports before it applies.
                 drops = words[1] == 'DROP' and name != 'filter FORWARD'
-                hooks.append(Hook(_STAGES[name], name, rules.DROP if drops else rules.ACCEPT))
+                hooks.append(Hook(stages[name], name, rules.DROP if drops else rules.ACCEPT))
         elif line.startswith('-A '):
             name = '%s %s' % (table, words[1])
             if name == 'filter FORWARD' and (is_accepted or _ACCEPTED.search(line)):
                 chains[name].extend(() if is_accepted else [_TO_DOCKER])
                 is_accepted = True
             elif not _OF_DOCKER.search(line):
-                chains.setdefault(name, []).extend(_rule(table, words[2:]))
+                chains.setdefault(name, []).extend(read(table, words[2:]))
     return Firewall(tuple(hooks), {name: tuple(each) for name, each in chains.items()})
 
 
-def _rule(table: str, words: list[str]) -> Iterator[Rule]:
+def _strict_rules(table: str, words: list[str], chains: set[str],
+                  sets: Mapping[str, str]) -> Iterator[Rule]:
+    if _OF_THE_FLEET.search(' '.join(words)):
+        return
+    matches: list[Match] = []
+    options = _options(words)
+    for number, (option, values, negated) in enumerate(options):
+        if option in ('-j', '-g') and values:
+            if values[0] in _ACTIONS or values[0] in chains:
+                yield _rule(table, matches, option, values[0])
+            elif values[0] in ('MARK', 'CONNMARK', 'HMARK'):
+                yield Rule(tuple(matches), rules.SET_MARK, repr(options[number:]))
+            elif not _HARMLESS.fullmatch(values[0]):
+                yield from rules.unknown_verdict(tuple(matches), repr(options[number:]))
+            return
+        has_options = any(each[0].startswith('--') for each in options[number + 1:number + 2])
+        if option == '-m' and not has_options and values not in (['tcp'], ['udp'], ['rpfilter']):
+            matches.append(Match(rules.UNKNOWN, tuple(values)))
+        else:
+            matches.extend(_strict_matches(option, values, negated, sets))
+
+
+def _strict_matches(option: str, values: list[str], negated: bool,
+                    sets: Mapping[str, str]) -> Iterator[Match]:
+    text = ' '.join((option, *values))
+    if option == '--mark':
+        yield Match(rules.MARK, (text,), negated != (int(values[0].partition('/')[0], 0) == 0))
+    elif option == '--match-set' and values[0] in sets:
+        yield _in_set(values, sets[values[0]], negated)
+    elif not _REFINING.fullmatch(option):
+        is_rare = option in (*_SANITY, '--match-set') or _RARE.fullmatch(option) or (
+            option in ('--src-type', '--pkt-type') and 'unicast' not in text.lower())
+        for each in _matches(option, values, negated):
+            # A mask such as /255.0.255.0 is no network.
+            is_known = is_rare if each.key == rules.OTHER else not re.search(r'/\d+\.', text)
+            yield each if is_known else Match(rules.UNKNOWN, (text,), negated)
+
+
+def _in_set(values: list[str], listing: str, negated: bool) -> Match:
+    """:param values: the name of an ipset, and what is looked up in it."""
+    key = {'src': rules.SOURCE, 'dst': rules.DESTINATION}.get(values[1])
+    if not _SET_OF_ADDRESSES.match(listing):
+        key = rules.PORT if ' bitmap:port ' in listing and values[1] == 'dst' else None
+    # Elements that expire differ between hosts.
+    is_changing = not listing or ' timeout ' in listing.partition('\n')[0]
+    elements = [values[0]] if is_changing else sorted(
+        map(''.join, re.findall(r'(?m)^add \S+ (\S+)(?:.*( nomatch))?', listing)))
+    text = ' '.join([values[1], *elements])
+    if key and not is_changing and len(text) < rules.LONGEST_SET and ' nomatch' not in text:
+        return Match(key, tuple(elements), negated)
+    return Match(rules.SOURCE if key == rules.SOURCE else rules.UNKNOWN, (rules.digest(text),),
+                 negated)
+
+
+def _former_rules(table: str, words: list[str]) -> Iterator[Rule]:
     """Targets such as LOG become jumps to chains that do not exist."""
     matches: list[Match] = []
     for option, values, negated in _options(words):
         if option in ('-j', '-g') and values:
-            action = _ACTIONS.get(values[0], rules.JUMP if option == '-j' else rules.GOTO)
-            yield Rule(tuple(matches), action, '%s %s' % (table, values[0]))
+            yield _rule(table, matches, option, values[0])
             return
-        if option == '--tcp-flags' and len(values) == 2:
-            is_first = values[1] == ('SYN' if 'SYN' in values[0] or values[0] == 'ALL' else 'NONE')
-            matches.append(Match(rules.STATE, ('new',), negated == is_first))
-        elif option in _KEYS and values:
-            matches.append(Match(_KEYS[option], _values(_KEYS[option], values[0]), negated))
-        elif not _ALWAYS.fullmatch(option):
-            matches.append(Match(rules.OTHER, (' '.join((option, *values)),),
-                                 negated and option not in _SANITY))
+        matches.extend(_matches(option, values, negated))
+
+
+def _rule(table: str, matches: list[Match], option: str, target: str) -> Rule:
+    return Rule(tuple(matches), _ACTIONS.get(target, rules.JUMP if option == '-j' else rules.GOTO),
+                '%s %s' % (table, target))
+
+
+def _matches(option: str, values: list[str], negated: bool) -> Iterator[Match]:
+    if option == '--tcp-flags' and len(values) == 2:
+        is_first = values[1] == ('SYN' if 'SYN' in values[0] or values[0] == 'ALL' else 'NONE')
+        yield Match(rules.STATE, ('new',), negated == is_first)
+    elif option in _KEYS and values:
+        yield Match(_KEYS[option], _values(_KEYS[option], values[0]), negated)
+    elif not _ALWAYS.fullmatch(option):
+        yield Match(rules.OTHER, (' '.join((option, *values)),), negated and option not in _SANITY)
 
 
 def _options(words: list[str]) -> list[tuple[str, list[str], bool]]:
@@ -101,4 +216,5 @@ def _values(key: str, text: str) -> tuple[str, ...]:
     if key in (rules.IN, rules.OUT):
         return (text.replace('+', '*'),)
     words = text.lower().replace(':', '-').split(',')
-    return tuple(_PROTOCOLS.get(each, each) if key == rules.PROTOCOL else each for each in words)
+    return tuple(rules.PROTOCOLS.get(each, each) if key == rules.PROTOCOL else each
+                 for each in words)

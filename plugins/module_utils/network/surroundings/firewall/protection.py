@@ -9,13 +9,15 @@ depend on the names of chains and interfaces, and their hash is the *fingerprint
 
 A ban of some clients counts only if a person has written it for this port. Otherwise the first ban
 by fail2ban would keep all applications of a host from failing over.
+
+If a rule that is not understood may drop the connection, the port is protected, and only a host
+with that very rule protects it alike.
 """
 
 from __future__ import annotations
 
 import hashlib
 import ipaddress
-import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
@@ -25,7 +27,6 @@ from typing import NamedTuple
 from . import rules
 from .rules import Firewall, Match
 
-_BANS = re.compile('f2b|fail2ban|crowdsec|sshguard', re.IGNORECASE)
 # Rules for fewer addresses name a container or a network, which has others on another host.
 _POOL = 1 << 20
 _SMALL_POOLS = ('192.168.0.0/16', '172.17.0.0/16')
@@ -69,10 +70,11 @@ def fingerprint(firewall: Firewall, path: Path, interfaces: Mapping[str, Sequenc
     :param interfaces: {interface that leads to other machines: its IPv4 addresses}.
     :param members: addresses of the fleet's hosts. Each host lists the others, not itself.
     """
-    found, open_ = set(), set()
+    found, open_, known = set(), set(), frozenset(members)
     for name, address in ((name, each) for name, its in interfaces.items() for each in its):
-        results = {port: _admitted(tuple(_hooks(firewall, replace(path, port=port), name, address)),
-                                   frozenset(members)) for port in _ports(firewall, path.port)}
+        results = {
+            port: _admitted(tuple(_hooks(firewall, replace(path, port=port), name, address, known)),
+                            known) for port in _ports(firewall, path.port)}
         usual = results[path.port]
         result = (usual, sorted(each for each in results.items() if each[1] not in (usual, _ALL)))
         if result == (_ALL, []):
@@ -98,7 +100,7 @@ def _ports(firewall: Firewall, port: str) -> set[str]:
 
 
 def _hooks(firewall: Firewall, path: Path, interface: str,
-           address: str) -> Iterator[tuple[_Step, ...]]:
+           address: str, members: frozenset[str]) -> Iterator[tuple[_Step, ...]]:
     number, _slash, protocol = path.port.partition('/')
     arriving = {
         rules.FAMILY: 'ipv4', rules.PROTOCOL: protocol, rules.DIRECTION: 'original',
@@ -110,54 +112,89 @@ def _hooks(firewall: Firewall, path: Path, interface: str,
         packets = {rules.ARRIVING: arriving, rules.FORWARD: {
             **arriving, rules.OUT: path.out, rules.STATE: 'new dnat', rules.ADDRESS_TYPE: 'unicast',
             rules.DESTINATION: path.address, rules.PORT: str(path.inner)}}
+    walks = {stage: _Walk(firewall, packet, path.is_exact or stage != rules.FORWARD)
+             for stage, packet in packets.items()}
+    marks = _marks(firewall, walks, members)
     for hook in firewall.hooks:
-        if hook.stage in packets:
-            is_exact = path.is_exact or hook.stage != rules.FORWARD
-            walk = _Walk(firewall, packets[hook.stage], is_exact)
-            yield _Step((), rules.JUMP, walk.steps(hook.chain)), _Step((), hook.policy)
+        if hook.stage in walks:
+            steps = replace(walks[hook.stage], marks=marks).steps(hook.chain)
+            yield _Step((), rules.JUMP, steps), _Step((), hook.policy)
 
 
+def _marks(firewall: Firewall, walks: Mapping[str, _Walk], members: frozenset[str]) -> str:
+    """Identifies which clients of a connection get which marks. '' if none gets any."""
+    every = [rule for its in firewall.chains.values() for rule in its]
+    marks = sorted({each.chain for each in every if each.action == rules.SET_MARK})
+    if not marks:
+        # Another program may set them, such as tc.
+        return rules.UNKNOWN
+    # Chains that do not filter can set marks too.
+    stages = dict.fromkeys(firewall.chains.keys() - {each.chain for each in every}, rules.ARRIVING)
+    stages.update((each.chain, each.stage) for each in firewall.hooks)
+    found = ((mark, _admitted(tuple(replace(walks[stage], sought=mark).steps(chain)
+                                    for chain, stage in stages.items() if stage in walks), members))
+             for mark in marks)
+    return ''.join(repr(each) for each in found if each[1] != _ALL)
+
+
+@dataclass(frozen=True)
 class _Walk:
-    """Reduces chains to the steps that depend on the client of a packet."""
+    """Reduces chains to the steps that depend on the client of a packet.
 
-    def __init__(self, firewall: Firewall, packet: Mapping[str, str], is_exact: bool) -> None:
-        self._chains = firewall.chains
-        self._packet = packet
-        self._is_exact = is_exact
+    ``marks``: as from _marks. ``sought``: a mark. If given, DROP stands for getting that mark.
+    """
+
+    firewall: Firewall
+    packet: Mapping[str, str]
+    is_exact: bool
+    marks: str = rules.UNKNOWN
+    sought: str = ''
 
     def steps(self, chain: str, above: tuple[Match, ...] = (), depth: int = 0) -> tuple[_Step, ...]:
         """:param above: the matches of the jumps that lead to the chain."""
         found = []
-        is_skipped = depth > _DEEPEST or _BANS.search(chain)
-        for rule in () if is_skipped else self._chains.get(chain, ()):
-            if not all(self._holds(each) for each in rule.matches if each.key in self._packet):
+        is_skipped = depth > _DEEPEST or rules.BANS.search(chain)
+        known = {*self.packet} if self.marks else {*self.packet, rules.MARK}
+        for rule in () if is_skipped else self.firewall.chains.get(chain, ()):
+            action = self._action(rule)
+            if not action or not all(self._holds(each) for each in rule.matches
+                                     if each.key in known):
                 continue
-            left = tuple(each for each in rule.matches if each.key not in self._packet)
+            left = tuple(
+                Match(rules.UNKNOWN, (repr((each.values, self.marks)),), each.negated)
+                if each.key == rules.MARK else each
+                for each in rule.matches if each.key not in known)
             if rule.action in (rules.JUMP, rules.GOTO):
                 below = self.steps(rule.chain, above + rule.matches, depth + 1)
                 if below or rule.action == rules.GOTO:
                     found.append(_Step(left, rule.action, below))
-            elif rule.action != rules.DROP or not _is_general_ban(above + rule.matches):
-                found.append(_Step(left, rule.action))
+            elif action != rules.DROP or not _is_general_ban(above + rule.matches):
+                found.append(_Step(left, action))
         return tuple(found)
+
+    def _action(self, rule: rules.Rule) -> str:
+        """'' if the rule does not matter."""
+        if rule.action == rules.SET_MARK:
+            return rules.DROP if rule.chain == self.sought else ''
+        return '' if self.sought and rule.action == rules.DROP else rule.action
 
     def _holds(self, match: Match) -> bool:
         values = match.values
-        if match.key == rules.DESTINATION and not self._is_exact:
+        if match.key == rules.DESTINATION and not self.is_exact:
             values = tuple(each for each in values
                            if len(_span(each)) >= _POOL or each in _SMALL_POOLS)
-        return _has(match.key, self._packet[match.key], values) != match.negated
+        return _has(match.key, self.packet.get(match.key, ''), values) != match.negated
 
 
 def _is_general_ban(matches: tuple[Match, ...]) -> bool:
     """Whether a rule that drops concerns few clients, and was not written for this port."""
     chosen = [each for each in matches if not each.negated]
     clients = [each for each in chosen if each.key in (rules.SOURCE, rules.OTHER)]
-    if any(_BANS.search(value) or each.key == rules.OTHER and '--match-set' not in value
+    if any(rules.BANS.search(value) or each.key == rules.OTHER and '--match-set' not in value
            for each in clients for value in each.values):
         return True
-    names_port = any(each.key in (rules.PORT, rules.ORIGINAL_PORT, rules.DESTINATION)
-                     for each in chosen)
+    names_port = any(each.key in (rules.PORT, rules.ORIGINAL_PORT, rules.DESTINATION,
+                                  rules.MARK, rules.UNKNOWN) for each in chosen)
     return bool(clients) and not names_port
 
 
@@ -172,7 +209,33 @@ def _admitted(hooks: tuple[tuple[_Step, ...], ...],
     clients = {each for steps in hooks for each in _clients(steps, ()) if known.isdisjoint(each)}
     if len(clients) > _MOST_CLIENTS:
         return stranger, tuple(sorted(clients)) if any(map(_can_drop, hooks)) else ()
-    return stranger, tuple(sorted(each for each in clients if passes(each) != stranger))
+    found = {each for each in clients if passes(each) != stranger}
+    unknown = {each for each in clients if rules.UNKNOWN in dict(each)}
+    # It may take several unknown matches together to drop a client.
+    if unknown and any(rules.DROP in _possible(steps, each) for each in {(), *clients - unknown}
+                       if passes(each) for steps in hooks):
+        found |= unknown
+    return stranger, tuple(sorted(found))
+
+
+def _possible(steps: tuple[_Step, ...], client: tuple[tuple[str, str], ...]) -> set[str]:
+    """The verdicts that a client can get if each unknown match may hold or not."""
+    found: set[str] = set()
+    for step in steps:
+        known = tuple(each for each in step.matches if each.key != rules.UNKNOWN)
+        if _fits(known, client):
+            is_jump = step.action == rules.JUMP
+            verdicts = _possible(step.steps, client) if is_jump or step.action == rules.GOTO else {
+                step.action}
+            found |= verdicts - {rules.RETURN} if is_jump else verdicts
+            if known == step.matches and not (is_jump and rules.RETURN in verdicts):
+                return found
+    return found | {rules.RETURN}
+
+
+def _fits(matches: tuple[Match, ...], client: tuple[tuple[str, str], ...]) -> bool:
+    return all(each.negated != any(key == each.key and _has(key, value, each.values)
+                                   for key, value in client) for each in matches)
 
 
 def _can_drop(steps: tuple[_Step, ...]) -> bool:
@@ -194,8 +257,7 @@ def _clients(steps: tuple[_Step, ...],
 
 def _verdict(steps: tuple[_Step, ...], client: tuple[tuple[str, str], ...]) -> str:
     for step in steps:
-        if all(each.negated != any(key == each.key and _has(key, value, each.values)
-                                   for key, value in client) for each in step.matches):
+        if _fits(step.matches, client):
             if step.action not in (rules.JUMP, rules.GOTO):
                 return step.action
             verdict = _verdict(step.steps, client)
