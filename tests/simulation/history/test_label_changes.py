@@ -64,7 +64,7 @@ def test_neither_does_a_rollback_and_a_move():
     before = old_points(fleet)
     restore(fleet, rollback=True)
     fleet.run(5)
-    fleet["h1"].call("workload.move", name="shop", to="h2")
+    fleet["h1"].call("move.ask", name="shop", target="h2")
     assert old_points(fleet) == before
     assert fleet["h2"].engine.inspect(CONTAINER)["Config"]["Labels"].items() >= SHORT.items()
 
@@ -73,6 +73,9 @@ def test_neither_does_a_recovery_on_new_hosts():
     lost = months_of_points(SHORT)
     before = list(old_points(lost))
     fleet = new_fleet(offsite=True, repositories=lost.repositories)
+    # Simulated engines count their ids. The new point would otherwise get the id of the oldest one.
+    deploy(fleet["h1"], has_data=False)
+    fleet["h1"].engine.remove_running(CONTAINER)
     skip(fleet, 3 * MONTH_S + 7200)
     restore(fleet, to=before[-1])
     assert list(old_points(fleet)) == before

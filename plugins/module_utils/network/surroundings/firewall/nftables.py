@@ -63,8 +63,8 @@ def needed_sets(listing: list[Item], text: str) -> list[tuple[str, str, bool]]:
     skipped = {*changing, *_ban_lists(listing, text)}
     return [(kind, each['name'], each.get('type') in _SMALL)
             for kind in ('set', 'map') for each in _all(listing, kind)
-            if each.get('type') in _SMALL or each['name'] not in skipped
-            and '@' + each['name'] in text and 'ipv6_addr' not in each.get('type', '')]
+            if each.get('type') in _SMALL or each['name'] not in skipped and (
+                '@' + each['name'] in text and 'ipv6_addr' not in each.get('type', ''))]
 
 
 def _ban_lists(listing: list[Item], text: str) -> set[str]:
