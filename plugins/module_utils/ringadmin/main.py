@@ -11,6 +11,7 @@ import argparse
 import json
 import sys
 
+from ..lib.redaction import redacted
 from . import access, others, removal, replication, schema, setup, status, unit
 from .config import RingAdminError, load
 
@@ -59,8 +60,8 @@ def main(argv=None):
 
 def _failed(text, config):
     """Print an error. Passwords are masked, because the server may quote the statement that contained them."""
-    for secret in (config.admin_password, config.watcher_password, config.reader_password, config.host_password) if config else ():
-        text = text.replace(secret, '***') if secret else text
+    if config:
+        text = redacted(text, (config.admin_password, config.watcher_password, config.reader_password, config.host_password))
     sys.stdout.write(json.dumps({'error': text}) + '\n')
     return 1
 

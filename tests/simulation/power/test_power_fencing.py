@@ -57,7 +57,7 @@ def test_the_host_may_still_return_with_its_newer_data():
     assert (fleet.row("db").owner, standby.state(fleet["h1"]), standby.read(fleet["h1"])) == ("h1", "running", "row 2")
 
 
-@pytest.mark.parametrize(("behaviour", "text"), [(IGNORES, "the host is still on"), (FAILS, "cannot log in with ********")])
+@pytest.mark.parametrize(("behaviour", "text"), [(IGNORES, "the host is still on"), (FAILS, "cannot log in with ***")])
 def test_without_a_confirmation_the_lease_has_to_run_out(behaviour, text):
     fleet, switch = with_switch(CheckedFleet())
     switch.behaviour = behaviour

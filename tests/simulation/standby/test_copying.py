@@ -60,11 +60,14 @@ def test_commands_of_the_user_run_before_and_after_a_copy():
     engine = fleet['h1'].engine
     engine.commands['clean'] = lambda: write(fleet['h1'], 'row 1')
     fleet.run(30)
-    assert 'ringfleet.standby.before of container db ended with status 127: sh: 1: dump: not found' in fleet['h1'].watcher.loop.message
+    message, path = fleet['h1'].watcher.loop.message, '/var/lib/docker/ringfleet/output/db.before'
+    assert 'ringfleet.standby.before of container db ended with status 127' in message
+    assert path in message and 'not found' not in message + str(fleet['h2'].call('fleet.status'))
+    assert fleet['h1'].host_files.content[path] == 'sh: 1: dump: not found\n'
     assert copies(fleet) == []
     engine.commands['dump'] = lambda: write(fleet['h1'], 'dump')
     fleet.run_until(lambda: len(copies(fleet)) == 2)
-    assert read(fleet['h1']) == 'row 1'
+    assert read(fleet['h1']) == 'row 1' and path not in fleet['h1'].host_files.content
     power_off(fleet['h1'])
     assert read(fail_over(fleet)) == 'dump'
 

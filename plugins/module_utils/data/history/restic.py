@@ -18,6 +18,7 @@ from urllib.parse import quote, unquote
 
 from ...errors import HistoryError, NoRepository
 from ...lib.commands import scope
+from ...lib.redaction import credentials_in, redacted
 from ...lib.timestamps import time_of
 
 # The first version with exit codes for a missing or locked repository. Older ones also change
@@ -31,6 +32,8 @@ _LIST_S = 90.0
 _LAST_BYTES = 4000
 # The last two are from ssh, whose errors restic reports only as a closed connection.
 _CAUSE = re.compile('error|fatal|fail|unable|denied|ssh: ssh:', re.IGNORECASE)
+# The values of these variables are no secrets, and have words that errors need.
+_PUBLIC = re.compile('.*(_FILE|_DIR|_REGION|CACERT)|PATH|HOME')
 # The folder of the files to store. It may be renamed after the context has ended.
 Folder = Callable[[], ContextManager[str]]
 
@@ -226,7 +229,8 @@ def _cause(said: str, where: Location) -> str:
         lines.append(line.strip())
     causes = [each for each in lines if _CAUSE.search(each)]
     found = next(iter(causes), next(filter(None, reversed(lines)), ''))
-    in_url = re.findall(r'://[^/:@]*:([^/]*)@', where.repository)
-    for secret in (where.password, *in_url, *map(unquote, in_url), *where.environment.values()):
-        found = found.replace(secret, '***') if len(secret) > 3 else found
-    return found[:200]
+    secrets = [where.password, *credentials_in(where.repository)]
+    for name, value in where.environment.items():
+        if (len(value) > 3 or 'PASS' in name) and not _PUBLIC.fullmatch(name):
+            secrets += [value, *credentials_in(value)]
+    return redacted(found, secrets)[:200]

@@ -9,7 +9,7 @@ import posixpath
 
 from ...engine.create_request import labels_of, name_of
 from ...engine.interface import Engine
-from ...errors import EngineError, NoSuchContainer
+from ...errors import EngineError, FilesError, NoSuchContainer
 from ...lib.clock import Clock
 from ...names import LABEL_STANDBY_AFTER, LABEL_STANDBY_BEFORE
 from ...notation import unquoted
@@ -65,8 +65,20 @@ class Quiescer:
             command = unquoted(labels_of(each).get(label, ''))
             if command and each['State']['Status'] == 'running':
                 status, output = self._engine.run_command(each['Id'], command, _COMMAND_S)
+                path = posixpath.join(self._engine.about()['root'], 'ringfleet', 'output', '%s.%s' % (name_of(each), label.rpartition('.')[2]))
                 if status:
-                    raise EngineError('The command in the label %s of container %s ended with status %d: %s' % (label, name_of(each), status, output))
+                    raise EngineError('The command in the label %s of container %s ended with status %d' % (label, name_of(each), status),
+                                      self._keep_output(path, output))
+                with contextlib.suppress(FilesError):
+                    self._records.delete(path)
+
+    def _keep_output(self, path, output):
+        """Returns where to read it. It may have passwords, and errors reach the ring, the page and notifications."""
+        try:
+            self._records.write_private(path, output + '\n')
+        except FilesError:
+            return 'Run it with "docker exec" to see its output.'
+        return 'Read %s on its host.' % path
 
     # -- pauses -----------------------------------------------------------------------------------------------------
 

@@ -14,6 +14,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from ...errors import ConfigError, FenceError
+from ...lib.redaction import credentials_in, redacted
 
 TIMEOUT_S = 60.0
 # failover/power/ledger.py gives an attempt up after 300 s, of which its other waits may take 140 s.
@@ -22,7 +23,7 @@ _TIMEOUT = 'agent_timeout'
 _OFF = 2
 _ENVIRONMENT = {'PATH': '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
                 'HOME': '/root'}
-_SECRET = re.compile('pass|secret|token|key|community')
+_SECRET = re.compile('pass|secret|token|key|community|auth$|credential|pwd|cookie')
 _EXAMPLE = 'Example: {agent: fence_ipmilan, ip: 192.0.2.7, username: admin, password: ...}.'
 
 # As lib.commands.execute.
@@ -89,7 +90,6 @@ class Agent:
         status, failure = self._execute([self.name], text, _ENVIRONMENT, self._timeout_s)
         if status is not None and status in (0, *accepted):
             return status
-        for name, value in self._options.items():
-            if value and _SECRET.search(name.lower()):
-                failure = failure.replace(value, '********')
-        raise FenceError('%s (action %s) %s' % (self.name, action, failure))
+        secrets = [value for name, value in self._options.items() if _SECRET.search(name.lower())]
+        secrets += [each for value in self._options.values() for each in credentials_in(value)]
+        raise FenceError('%s (action %s) %s' % (self.name, action, redacted(failure, secrets)))

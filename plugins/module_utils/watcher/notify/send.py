@@ -15,7 +15,8 @@ import re
 import sys
 from collections.abc import Callable
 from logging.handlers import BufferingHandler
-from urllib.parse import unquote
+
+from ...lib.redaction import parts_of, redacted
 
 _PING_S = 10.0
 # Characters that a service needs around title and body.
@@ -42,13 +43,8 @@ def shortened(text: str, fits: Callable[[str], bool]) -> str:
 
 
 def without_secrets(text: str, url: str) -> str:
-    """Any part of a URL may be a token, also its host."""
-    rest = url.partition('://')[2]
-    parts = {form for each in (rest, unquote(rest)) for part in re.split('[/:@?&=#,]', each)
-             for form in (part, unquote(part)) if len(form) > 3}
-    for part in sorted(parts, key=len, reverse=True):
-        text = re.sub(re.escape(part), '***', text, flags=re.IGNORECASE)
-    return ' '.join(text.split())
+    """The text as one line, without any part of the URL."""
+    return ' '.join(redacted(text, parts_of(url)).split())
 
 
 def _ping(url: str) -> str:
