@@ -20,7 +20,7 @@ class FakeHost:
 
     def set_rules(self, *rules):
         """Replace the rules in Docker's chain for users, given as iptables-save prints them after ``-A DOCKER-USER``."""
-        lines = ["*filter", ":FORWARD DROP", "-A FORWARD -j DOCKER-USER", *(f"-A DOCKER-USER {each}" for each in rules)]
+        lines = ["*filter", ":FORWARD DROP", ":DOCKER-USER -", "-A FORWARD -j DOCKER-USER", *(f"-A DOCKER-USER {each}" for each in rules)]
         self._firewall = iptables.parse("\n".join(lines))
 
     def facts(self):
