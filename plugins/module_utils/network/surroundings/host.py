@@ -134,19 +134,42 @@ def _with_scripts(starter: Starter) -> Starter:
 
 
 def _firewall() -> Firewall:
-    text = _PROGRAMS.run('iptables-save') if shutil.which('iptables-save') else ''
+    text, is_complete = _saved() if shutil.which('iptables-save') else ('', True)
     found = iptables.parse(text, _ipsets(text))
+    if not is_complete:
+        found = Firewall(former=found.former)
     # The kernel applies the rules of both variants.
-    if text_of(_LEGACY_TABLES) and shutil.which('iptables-legacy-save') and (
-            'nf_tables' in _PROGRAMS.run('iptables-save', '--version')):
+    if text_of(_LEGACY_TABLES) and shutil.which('iptables-legacy-save') and _uses_nftables():
         legacy = _PROGRAMS.run('iptables-legacy-save')
         found += iptables.parse_legacy(legacy, _ipsets(legacy))
     if shutil.which('nft'):
+        listing = _nft('list', 'chains')
+        shared = nftables.tables_of_iptables(listing) if _uses_nftables() else {}
+        unlisted = iptables.unlisted_tables(text) if is_complete else list(shared)
         # One table at a time: older versions print invalid JSON for the rules of iptables.
-        for table in sorted({*nftables.filtering_tables(_nft('list', 'chains')),
-                             *iptables.unlisted_tables(text)}):
-            found += _table(*table)
+        for table in sorted({*nftables.filtering_tables(listing), *unlisted}):
+            found += _shared_table(table[1], shared[table]) if table in shared else _table(*table)
     return found
+
+
+def _uses_nftables() -> bool:
+    return bool(shutil.which('iptables-save')) and (
+        'nf_tables' in _PROGRAMS.run('iptables-save', '--version'))
+
+
+def _saved() -> tuple[str, bool]:
+    """(the output of iptables-save, whether it is complete). It stops at some rules of nft."""
+    done = _PROGRAMS.execute('iptables-save')
+    if done.returncode and not ('Parsing nftables rule' in done.stderr and shutil.which('nft')):
+        return _PROGRAMS.run('iptables-save'), True
+    return done.stdout, not done.returncode
+
+
+def _shared_table(table: str, chains: list[str]) -> Firewall:
+    """A table into which both iptables and nft have written. Neither can show all of it."""
+    listings = (_PROGRAMS.execute('iptables', '-w', '-t', table, '-S', each) for each in chains)
+    text = ''.join(each.stdout for each in listings if not each.returncode)
+    return iptables.with_chains(_table('ip', table), table, chains, text, _ipsets(text))
 
 
 def _ipsets(text: str) -> dict[str, str]:

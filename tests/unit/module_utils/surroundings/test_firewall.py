@@ -8,6 +8,7 @@ from __future__ import annotations
 import socket
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.network.mesh.ruleset import HELD
 from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.dependencies import FIREWALL, Dependency
 from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.firewall import iptables, nftables
 from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.firewall.protection import Path, fingerprint, protects_alike
@@ -234,3 +235,25 @@ def test_a_host_of_an_older_version_with_the_same_rules_is_equal(network, rules,
     network.on("host", "sh", "-ec", DOCKER + rules)
     with network.inside("host"):
         assert has_same_rules(Dependency(FIREWALL, "", "15432/tcp", 5432, CONTAINER, "docker0", of_1_10), Host().facts(), Host().firewall(), ())
+
+
+# With nftables, Tailscale writes into the tables of iptables. Then iptables-save fails at the one, and skips the other.
+TAILSCALE = """nft 'add chain ip filter ts-forward; insert rule ip filter FORWARD counter jump ts-forward
+add rule ip filter ts-forward iifname "tailscale0*" counter meta mark set meta mark & 0xff00ffff ^ 0x40000
+add rule ip filter ts-forward meta mark & 0xff0000 == 0x40000 counter accept
+insert rule ip mangle PREROUTING ct state established,related meta mark set ct mark & 0xff0000'"""
+
+
+@pytest.mark.parametrize("native", [
+    TAILSCALE,
+    "iptables -A INPUT -i lo -j ACCEPT; nft insert rule ip filter INPUT ct state invalid drop",
+    "nft insert rule ip mangle PREROUTING ct state invalid drop",
+    "nft 'add chain ip filter mine { type filter hook input priority 5; }'",
+], ids=["Tailscale", "filter", "mangle", "base chain"])
+def test_rules_of_nft_in_the_tables_of_iptables_change_nothing(network, native):
+    rules = f"""iptables -I FORWARD 2 -o docker0 -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
+    iptables -t mangle -A PREROUTING -m mark --mark {HELD}/{HELD} -m comment --comment ringfleet -j NFQUEUE --queue-num 9
+    {native}"""
+    assert not fingerprint_of(network, rules) and connects(network, PUBLISHED, 60)
+    assert fingerprint_of(network, f"{ONLY_OFFICE}\n{rules}") == fingerprint_of(network, ONLY_OFFICE)
+    assert fingerprint_of(network, f"{rules}\nnft add rule ip filter DOCKER-USER ct state new drop")

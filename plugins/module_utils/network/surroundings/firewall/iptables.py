@@ -84,9 +84,28 @@ def parse(text: str, sets: Mapping[str, str] | None = None) -> Firewall:
 
 def parse_legacy(text: str, sets: Mapping[str, str]) -> Firewall:
     """The same for the rules of iptables-legacy on a host that also has those of iptables-nft."""
-    found = parse(text, sets)
-    return Firewall(tuple(replace(each, chain='legacy ' + each.chain) for each in found.hooks), {
-        'legacy ' + name: tuple(replace(each, chain='legacy ' + each.chain) for each in its)
+    return _prefixed('legacy ', parse(text, sets))
+
+
+def with_chains(firewall: Firewall, table: str, chains: Iterable[str], text: str,
+                sets: Mapping[str, str]) -> Firewall:
+    """A table as nft shows it, with the better view that iptables has of some of its chains.
+
+    :param chains: the names of all. :param text: the output of "iptables -S" for some.
+    """
+    head = '*%s\n%s' % (table, ''.join(':%s -\n' % each for each in chains))
+    listed = {'ip %s %s' % (table, each) for each in re.findall(r'(?m)^-A (\S+)', text)}
+    found = _prefixed('ip ', parse(head + text, sets)).chains
+    # That policy is Docker's.
+    hooks = tuple(replace(each, policy=rules.ACCEPT) if each.chain == 'ip filter FORWARD' else each
+                  for each in firewall.hooks)
+    return replace(firewall, hooks=hooks, chains={
+        **firewall.chains, **{name: its for name, its in found.items() if name in listed}})
+
+
+def _prefixed(prefix: str, found: Firewall) -> Firewall:
+    return Firewall(tuple(replace(each, chain=prefix + each.chain) for each in found.hooks), {
+        prefix + name: tuple(replace(each, chain=prefix + each.chain) for each in its)
         for name, its in found.chains.items()})
 
 

@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
+from ...mesh.ruleset import HELD
 from . import rules
 from .rules import Firewall, Hook, Match, Rule
 
@@ -20,6 +21,8 @@ Item = Mapping[str, Any]
 # Docker changes the destination at this priority.
 _DSTNAT = -100
 _OF_IPTABLES = re.compile('ip (raw|mangle|filter|security|nat) ((PRE|POST)ROUTING|FORWARD|INPUT)')
+# The fleet's own rule in the table mangle begins with this.
+_IS_HELD = {'match': {'op': '==', 'left': {'&': [{'meta': {'key': 'mark'}}, HELD]}, 'right': HELD}}
 _ACTIONS = {'accept': rules.ACCEPT, 'drop': rules.DROP, 'reject': rules.DROP,
             'return': rules.RETURN, 'jump': rules.JUMP, 'goto': rules.GOTO}
 _KEYS = {
@@ -51,6 +54,14 @@ def filtering_tables(listing: Iterable[Item]) -> list[tuple[str, str]]:
     return sorted({(each['family'], each['table']) for each in _all(listing, 'chain')
                    if _any_stage(each) and not _OF_IPTABLES.fullmatch(_name(each))
                    if not each['table'].startswith(('ringfleet', 'docker-bridges'))})
+
+
+def tables_of_iptables(listing: Iterable[Item]) -> dict[tuple[str, str], list[str]]:
+    """{(family, name) of a table that iptables uses: its chains}, in a listing of chains."""
+    chains = list(_all(listing, 'chain'))
+    tables = {('ip', each['table']) for each in chains if _OF_IPTABLES.fullmatch(_name(each))}
+    return {table: [each['name'] for each in chains if (each['family'], each['table']) == table]
+            for table in tables}
 
 
 def needed_sets(listing: list[Item], text: str) -> list[tuple[str, str, bool]]:
@@ -134,7 +145,7 @@ class _Table:
 
     def _rules(self, table: str, statements: list[Any],
                matches: tuple[Match, ...]) -> Iterator[Rule]:
-        if not statements:
+        if not statements or table == 'ip mangle ' and statements[0] == _IS_HELD:
             return
         first, *rest = statements
         kind, body = next(iter(first.items())) if isinstance(first, dict) else ('', first)
