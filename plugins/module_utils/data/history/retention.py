@@ -94,8 +94,10 @@ def evicted(stored: Sequence[Point], sizes: Mapping[str, int], excess: int) -> s
     spare = expired(stored, (), now, keeps_unclear=False)
     evidence = {ident for points in _by_name(stored) for ident in _evidence(points, now)}
     last, found = last_ones(stored), set[str]()
-    for each in sorted(stored, key=lambda each: (each.id in evidence, each.why != PERIODIC,
-                                                 each.id not in spare, each.taken_at)):
+    # A version may belong to data in another repository.
+    spare &= {each.id for each in stored if each.has_data}
+    for each in sorted(stored, key=lambda each: (each.id in evidence, each.id not in spare,
+                                                 each.why != PERIODIC, each.taken_at)):
         if excess > 0 and each.id not in last:
             found.add(each.id)
             excess -= sizes.get(each.id, 0)

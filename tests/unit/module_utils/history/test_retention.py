@@ -107,3 +107,10 @@ def test_a_typing_error_that_fills_the_repository_does_not_cost_the_oldest_point
     old = [point(months * 31 * DAY, policy="12 monthly") for months in range(1, 9)]
     new = [point(hours * HOUR, policy=UNCLEAR) for hours in range(99)]
     assert retention.evicted(old + new, {each.id: 1 for each in old + new}, 50) < {each.id for each in new}
+
+
+@pytest.mark.parametrize("why", [PERIODIC, MANUAL])
+def test_expired_points_that_pile_up_while_a_host_is_down_make_room_first(why):
+    monthly = [point(months * 31 * DAY, policy="12 monthly") for months in range(9)]
+    piled = [point(31 * DAY + hours * HOUR, why, policy="12 monthly") for hours in range(1, 9)]
+    assert retention.evicted(monthly + piled, {each.id: 1 for each in monthly + piled}, 5) < {each.id for each in piled}
