@@ -31,6 +31,15 @@ def host_names(request: Document, containers: Iterable[Document]) -> dict[str, s
             if name_of(each) in keeping}
 
 
+def present_host_names(request: Document, containers: Iterable[Document]) -> dict[str, str]:
+    """The same with the names that are set, for another version that may set none. Watchtower sets
+    the name of the container that it replaces.
+    """
+    chosen = {each['name']: each['config']['Hostname'] for each in request['containers']
+              if each['config'].get('Hostname') and (request['data'] or request['shared'])}
+    return {**chosen, **host_names(request, containers)}
+
+
 def with_host_name(request: Document, name: str) -> Document:
     """The creation request of one container with a kept host name, unless that is ''."""
     config = request['config']

@@ -79,6 +79,17 @@ def test_a_rollback_has_the_name_of_its_data(with_data):
     assert host_name(fleet) == (first if with_data else second)
 
 
+def test_a_rollback_keeps_a_name_that_only_the_newer_version_sets():
+    # Watchtower sets it, and so does a person who follows the advice of "why".
+    fleet = fleet_with_history()
+    name = host_name(fleet)
+    deploy(fleet["h1"], "db:2")
+    fleet["h1"].engine.boxes[container(fleet)["Id"]]["Config"]["Hostname"] = name
+    fleet.run(90)
+    restore(fleet, rollback=True)
+    assert host_name(fleet) == name
+
+
 def test_a_copy_beside_the_application_has_the_name():
     fleet = fleet_with_history()
     restore(fleet, to="latest", copy="then")

@@ -65,7 +65,7 @@ class Entry(FromDict):
     done: int = 0
     has_run: bool = False
     failure: str = ''
-    # {container: its default host name} in the restored data, and before the restore.
+    # {container: its host name} in the restored data, and before the restore.
     host_names: Mapping[str, str] = field(default_factory=dict)
     old_host_names: Mapping[str, str] = field(default_factory=dict)
 

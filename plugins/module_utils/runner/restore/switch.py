@@ -41,7 +41,7 @@ from ...names import LABEL_MOVE, UP, leftover_name
 from ...store.interface import Store
 from ...workloads.data import VOLUME, data_in, layer_of
 from ...workloads.host_files import FILE, FOLDER, HostFiles
-from ...workloads.host_names import host_names
+from ...workloads.host_names import present_host_names
 from ...workloads.workloads import NO_RESTART, Workloads, stop_timeout_s
 from ..starter import Starter
 from ..stops import Stops
@@ -180,7 +180,7 @@ class Switch:
         self._journal.put(replace(
             entry, stage=STOPPING, before=row.to_dict(), stopped_at=now,
             old={each['Id']: name_of(each) for each in old},
-            old_host_names=host_names(present.request, old),
+            old_host_names=present_host_names(present.request, old),
             down=tuple(name_of(each) for each in old if each['State']['Status'] not in UP),
             policies={name_of(each): each['HostConfig'].get('RestartPolicy') or NO_RESTART
                       for each in old}))
