@@ -89,3 +89,25 @@ def test_a_person_can_shorten_the_rule(first_labels):
     write(fleet["h1"], "last")
     skip(fleet, 3600)
     assert old_points(fleet) == {}
+
+
+@pytest.mark.parametrize("image", ["db:1", "db:2"])
+def test_a_deployment_right_after_a_rollback_is_no_change_of_the_rule(image):
+    fleet = months_of_points(SHORT)
+    before = old_points(fleet)
+    restore(fleet, rollback=True)
+    fleet.run(3)
+    deploy(fleet["h1"], image, SHORT)
+    assert old_points(fleet) == before
+
+
+def test_a_person_can_return_to_a_rule_that_a_rollback_once_brought():
+    fleet = months_of_points(SHORT)
+    restore(fleet, rollback=True)
+    for labels in (LONG, SHORT):
+        fleet.run(30)
+        deploy(fleet["h1"], labels=labels)
+    fleet.run(30)
+    write(fleet["h1"], "last")
+    skip(fleet, 3600)
+    assert old_points(fleet) == {}

@@ -297,15 +297,15 @@ class Keeper:
             point = manifest.described(point, self._key, spec)
             if policy_in_force(spec.labels):
                 if last is None or last.release != point.release:
-                    point = replace(point, sets_policy=self._sets_policy(point, spec))
+                    point = replace(point, sets_policy=self._sets_policy(point, spec, sighting))
                     self._store_point(point, spec, sighting.idle, _fixed(folder))
                 self._want_images(spec)
         self._sightings.done(sighting)
 
-    def _sets_policy(self, version: Point, spec: Spec) -> bool:
+    def _sets_policy(self, version: Point, spec: Spec, sighting: Sighting) -> bool:
         """Point.sets_policy. Containers from a restore, a move or a failover have LABEL_MOVE."""
         names = {each['name'] for each in spec.request['containers']}
-        if version.policy in ('', UNCLEAR) or version.policy != rule_of(
+        if version.policy in ('', UNCLEAR, sighting.brought_rule) or version.policy != rule_of(
                 each.labels for each in self._engine.containers()
                 if each.name in names and LABEL_MOVE not in each.labels):
             return False
