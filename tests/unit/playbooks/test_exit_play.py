@@ -100,3 +100,9 @@ def test_the_ring_node_is_kept_if_hosts_fail_during_the_drain_and_quorum_would_b
 def test_a_host_cannot_leave_if_its_services_cannot_be_stopped(leaving: Leaving, options: list, unreachable: tuple, message: str) -> None:
     code, output = leaving.leave(*options, unreachable=unreachable)
     assert (code != 0, message in output, leaving.state()) == (True, True, "normal"), output
+
+
+def test_a_name_that_leads_to_another_member_does_not_leave(leaving: Leaving) -> None:
+    code, output = leaving.leave("-e", f"simulator_socket={leaving.folder}/h3.sock")
+    assert (code != 0, "h4 is a member as h3" in output) == (True, True), output
+    assert (leaving.taken(), leaving.state()) == ([], "normal")
