@@ -123,3 +123,12 @@ def test_why_advises_the_present_name_and_not_that_of_a_duplicate(tmp_path):
     finally:
         live.close()
     assert f'{CONTAINER}  hostname: "{name}"' in out.getvalue()
+
+
+def test_a_rollback_after_compose_down_has_the_name_of_its_data():
+    fleet = fleet_with_history()
+    name = recreate(fleet, image="db:2")
+    fleet["h1"].engine.remove_running(CONTAINER)
+    fleet.run(30)
+    restore(fleet, rollback=True)
+    assert host_name(fleet) == name

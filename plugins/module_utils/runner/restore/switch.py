@@ -180,7 +180,8 @@ class Switch:
         self._journal.put(replace(
             entry, stage=STOPPING, before=row.to_dict(), stopped_at=now,
             old={each['Id']: name_of(each) for each in old},
-            old_host_names=present_host_names(present.request, old),
+            # After "docker compose down", only the specification has the names.
+            old_host_names={**present.host_names, **present_host_names(present.request, old)},
             down=tuple(name_of(each) for each in old if each['State']['Status'] not in UP),
             policies={name_of(each): each['HostConfig'].get('RestartPolicy') or NO_RESTART
                       for each in old}))
