@@ -111,3 +111,18 @@ def test_a_person_can_return_to_a_rule_that_a_rollback_once_brought():
     write(fleet["h1"], "last")
     skip(fleet, 3600)
     assert old_points(fleet) == {}
+
+
+@pytest.mark.parametrize("had_restic", [False, True])
+def test_a_host_without_restic_keeps_points_from_expiring_only_if_it_has_some(had_restic):
+    fleet = new_fleet()
+    fleet["h1"].restic.lacks = "" if had_restic else "restic is not installed"
+    write(fleet["h1"], "first")
+    deploy(fleet["h1"], labels=SHORT)
+    fleet.run(45)
+    fleet["h1"].restic.lacks = "restic is not installed"
+    fleet["h1"].boot()
+    for seconds in (MONTH_S, 3600):
+        write(fleet["h1"], f"after {seconds}")
+        skip(fleet, seconds)
+    assert bool(old_points(fleet)) == had_restic

@@ -41,6 +41,7 @@ class Listing(FromDict):
     ``points`` and ``images`` are in its own repository. ``offsite`` and ``offsite_images`` were in
     the one outside ``offsite_age_s`` ago, or that is negative. ``trials``: by application.
     ``problem``: why it lacks a listing. ``is_pending``: it is still reading one.
+    ``keeps_none``: it has neither restic nor a repository.
     """
 
     points: tuple[dict[str, object], ...] = ()
@@ -51,12 +52,14 @@ class Listing(FromDict):
     trials: Mapping[str, dict[str, object]] = field(default_factory=dict)
     problem: str = ''
     is_pending: bool = False
+    keeps_none: bool = False
 
 
 @dataclass(frozen=True)
 class History:
     """``points``: oldest first. ``places``: {id of a point or key of an image: hosts and OFFSITE}.
     ``trials``: the newest one of each application. ``silent``: {host: why its points are unknown}.
+    ``is_complete``: each host that may have points has listed them.
     """
 
     points: tuple[Point, ...] = ()
@@ -64,6 +67,7 @@ class History:
     trials: Mapping[str, Trial] = field(default_factory=dict)
     silent: Mapping[str, str] = field(default_factory=dict)
     is_pending: bool = False
+    is_complete: bool = True
 
     def by_name(self) -> dict[str, list[Point]]:
         """The points of each application."""
@@ -91,7 +95,9 @@ def merged(listings: Mapping[str, Listing]) -> History:
                      for name, trial in each.trials.items()), key=lambda item: item[1].at)
     return History(tuple(in_order(points.values())), places, dict(trials),
                    {host: each.problem for host, each in listings.items() if each.problem},
-                   any(each.is_pending for each in listings.values()))
+                   any(each.is_pending for each in listings.values()),
+                   all(each.keeps_none or not (each.problem or each.is_pending)
+                       for each in listings.values()))
 
 
 class Catalogue:

@@ -82,6 +82,7 @@ class Keeper:
         self.repository = Repository(restic, access.local, access.fleet,
                                      lambda: self._record.entries().get(_UNFINISHED, ''))
         self._problems, self._lacks = Notes(), ''
+        self.keeps_none = False
         self._tries = Backoff(clock.monotonic, 30.0, 900.0)
         # {key of an image that a point lacks: its name and identity}
         self._images: dict[str, tuple[str, images.ImageIdentity]] = {}
@@ -132,6 +133,7 @@ class Keeper:
     def run(self) -> None:
         """Do all that is due. Raises as store and engine do."""
         self._lacks = self._restic.problem()
+        self.keeps_none = bool(self._lacks) and not self._exists()
         if not self._lacks:
             self._attempt(_REPOSITORY, 'its repository of restore points cannot be opened',
                           self._open)
@@ -214,7 +216,7 @@ class Keeper:
         if now >= self._retention_at:
             history = self._history()
             # A host that does not answer may be the only one to know a rule.
-            if not (history.silent or history.is_pending):
+            if history.is_complete:
                 self.repository.remove(
                     retention.expired(stored, history.points, self._clock.wall()))
             self._retention_at = now + _RETENTION_S

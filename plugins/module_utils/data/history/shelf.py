@@ -42,7 +42,7 @@ class Shelf:
                          for each in self._holds.all())
         return Listing(
             *_content(keeper.repository, name), *_content(offsite.repository, name),
-            offsite_age_s=offsite.age_s(), problem=problem,
+            offsite_age_s=offsite.age_s(), problem=problem, keeps_none=keeper.keeps_none,
             trials={each: trial.to_dict() for each, trial in self._trials().items()
                     if name in ('', each)},
             is_pending=not problem and (is_unread or is_storing or not keeper.repository.is_listed))
