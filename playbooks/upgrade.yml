@@ -23,7 +23,8 @@
       ansible.builtin.include_role:
         name: ringfleet.core.member
         tasks_from: identity
-      when: not fleet_answer.unreachable | default(false)
+      # Other machines of the inventory may lack Python or sudo. The role checks each host again before it changes that host.
+      when: fleet_answer.observer is defined
 
     - name: Select the hosts to upgrade
       ansible.builtin.include_role:

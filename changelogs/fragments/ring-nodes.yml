@@ -3,7 +3,7 @@ security_fixes:
   - Every user of a host could administer its ring node through JMX. After ``upgrade``, that needs the password in ``/etc/ringfleet/node/jmx.password``,
     so run ``ringfleet-nodetool`` as root.
 minor_changes:
-  - The default Cassandra is 5.0.9, which has the fix for nodes that take each other for dead. Inventories with their own archive or checksum keep their version.
+  - The default Cassandra is 5.0.9, which fixes nodes that take each other for dead. Inventories with their own archive or checksum keep their version.
 bugfixes:
   - A renamed host joined a second time, and its applications ran twice. ``join`` and ``upgrade`` now refuse renamed members, clones of members, and two names
     for one machine.

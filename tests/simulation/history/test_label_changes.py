@@ -101,6 +101,16 @@ def test_a_deployment_right_after_a_rollback_is_no_change_of_the_rule(image):
     assert old_points(fleet) == before
 
 
+def test_correcting_a_typing_error_after_a_rollback_is_no_change_of_the_rule():
+    fleet = months_of_points(SHORT)
+    before = old_points(fleet)
+    restore(fleet, rollback=True)
+    for labels in ({"ringfleet.history": "2 hourley"}, SHORT):
+        fleet.run(30)
+        deploy(fleet["h1"], labels=labels)
+    assert old_points(fleet) == before
+
+
 def test_a_person_can_return_to_a_rule_that_a_rollback_once_brought():
     fleet = months_of_points(SHORT)
     restore(fleet, rollback=True)

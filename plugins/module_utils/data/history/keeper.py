@@ -315,7 +315,9 @@ class Keeper:
         before = [each for each in self._history().by_name().get(version.name, ())
                   if each.taken_at < version.taken_at
                   if not each.has_data or each.release != version.release]
-        return bool(before) and before[-1].policy != version.policy
+        # Neither is the correction of a typing error.
+        rules = [each.policy for each in before if each.policy != UNCLEAR]
+        return bool(before) and rules[-1:] != [version.policy]
 
     def _store_point(self, point: Point, spec: Spec | None, idle: Sequence[str],
                      folder: Folder) -> None:

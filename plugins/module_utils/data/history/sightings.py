@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 from ...cluster.last_pass import LastPass
 from ...cluster.workload_status import OURS
-from ...engine.history_label import rule_of
+from ...engine.history_label import UNCLEAR, rule_of
 from ...lib.clock import Clock
 from ...lib.notes import Notes
 from ...names import LABEL_MOVE, application_of, selects
@@ -80,7 +80,7 @@ class Sightings:
         """Compose may replace restored containers before their version is recorded."""
         for workload in workloads:
             labels = [each.labels for each in workload.containers]
-            if not (rule := rule_of(labels)):
+            if (rule := rule_of(labels)) in ('', UNCLEAR):
                 continue
             if all(LABEL_MOVE in each for each in labels):
                 self._brought[workload.name] = rule
