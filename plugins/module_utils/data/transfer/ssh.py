@@ -322,7 +322,8 @@ def _list_modified(folder, at_ns, stream, ends_at):
 
     :raises EngineError: the folder cannot be read, or there was not enough time.
     """
-    with subprocess.Popen(['find', folder, '-mindepth', '1', '-ignore_readdir_race', *SKIP_NOT_DATA, '(', *changed_after(at_ns - 1), ')', '-printf', '%P\\0'],
+    # Without "./", rsync takes a name that begins with # or ; for a comment, such as MySQL's #innodb_redo.
+    with subprocess.Popen(['find', folder, '-mindepth', '1', '-ignore_readdir_race', *SKIP_NOT_DATA, '(', *changed_after(at_ns - 1), ')', '-printf', './%P\\0'],
                           stdin=subprocess.DEVNULL, stdout=stream, stderr=subprocess.PIPE) as find, _limited(find, ends_at):
         errors = find.stderr.read().decode('utf-8', 'replace')
     if find.returncode:

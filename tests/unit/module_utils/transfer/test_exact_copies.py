@@ -292,3 +292,16 @@ def test_a_copy_in_a_pause_keeps_hard_links(copy_in_a_pause: Callable[..., bool]
 def test_a_copy_in_a_pause_compares_many_files_without_searching_them_first(copy_in_a_pause: Callable[..., bool], monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(changes, "QUICK", 1)
     assert copy_in_a_pause(lambda folder: None)
+
+
+@pytest.mark.parametrize("name", ["#innodb_redo/#ib_redo9", ";log"])
+def test_a_pause_copies_files_whose_names_look_like_comments(transfer, tmp_path, name):
+    source, later_ns = tmp_path / "source", time.time_ns() + 3600 * 10**9
+    file = source / name
+    file.parent.mkdir(parents=True, exist_ok=True)
+    file.write_text("old")
+    transfer.copy(TARGET, MOVE, 0, str(source))
+    file.write_text("new")
+    os.utime(file, ns=(later_ns, later_ns))
+    transfer.copy(TARGET, MOVE, 0, str(source), since_ns=later_ns, is_paused=True)
+    assert (tmp_path / "target" / name).read_text() == "new"
