@@ -27,6 +27,8 @@ _ADDRESS = '127.72.53.1/32'
 _PREFERENCE = 5200
 _PROGRAMS = Commands('nftables, conntrack, iptables and iproute2')
 _execute, _run = _PROGRAMS.execute, _PROGRAMS.run
+_NFT_RULE = re.compile(r'\biif(?:name)? (?:!= )?("[^"]+"|{[^}]+})'
+                       r'.*(accept|drop|reject|return|jump|goto|queue)\b', re.IGNORECASE)
 
 # What belongs to the tunnel in the kernel, in the words of ip and bridge.
 _FORWARDING = '{mac} dev %s dst {dst}' % DEVICE
@@ -76,9 +78,7 @@ class Device:
 
     def filtered(self) -> set[str]:
         """The interfaces that rules for forwarded packets name, such as ``eth0`` or ``eth+``."""
-        rules = self._cache.result_of('rules', None, lambda: ''.join(
-            _run(each, '-w', '-S') for each in ('iptables', 'ip6tables')))
-        found = re.findall(r'^-A (\S+) .*-i (\S+).* -j (\S+)', rules, re.MULTILINE)
+        found = self._cache.result_of('rules', None, lambda: _named('ip') + _named('ip6'))
         # Marks and logs, for example of Tailscale, stop no packet.
         return {interface for chain, interface, target in found
                 if 'input' not in chain.lower() and target not in ('MARK', 'LOG')}
@@ -145,6 +145,21 @@ class Device:
             change(('ip', '-%d' % version), 'rule', 'add', _RULE, (), _rules(version))
         self._encryption.remove()
         _run('nft', '-f', '-', text=REMOVE)
+
+
+def _named(family: str) -> list[tuple[str, str, str]]:
+    """(chain, incoming interface, target) of the rules in the table filter of ``ip`` or ``ip6``."""
+    argv = (family + 'tables', '-w', '-S')
+    done = _execute(*argv)
+    if not re.search("Parsing nftables rule|incompatible.* use 'nft'", done.stderr + done.stdout):
+        text = _run(*argv) if done.returncode else done.stdout
+        return re.findall(r'(?m)^-A (\S+) .*-i (\S+).* -j (\S+)', text)
+    # nft has written into the table, as Tailscale does. It shows the interfaces of all rules.
+    table = _run('nft', '--terse', 'list', 'table', family, 'filter')
+    return [(chain, name.replace('*', '+'), target)
+            for chain, rules in re.findall(r'(?ms)^\tchain (\S+) {(.*?)^\t}', table)
+            for names, target in _NFT_RULE.findall(rules)
+            for name in re.findall('"([^"]+)"', names)]
 
 
 def _create(address: str, port: int, mtu: int) -> None:

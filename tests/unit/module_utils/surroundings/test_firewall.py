@@ -14,6 +14,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.network.surrounding
 from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.firewall.protection import Path, fingerprint, protects_alike
 from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.host import Host
 from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.survey import has_same_rules
+from ansible_collections.ringfleet.core.plugins.module_utils.network.tunnel.device import Device
 from lab.namespaces import Network
 
 HOST, STRANGER, CONTAINER = "10.213.98.1", "10.213.98.9", "172.17.0.2"
@@ -163,6 +164,8 @@ WEB = Path("8080/tcp", 80, CONTAINER, "docker0")
     "iptables -t mangle -A PREROUTING -p tcp --dport 15432 -j MARK --set-mark 4/4; " + nft("meta mark & 4 != 0 drop"),
     f"iptables -t nat -I PREROUTING -p tcp --dport 15432 -j MARK --set-mark 4/4; {USER} -i eth0 -m mark --mark 4/4 -j DROP",
     f"{USER} -p tcp --dport 5432 --sport 1024: -j DROP",
+    f"{USER} -p tcp --dport 5432 -m ttl ! --ttl-eq 64 -j DROP",
+    f"{USER} -p tcp --dport 5432 -m ttl --ttl-eq 63 -j DROP",
     f"{USER} -p tcp --dport 5432 -j NFQUEUE --queue-num 9",
     f"{USER} -p tcp --dport 5432 -d 172.0.0.2/255.0.0.255 -j DROP",
     f"{USER} -p tcp --dport 5432 -m comment --comment \"$(printf 'B\\374ro')\" -j DROP",
@@ -257,3 +260,13 @@ def test_rules_of_nft_in_the_tables_of_iptables_change_nothing(network, native):
     assert not fingerprint_of(network, rules) and connects(network, PUBLISHED, 60)
     assert fingerprint_of(network, f"{ONLY_OFFICE}\n{rules}") == fingerprint_of(network, ONLY_OFFICE)
     assert fingerprint_of(network, f"{rules}\nnft add rule ip filter DOCKER-USER ct state new drop")
+
+
+@pytest.mark.parametrize("family", ["ip", "ip6"])
+def test_the_tunnel_finds_filtered_interfaces_beside_rules_of_nft(network, family):
+    network.on("host", "sh", "-ec", DOCKER + f"""{USER} -i eth0 -j DROP; ip6tables -A FORWARD -i eth1 -j REJECT
+    iptables -A INPUT -i eth2 -j DROP; {family}tables -t mangle -A PREROUTING -j ACCEPT
+    {TAILSCALE.replace(" ip ", f" {family} ")}
+    nft 'add rule {family} filter ts-forward iifname != "ens*" drop'""")
+    with network.inside("host"):
+        assert Device().filtered() - {"docker0"} == {"eth0", "eth1", "ens+"}

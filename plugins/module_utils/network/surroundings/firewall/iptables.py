@@ -29,7 +29,7 @@ _KEYS = {
     '--dst-type': rules.ADDRESS_TYPE}
 # A client that keeps to a rate limit passes it.
 _ALWAYS = re.compile(r'-m|--comment|--limit.*|--hashlimit-(?!above).*')
-# Rules about these refuse only odd packets.
+# Rules about these refuse only odd packets. The strict reading excepts --ttl-eq.
 _SANITY = ('--mss', '--length', '--ttl-eq', '--validmark')
 _WORD = re.compile(r'"(?:\\.|[^"\\])*"|\S+')
 # Docker accepts connections to published ports here, and the fleet those that it passes on.
@@ -170,6 +170,9 @@ def _strict_matches(option: str, values: list[str], negated: bool,
         yield Match(rules.MARK, (text,), negated != (int(values[0].partition('/')[0], 0) == 0))
     elif option == '--match-set' and values[0] in sets:
         yield _in_set(values, sets[values[0]], negated)
+    elif option == '--ttl-eq':
+        # It tells near clients from far ones.
+        yield Match(rules.UNKNOWN, (text,), negated)
     elif not _REFINING.fullmatch(option):
         is_rare = option in (*_SANITY, '--match-set') or _RARE.fullmatch(option) or (
             option in ('--src-type', '--pkt-type') and 'unicast' not in text.lower())
