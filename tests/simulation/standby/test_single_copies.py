@@ -93,7 +93,7 @@ def test_the_last_changes_are_sent_in_a_pause_of_limited_length(host: SimulatedH
     write(host, "row 2")
     transfers, began_ns = watch(host, lambda number: number == 1 and write(host, "row 3")), (host.clock.wall() + 300_000) * 10**6
     copy_after(host, 300)
-    assert [(each["state"], each["since_ns"], each["limit_s"]) for each in transfers] == [("running", 0, None), ("paused", began_ns, 30)]
+    assert [(each["state"], each["since_ns"], each["limit_s"]) for each in transfers] == [("running", 1, None), ("paused", began_ns, 30)]
     assert (content(host.fleet), on_h2(host).pause_ms, state(host)) == ("row 3", 2000, "running")
 
 

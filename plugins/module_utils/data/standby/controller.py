@@ -52,6 +52,11 @@ _NO_DATA = ('it has no volume or data folder, so a failover would lose what it w
             'ringfleet.standby by ringfleet.exclusive=true')
 # The first version whose copies have large project folders.
 _PROJECTS_SINCE = '1.3.0'
+# Older versions could leave wrong bytes in a file with the right size and time (data/transfer/data_server.py).
+_EXACT_SINCE = '1.11.0'
+_COMPARED = ' compared'
+# Every file has changed since this nanosecond.
+_EVER_NS = 1
 
 
 @dataclass
@@ -121,7 +126,8 @@ class StandbyCopier:
         self._offsets = Notes()
         # {workload whose data is being copied: True}
         self.copying = Notes()
-        # {workload: {"backup/slot": nanosecond since the epoch at which that folder was last made equal to the data}}
+        # {workload: {"backup/slot": nanosecond since the epoch at which that folder was last made equal to the data,
+        #             the same + _COMPARED: True once the content of all its files was compared}}
         self._filled = Record(records, 'filled-slots')
         # {workload: wall-clock millisecond at which a person asked for a restore point}
         self._asked = Notes()
@@ -265,6 +271,8 @@ class StandbyCopier:
                 # Made before this watcher started.
                 shipment.is_open, shipment.wait_s = False, shipment.wait_s - age_s
                 return
+            if self._must_compare(row, '%s/%d' % (shipment.backup.host, last.slot)):
+                return
             self._workloads.data.flush()
             # The command may write what the workload has only in its memory.
             has_command = any(LABEL_STANDBY_BEFORE in each.labels for each in workload.containers)
@@ -319,7 +327,7 @@ class StandbyCopier:
             # The backups find each part by its number in the stored specification.
             self._filled.drop(row.name)
             raise MoveRefused('it was changed or is moving')
-        self._filled.put(row.name, {**self._filled.entries().get(row.name, {}), **{each.slot: taken_at * 10 ** 6 for each in done}})
+        self._note_filled(row, {each.slot: taken_at * 10 ** 6 for each in done})
         # The data may have grown during the copy.
         size = self._workloads.data.size(data, containers)
         # It may also have been emptied. Until it is recorded, the new copy does not replace the last one.
@@ -362,14 +370,25 @@ class StandbyCopier:
     def _copy_while_running(self, shipments, row, request, containers):
         """Copy the data until little is left for the pause. Returns when the last round began, in nanoseconds since the epoch."""
         # When each folder received its last copy, if that is known.
-        filled, sender = self._filled.entries().get(row.name, {}), self._sender
+        doubted = {each.slot: _EVER_NS for each in shipments if self._must_compare(row, each.slot)}
+        filled, sender = {**self._filled.entries().get(row.name, {}), **doubted}, self._sender
 
         def send(since_ns):
             changed, sent = sender.changed(copied_data(request), containers, since_ns), [0]
             self._to_all(shipments, lambda each: sent.append(sender.send(each.backup, row.instance, changed, since_ns or filled.get(each.slot, 0))))
             return max(sent)
 
-        return sender.converge(FOR_A_COPY, send)
+        began_ns = sender.converge(FOR_A_COPY, send)
+        self._note_filled(row, {each.slot + _COMPARED: True for each in shipments if each.is_open and each.slot in doubted})
+        return began_ns
+
+    def _must_compare(self, row, slot):
+        """Whether an older version may have damaged the folder "backup/slot", and a comparison of all contents would now heal it."""
+        return slot + _COMPARED not in self._filled.entries().get(row.name, {}) and self._host_versions.all_have(_EXACT_SINCE)
+
+    def _note_filled(self, row, entries):
+        if entries:
+            self._filled.put(row.name, {**self._filled.entries().get(row.name, {}), **entries})
 
     def _record(self, workload, row, host, last, copy):
         """Record a complete copy. ``last``: the StandbyCopy that was there before, or None."""

@@ -95,3 +95,10 @@ def test_holes_are_found_in_any_folder_and_under_any_name(transfer, file, tmp_pa
     assert transfer.copy(TARGET, MOVE, 0, str(file.parent)) < MIB
     there = (tmp_path / "target" / folder.name / "b").stat()
     assert (there.st_nlink, there.st_size) == (2, 32 * MIB)
+
+
+def test_a_comparison_of_all_contents_heals_a_copy_with_the_right_size_and_time(copy, file, tmp_path):
+    assert copy(since_ns=1) < MIB
+    write(tmp_path / "target" / NAME, 32 * MIB - 3, b"old")
+    shutil.copystat(file, tmp_path / "target" / NAME)
+    assert copy(since_ns=1) < MIB
