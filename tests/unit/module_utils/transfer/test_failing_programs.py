@@ -121,7 +121,7 @@ def test_files_that_were_modified_at_the_given_time_or_later_are_compared_by_con
         (tmp_path / 'data' / name).touch()
         os.utime(tmp_path / 'data' / name, ns=(0, modified_ns))
     transfer.copy(TARGET, MOVE, 0, data, since_ns)
-    assert (tmp_path / 'compared').read_text() == 'at that time\0'
+    assert (tmp_path / 'compared').read_text() == './at that time\0'
 
 
 def test_local_failures_are_reported_with_their_first_error(transfer, program, data, tmp_path):
