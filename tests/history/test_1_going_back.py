@@ -22,7 +22,8 @@ def test_a_dropped_table_comes_back_beside_the_original_and_in_place(fleet, shop
     shop.assert_complete(other, "shop-then")
     copy = other.inspect("shop-then")
     assert (copy["HostConfig"]["PortBindings"] or None, [each for each in copy["Mounts"] if "/history/restores/" not in each["Source"]]) == (None, [])
-    assert [key for key in copy["Config"]["Labels"] if key.startswith(("ringfleet", "traefik.http"))] == []
+    assert [key for key in copy["Config"]["Labels"] if key.startswith(("ringfleet", "traefik.http"))] == ["ringfleet.kept_hostname"]
+    assert copy["Config"]["Hostname"] == shop.host.inspect(shop.container)["Config"]["Hostname"]
     own = next(iter(copy["NetworkSettings"]["Networks"].values()))["IPAddress"]
     gateway = other.docker("network", "inspect", "-f", "{{(index .IPAM.Config 0).Gateway}}", "shop-then_default")
     for address in (gateway or own, hosts.address(3), hosts.address(1)):
