@@ -9,3 +9,4 @@ bugfixes:
   - A move or failover is no longer aborted while its target pulls or loads images, or restores a standby copy.
   - The holes of sparse files are no longer sent to other hosts.
   - The drill opens new SSH connections, so it notices that sshd has begun to refuse the user ``ringfleet``.
+  - With containerd's image store, the load of an image that Docker cannot unpack, for example on a full disk, no longer counts as a success.

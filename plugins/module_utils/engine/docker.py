@@ -306,12 +306,23 @@ class DockerEngine(Engine):
             with self._patient_client() as client:
                 yield from client.load_image(stream, quiet=False)
 
-        found = []
+        output = []
         for line in self._long.run('load of an image', lines(), lambda: stream.tell() / _UNPACKED_PER_S):
             if line.get('error'):
                 raise EngineError('The image cannot be loaded: %s' % line['error'])
-            found.extend(re.findall(r'^Loaded image(?: ID)?: (\S+)', line.get('stream') or '', re.MULTILINE))
-        return found
+            output.append(line.get('stream') or '')
+        text = '\n'.join(output)
+        # With containerd's image store, this is ordinary output. Docker also tries other platforms that the host can run, whose layers may be missing.
+        for ref, cause in re.findall(r'^Error unpacking image (\S+): (.*)', text, re.MULTILINE):
+            if 'not found' not in cause or self._has_no_whole_platform(ref):
+                raise EngineError('Image %s cannot be unpacked: %s' % (ref, cause),
+                                  'Check the free disk space and "journalctl -u docker". Then remove the image from this host, and try again.')
+        return re.findall(r'^Loaded image(?: ID)?: (\S+)', text, re.MULTILINE)
+
+    def _has_no_whole_platform(self, ref):
+        """False if the engine does not tell."""
+        manifests = self.image_with_manifests(ref).get('Manifests')
+        return bool(manifests) and not any(each.get('Kind') == 'image' and each.get('Available') for each in manifests)
 
     @contextlib.contextmanager
     def _patient_client(self):

@@ -98,3 +98,25 @@ def test_docker_may_stop_in_the_middle_of_a_load(api, monkeypatch):
     monkeypatch.setattr("docker.APIClient.load_image", Mock(side_effect=urllib3.exceptions.ProtocolError("Connection broken")))
     with pytest.raises(EngineUnavailable):
         CALLS[LOAD](docker.DockerEngine(api.url))
+
+
+NO_LAYER = "failed to extract layer sha256:1: failed to get reader from content store: content digest sha256:2: not found"
+WHOLE, PARTIAL = {"Kind": "image", "Available": True}, {"Kind": "image", "Available": False}
+
+
+def load_without_unpacking(api, cause, manifests):
+    api.answers[LOAD] = {"stream": f"Loaded image: web:1\nError unpacking image web:1: {cause}\n"}
+    api.answers["GET /images/web:1/json"] = {"Manifests": manifests}
+    return CALLS[LOAD](docker.DockerEngine(api.url))
+
+
+@pytest.mark.parametrize("cause, manifests", [("write /usr/bin/web: no space left on device", [WHOLE]),
+                                              (NO_LAYER, [PARTIAL, {"Kind": "attestation", "Available": True}])])
+def test_a_load_fails_if_containerd_cannot_unpack_the_image(api, cause, manifests):
+    with pytest.raises(EngineError, match=f"Image web:1 cannot be unpacked: {cause}"):
+        load_without_unpacking(api, cause, manifests)
+
+
+@pytest.mark.parametrize("manifests", [[WHOLE, PARTIAL], None])
+def test_a_load_needs_no_layers_of_other_platforms(api, manifests):
+    assert load_without_unpacking(api, NO_LAYER, manifests) == ["web:1"]
