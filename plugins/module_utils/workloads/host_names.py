@@ -11,7 +11,7 @@ standby copy and a restore point. They are no part of a creation request, and so
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
 from ..engine.create_request import default_host_name, name_of
@@ -31,13 +31,16 @@ def host_names(request: Document, containers: Iterable[Document]) -> dict[str, s
             if name_of(each) in keeping}
 
 
-def present_host_names(request: Document, containers: Iterable[Document]) -> dict[str, str]:
+def present_host_names(request: Document, containers: Collection[Document]) -> dict[str, str]:
     """The same with the names that are set, for another version that may set none. Watchtower sets
     the name of the container that it replaces.
     """
     chosen = {each['name']: each['config']['Hostname'] for each in request['containers']
               if each['config'].get('Hostname') and (request['data'] or request['shared'])}
-    return {**chosen, **host_names(request, containers)}
+    # A pinned application has no request of its own, so the containers may have set other names.
+    actual = {name_of(each): each['Config'].get('Hostname') for each in containers}
+    return {container: actual.get(container) or name
+            for container, name in {**chosen, **host_names(request, containers)}.items()}
 
 
 def with_host_name(request: Document, name: str) -> Document:
