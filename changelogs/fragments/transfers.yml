@@ -10,3 +10,4 @@ bugfixes:
   - The holes of sparse files are no longer sent to other hosts.
   - The drill opens new SSH connections, so it notices that sshd has begun to refuse the user ``ringfleet``.
   - With containerd's image store, the load of an image that Docker cannot unpack, for example on a full disk, no longer counts as a success.
+  - A move with several rounds of copying could lose the last writes to a file that the application had mapped into memory.

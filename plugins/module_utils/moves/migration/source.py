@@ -181,7 +181,8 @@ class Source:
             move = self._record.step(move, state_machine.COPYING)
 
         try:
-            self._sender.converge(FOR_A_MOVE, lambda _since_ns: self._copier.copy(plan, request), begin)
+            # A second write to a mapped page leaves the times as they are, so each round compares what has changed since the one before.
+            self._sender.converge(FOR_A_MOVE, lambda since_ns: self._copier.copy(plan, request, since_ns, same_clock=False), begin)
         except (EngineError, FilesError) as exc:
             self._abort(plan, row, move, copy, str(exc))
             return

@@ -93,6 +93,8 @@ def test_data_is_copied_in_rounds_until_little_is_left_and_the_workload_keeps_ru
     h1.others.transfer.copy.side_effect, h1.host_files.sync = sent, h1.others.transfer.sync
     assert move.source().name == COPY
     assert [name for name, _args, _options in h1.others.transfer.mock_calls] == ['sync', 'copy'] * rounds
+    # Only a comparison of contents finds a second write to a mapped page.
+    assert [bool(each.args[4]) for each in h1.others.transfer.copy.call_args_list] == [False] + [True] * (rounds - 1)
     assert (move.record.source_step, h1.states()) == ('data copied', {'web': 'running'})
 
 
