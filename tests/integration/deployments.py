@@ -31,7 +31,9 @@ class Deployments:
         """Create the folder of a project as a copy of ``source``, with ``files``: {path: text, or data for JSON}."""
         self._names.add(name)
         if source:
-            sh("docker", "cp", f"{source}/.", f"{host.name}:/srv/{name}")
+            # "docker cp" does not see a disk that the host has mounted itself.
+            sh("docker", "cp", f"{source}/.", f"{host.name}:/var/tmp/{name}")
+            host.sh("sh", "-c", 'cp -a "/var/tmp/$0" /srv/ && rm -r "/var/tmp/$0"', name)
         for path, content in files.items():
             text = content if isinstance(content, str) else json.dumps(content)
             host.sh("sh", "-c", 'mkdir -p "${0%/*}" && cat > "$0"', f"/srv/{name}/{path}", text=text)
