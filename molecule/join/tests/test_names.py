@@ -26,5 +26,6 @@ def test_a_renamed_host_is_refused_before_any_host_changes(
     done = subprocess.run(["ansible-playbook", "--check", "-i", str(tmp_path / "hosts.yml"),
                            f"ringfleet.core.{playbook}"],
                           stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
-    assert f"db2 is already a member as {target}" in done.stdout, done.stdout + done.stderr
+    # Molecule makes Ansible print failures to standard error.
+    assert f"db2 is already a member as {target}" in done.stdout + done.stderr
     assert re.findall(r"changed=(\d+).*failed=(\d+)", done.stdout) == [("0", "1")] * len(hosts)
