@@ -275,6 +275,84 @@ releases:
     fragments:
       - points.yml
     release_date: '2026-12-31'
+  1.11.0:
+    changes:
+      bugfixes:
+        - A move or failover is no longer aborted while its target pulls or loads
+          images, or restores a standby copy.
+        - A move with several rounds of copying could lose the last writes to a file
+          that the application had mapped into memory.
+        - A renamed host joined a second time, and its applications ran twice. ``join``
+          and ``upgrade`` now refuse renamed members, clones of members, and two names
+          for one machine.
+        - A standby copy could lack the last writes to a file or folder at the top
+          of a volume whose name begins with ``#`` or ``;``, such as the redo log
+          of MySQL 8.
+        - An application with data keeps the host names of its containers in a move,
+          a failover and a restore. RabbitMQ without ``hostname:`` opened an empty
+          database. ``ringfleet why`` shows the ``hostname:`` that also survives Compose's
+          next recreation.
+        - If ring nodes take each other for dead after ``upgrade`` has restarted one,
+          it restarts that node again. ``status`` names such a split also while the
+          other hosts are older than 1.6.
+        - Moves and standby copies to a host with rsync before 3.3, as in Ubuntu 22.04
+          and 24.04, kept the old bytes where the end of a file had been overwritten
+          with zeros. Once all hosts are upgraded, the next two standby copies compare
+          all contents while the application runs, which takes longer and corrects
+          them. Existing restore points stay as they are.
+        - Saving or loading an image no longer fails after 60 s, and a retry does
+          not run beside a request that Docker still works on. The setting ``transfer_s``
+          now limits the time without progress.
+        - The drill opens new SSH connections, so it notices that sshd has begun to
+          refuse the user ``ringfleet``.
+        - The firewall of a host is also read if nft has written into the tables of
+          iptables, as Tailscale does in its mode for nftables.
+        - The holes of sparse files are no longer sent to other hosts.
+        - The playbook ``recover`` accepts ``-e ringfleet_applications=shop,wiki``,
+          also in one command with ``join``.
+        - With containerd's image store, the load of an image that Docker cannot unpack,
+          for example on a full disk, no longer counts as a success.
+        - history - a misspelt or missing label ``ringfleet.history`` deletes no restore
+          points, and a restore, rollback or recovery does not bring back an old rule.
+          A rule ends only when you deploy another valid one. If you have shortened
+          a rule before this version, the longer one may apply until your next change.
+      minor_changes:
+        - The default Cassandra is 5.0.9, which fixes nodes that take each other for
+          dead. Inventories with their own archive or checksum keep their version.
+      release_summary: Closes access to the ring nodes, keeps secrets out of messages,
+        and fixes several ways in which copies, moves and restore points could lose
+        data. Upgrade soon. The ring nodes restart, one at a time.
+      security_fixes:
+        - Every user of a host could administer its ring node through JMX. After ``upgrade``,
+          that needs the password in ``/etc/ringfleet/node/jmx.password``, so run
+          ``ringfleet-nodetool`` as root.
+        - The README and the example for AWX install the collection from your clone.
+          They named a repository on GitHub and a collection on Galaxy that do not
+          belong to this project. Remove both from your own scripts and ``requirements.yml``.
+        - firewalls - a rule that the fleet does not understand counts as protection,
+          and stops no inspection. Other hosts passed a port on that was protected
+          by marks, verdict maps, concatenations or queues. Sets are compared by their
+          elements, and a dormant table protects nothing.
+        - secrets are also masked in errors that escape or cut them. A password with
+          a character such as ``/`` in the URL of ``ringfleet_offsite`` reached the
+          log, the page and notifications. Change such a password.
+        - the output of a failed ``ringfleet.standby.before`` or ``ringfleet.standby.after``
+          stays in a file on its host.
+    fragments:
+      - host-names.yml
+      - manual.yml
+      - redaction.yml
+      - retention-rule.yml
+      - ring-nodes.yml
+      - shared-firewall-tables.yml
+      - summary.yml
+      - transfers.yml
+      - unknown-firewall-rules.yml
+    modules:
+      - description: Check that a machine would be a member only once
+        name: identity_check
+        namespace: ''
+    release_date: '2027-01-01'
   1.2.0:
     changes:
       breaking_changes:
