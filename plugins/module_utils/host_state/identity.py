@@ -103,4 +103,5 @@ def _renamed(name: str, member: str) -> str:
     return (f'{name} is already a member as {member}, and its applications would run twice. Call '
             f'it only {member} in the inventory. To rename it, then run the playbook exit with '
             f'"-e ringfleet_target={member}" (add "-e ringfleet_disarm=true" if fewer than three '
-            'hosts stay; use uninstall for the only host), change the name, and run join.')
+            'hosts stay; for the only host, use uninstall with "-e ringfleet_purge=true"), change '
+            'the name, and run join.')

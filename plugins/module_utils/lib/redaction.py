@@ -75,7 +75,7 @@ def _unescaped(text: str) -> Iterator[tuple[int, range]]:
 
 def _parts(secret: str) -> Iterator[bytes]:
     # In a text, a backslash at the end looks like the escape of the next character.
-    for each in {secret, unquote(secret), secret.rstrip('\\') or secret}:
+    for each in dict.fromkeys((secret, unquote(secret), secret.rstrip('\\') or secret)):
         data = each.encode('utf-8', 'replace')
         for form in {each, quote(data), quote_plus(data), json.dumps(each)[1:-1], ascii(each)[1:-1],
                      repr(data)[2:-1], shlex.quote(each), html.escape(each),

@@ -148,7 +148,7 @@ class _Table:
         if not statements or table == 'ip mangle ' and statements[0] == _IS_HELD:
             return
         first, *rest = statements
-        kind, body = next(iter(first.items())) if isinstance(first, dict) else ('', first)
+        kind, body = list(first.items())[0] if first and isinstance(first, dict) else ('', first)
         ways: list[tuple[Match, ...]] = [()]
         if kind == 'match':
             ways = self._ways(body['left'], body.get('op', '=='), body['right'])
