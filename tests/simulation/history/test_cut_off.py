@@ -30,7 +30,8 @@ def test_a_copy_has_only_restored_folders_and_no_way_in_or_out():
             for each in copy["Mounts"]} == {"/var/lib/db": ["first"], "/uploads": ["first"]}
     assert (copy["HostConfig"].get("PortBindings") or None, list(copy["NetworkSettings"]["Networks"])) == (None, ["shop-then_default"])
     assert network["Internal"]
-    assert {key: value for key, value in copy["Config"]["Labels"].items() if not key.startswith("com.docker.compose.")} == {"traefik.enable": "false"}
+    assert {key: value for key, value in copy["Config"]["Labels"].items() if not key.startswith("com.docker.compose.")} == {
+        "traefik.enable": "false", "ringfleet.kept_hostname": host.engine.inspect(CONTAINER)["Config"]["Hostname"]}
     assert (read(host), set(running(host)), fleet.row("shop-then"), problems(fleet)) == ("dropped", {CONTAINER, "shop-then"}, None, [])
     host.engine.remove_running("shop-then")
     fleet.run(30)
