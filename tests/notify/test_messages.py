@@ -97,6 +97,8 @@ def test_a_failing_copy_and_then_a_lost_quorum_are_told_once(inbox):
     fleet[3].sh("systemctl", "stop", "ssh")
     fleet[1].run("db", "-v", "db:/data", "--label", "ringfleet.standby=1m")
     inbox.mail_with(f"the data of db could not be copied to {fleet[3].name}")
+    # Without the ring, any host may become the sender. It knows only the messages that it has read before.
+    fleet.until(lambda: all("the data of db" in host.sh("cat", "/var/lib/ringfleet/notifications.json") for host in fleet.hosts), "the journal on all hosts")
     fleet[3].sh("systemctl", "start", "ssh")
     for host in fleet.hosts[1:]:
         host.sh("systemctl", "stop", "ringfleet-node")

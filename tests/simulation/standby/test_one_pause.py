@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, StoreUnavailable
 from simulator.fixtures.standby import copies, fleet_with, state, write
 
 
@@ -106,3 +106,18 @@ def test_a_late_tidying_deletes_no_snapshot_that_is_being_sent(host):
     host.transfer.copy = tidying
     copy_now(host)
     assert contents(host) == {"h2": "row 3", "h3": "row 3"}
+
+
+@pytest.mark.parametrize("is_lasting", [True, False])
+def test_a_copy_that_fails_with_the_whole_ring_is_no_further_problem(host, monkeypatch, is_lasting):
+    def refuse(*_arguments):
+        raise StoreUnavailable("The ring has no quorum")
+
+    def lose_the_ring(_backup):
+        if is_lasting:
+            monkeypatch.setattr(host.watcher.store, "read", refuse)
+        refuse()
+
+    during_pause(host, lose_the_ring)
+    copy_now(host)
+    assert (len(host.watcher.standby.problems()), state(host)) == (0 if is_lasting else 2, "running")

@@ -220,7 +220,7 @@ class StandbyCopier:
         for each in shipments:
             if not each.error:
                 self._problems.drop((row.name, each.backup.host))
-            elif not self._is_moving(row):
+            elif not self._has_other_cause(row):
                 self._problems.put((row.name, each.backup.host), 'the data of %s could not be copied to %s: %s' % (row.name, each.backup.host, each.error))
             self._due.put(_key(row, each.backup), self._clock.monotonic() + (_AGAIN_S if each.error else each.wait_s))
         if self._asked.get(row.name) != asked:
@@ -229,12 +229,12 @@ class StandbyCopier:
             # One backup is enough: with one that keeps failing, the other would store a point every minute.
             self._asked.drop(row.name)
 
-    def _is_moving(self, row):
-        """Whether a move has claimed or taken a workload since its row was read. That ends a copy, and is no problem."""
+    def _has_other_cause(self, row):
+        """Whether a move has claimed or taken a workload since its row was read, or the ring is out of reach. That ends a copy, and is not its problem."""
         try:
             now = self._store.read(WorkloadRow, row.name)
         except StoreError:
-            return False
+            return True
         return bool(now.move) or now.owner != row.owner
 
     def _request(self, workload, row):
