@@ -15,7 +15,7 @@ from contextlib import closing, contextmanager
 import docker
 import requests
 from lab import hosts as lab_hosts, inventory, preloaded
-from lab.shell import completed
+from lab.shell import PAUSED, completed
 
 from integration.relay import Relay
 
@@ -79,8 +79,14 @@ class Host:
             raise AssertionError('%s on %s: %s' % (method, self.name, exc)) from exc
 
     def run_in(self, container, command):
-        """Run a shell command in a container, and return its standard output, also if it fails."""
-        return self.engine('exec_start', self.engine('exec_create', container, ['sh', '-c', command], stderr=False)['Id']).decode()
+        """Run a shell command in a container, and return its standard output, also if it fails. Waits for the pause of a copy."""
+        try:
+            output = self.engine('exec_start', self.engine('exec_create', container, ['sh', '-c', command], stderr=False)['Id']).decode()
+        except AssertionError as exc:
+            output = str(exc)
+            if not PAUSED.search(output):
+                raise
+        return self.sh('docker', 'exec', container, 'sh', '-c', command, check=False) if PAUSED.search(output) else output
 
     def inspect(self, name):
         """The output of ``docker inspect`` for a container. None if it is missing or the host is down."""

@@ -19,7 +19,7 @@ CACHE = ROOT / ".cache"
 LAB_CACHE = CACHE / "lab"
 _EXEC_ON_HOST = re.compile(r"docker exec (-i )?\S+ docker exec ")
 # The words of dockerd, and those of containerd and runc if the pause has just begun.
-_PAUSED = re.compile(r"unpause the container before exec|cannot exec in a paused ")
+PAUSED = re.compile(r"unpause the container before exec|cannot exec in a paused ")
 # Longer than the default of standby_pause_s.
 _PAUSE_S = 40.0
 
@@ -36,7 +36,7 @@ def completed(argv: typing.Sequence[str], **options: typing.Any) -> subprocess.C
     deadline = time.monotonic() + _PAUSE_S
     while True:
         done = subprocess.run(argv, capture_output=True, text=True, check=False, **options)
-        is_paused = done.returncode and _EXEC_ON_HOST.match(" ".join(map(str, argv))) and _PAUSED.search(done.stdout + done.stderr)
+        is_paused = done.returncode and _EXEC_ON_HOST.match(" ".join(map(str, argv))) and PAUSED.search(done.stdout + done.stderr)
         if not is_paused or time.monotonic() > deadline:
             return done
         time.sleep(0.2)

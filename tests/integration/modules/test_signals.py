@@ -53,7 +53,6 @@ def test_load_is_reported_only_for_the_busy_host(fleet, name):
     def cpu_used():
         return host_info(fleet, 3, 1)['load']['cpu_used']
 
-    idle = fleet.until(lambda: [each for each in [cpu_used()] if each < 0.5], 'h1 to be idle')[0]
     # The container must reach its limit, and be throttled, even if other processes use most of this machine.
     fleet[1].run(name, '--cpus', '0.2', '--entrypoint', '/bin/sh', command=('-c', 'while :; do :; done'))
     fleet.wait_for_adoption(name)
@@ -65,9 +64,12 @@ def test_load_is_reported_only_for_the_busy_host(fleet, name):
     report = fleet.until(busy_report, 'the container to be throttled', 240)
     assert report['cpu_limit'] == pytest.approx(0.2, abs=0.01)
     assert report['memory_used'] > 0
-    fleet.until(lambda: cpu_used() > idle + 0.08, 'the load of h1 to rise')
+    busy = fleet.until(lambda: [each for each in [cpu_used()] if each > 0.2], 'the load of h1 to include the container')[0]
     assert host_info(fleet, 3, 1)['load']['cpu_capacity'] == pytest.approx(1.0)
     assert not any(each['name'] == name for each in fleet[3].call('load.info', host=fleet[2].name)['hosts'][0]['workloads'])
+    # Compared with the load afterwards, because that from before includes the work of the last test.
+    fleet[1].docker('kill', name)
+    fleet.until(lambda: cpu_used() < busy - 0.08, 'the load of h1 to fall')
 
 
 def test_too_many_log_errors_are_reported(fleet, name):
