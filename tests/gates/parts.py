@@ -81,7 +81,8 @@ SHARES = (
         _on_lab("deploying", "new versions, replicas, restarts of Docker", "tests/integration/deploying"),
         _on_lab("network", "ports, the tunnel, shared networks and firewalls", "tests/integration/network"),
         _on_lab("proxies", "the examples for HTTPS", "tests/integration/proxies"),
-        _on_lab("uninstall", "an upgrade to a newer version, and uninstalling", "tests/life/test_1_newer_version.py", "tests/life/test_2_uninstall.py"),
+        _on_lab("uninstall", "an upgrade to a newer version, and uninstalling", "tests/life/test_0_joining_again.py",
+                "tests/life/test_1_newer_version.py", "tests/life/test_2_uninstall.py"),
     )),
     Plan("share 3", background=(_variants(2),),
          setup=(_LAB, _on_lab("upgrade-first", "a fleet of f63470f is upgraded", f"{_UPGRADE}[f63470f]")), on_lab=(

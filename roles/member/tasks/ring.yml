@@ -3,7 +3,13 @@
   ansible.builtin.include_tasks: create_ring.yml
   when: member_creates_ring
 
-# Only one node may start or stop at a time. The loops give each host its own include, so that the hosts take turns.
+- name: Start members that need each other
+  ansible.builtin.include_tasks: start_together.yml
+  when: member_restarts and not member_checked.node_running and member_stopped | length > 1
+  vars:
+    member_stopped: "{{ ansible_play_batch | map('extract', hostvars, 'member_checked') | selectattr('joined') | rejectattr('node_running') | list }}"
+
+# Otherwise only one node may start or stop at a time. The loops give each host its own include, so that the hosts take turns.
 # Members that are down come first, because no other node may stop while one is down.
 - name: Start members that are down
   ansible.builtin.include_tasks: start_node.yml
