@@ -166,6 +166,12 @@ WEB = Path("8080/tcp", 80, CONTAINER, "docker0")
     f"{USER} -p tcp --dport 5432 --sport 1024: -j DROP",
     f"{USER} -p tcp --dport 5432 -m ttl ! --ttl-eq 64 -j DROP",
     f"{USER} -p tcp --dport 5432 -m ttl --ttl-eq 63 -j DROP",
+    f"{USER} -p tcp --dport 5432 -m length --length 0:100 -j DROP",
+    f"{USER} -p tcp --dport 5432 -m length ! --length 777 -j DROP",
+    f"{USER} -p tcp --dport 5432 -m tcpmss ! --mss 1234 -j DROP",
+    nft("tcp dport 5432 tcp option maxseg size > 1300 drop"),
+    nft("tcp dport 5432 ip length 60 drop"),
+    nft("tcp dport 5432 ip ttl 63 drop"),
     f"{USER} -p tcp --dport 5432 -j NFQUEUE --queue-num 9",
     f"{USER} -p tcp --dport 5432 -d 172.0.0.2/255.0.0.255 -j DROP",
     f"{USER} -p tcp --dport 5432 -m comment --comment \"$(printf 'B\\374ro')\" -j DROP",
@@ -222,6 +228,7 @@ def test_a_listing_that_cannot_be_parsed_protects_all_ports():
     nft("meta nfproto ipv6 fib saddr . mark . iif oif missing drop; ct state invalid drop; ct status dnat accept; reject with icmpx admin-prohibited"),
     nft("tcp dport { 5432, 9100 } ip saddr @office reject", more=OFFICE).replace("mine", "f2b-table"),
     nft("fib saddr . iif oif missing drop; ip frag-off & 0x1fff != 0 drop; meta pkttype broadcast drop; tcp flags & (fin | syn) == fin | syn drop;"
+        "tcp option maxseg size 1-535 drop; tcp option maxseg size < 536 drop; ip ttl 1 drop; ip length 20 drop;"
         "tcp flags syn tcp option maxseg size set 1300", "prerouting"),
 ], ids=["ringfleet", "Tailscale", "ufw", "firewalld", "fail2ban", "odd packets"])
 def test_ordinary_rules_change_nothing(network, rules):

@@ -29,8 +29,10 @@ _KEYS = {
     '--dst-type': rules.ADDRESS_TYPE}
 # A client that keeps to a rate limit passes it.
 _ALWAYS = re.compile(r'-m|--comment|--limit.*|--hashlimit-(?!above).*')
-# Rules about these refuse only odd packets. The strict reading excepts --ttl-eq.
+# Rules about these refuse only odd packets. The strict reading looks at their values.
 _SANITY = ('--mss', '--length', '--ttl-eq', '--validmark')
+# The bytes of an ordinary first packet of TCP, and its maximum segment size.
+_ORDINARY = {'--length': range(52, 65), '--mss': range(1200, 1461)}
 _WORD = re.compile(r'"(?:\\.|[^"\\])*"|\S+')
 # Docker accepts connections to published ports here, and the fleet those that it passes on.
 _ACCEPTED = re.compile(r' -j DOCKER(-FORWARD)?$|--mark .* --comment "?ringfleet"? ')
@@ -170,8 +172,8 @@ def _strict_matches(option: str, values: list[str], negated: bool,
         yield Match(rules.MARK, (text,), negated != (int(values[0].partition('/')[0], 0) == 0))
     elif option == '--match-set' and values[0] in sets:
         yield _in_set(values, sets[values[0]], negated)
-    elif option == '--ttl-eq':
-        # It tells near clients from far ones.
+    elif option == '--ttl-eq' or option in _ORDINARY and _is_ordinary(option, values[0], negated):
+        # It tells some ordinary clients from others, such as near ones from far ones.
         yield Match(rules.UNKNOWN, (text,), negated)
     elif not _REFINING.fullmatch(option):
         is_rare = option in (*_SANITY, '--match-set') or _RARE.fullmatch(option) or (
@@ -180,6 +182,12 @@ def _strict_matches(option: str, values: list[str], negated: bool,
             # A mask such as /255.0.255.0 is no network.
             is_known = is_rare if each.key == rules.OTHER else not re.search(r'/\d+\.', text)
             yield each if is_known else Match(rules.UNKNOWN, (text,), negated)
+
+
+def _is_ordinary(option: str, sizes: str, negated: bool) -> bool:
+    """Whether a test for sizes such as "60" or "0:100" holds for some ordinary packet."""
+    limits = [int(each) for each in sizes.split(':')]
+    return any((limits[0] <= size <= limits[-1]) != negated for size in _ORDINARY[option])
 
 
 def _in_set(values: list[str], listing: str, negated: bool) -> Match:

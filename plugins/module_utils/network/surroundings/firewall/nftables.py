@@ -41,7 +41,8 @@ _HARMLESS = ('counter', 'log', 'continue', 'notrack', 'flow', 'dup', 'ct helper'
              'ct expectation', 'secmark', 'last', 'map', 'dnat', 'snat', 'masquerade', 'redirect')
 _LIMITS = ('meter', 'set', 'limit', 'quota', 'ct count')
 # Tests that hold for few clients or for odd packets. The text is "LEFT OPERATOR [VALUES]".
-_RARE = re.compile(r'.*"maxseg"|.*"frag-off".* (!=|>) \[0\]|.*"(length|ttl)".* == \[\d+\]'
+_RARE = re.compile(r'.*"maxseg".* (==|<=?) \[(?!.*(\d{4}|true))|.*"frag-off".* (!=|>) \[0\]'
+                   r'|.*"ttl".* == \[\d\]|.*"length".* == \[(?![56]\d\])\d+\]'
                    r'|{"fib".*"oif.* \[(false|0|"0")\]'
                    r'|{"payload": {"field": "saddr", "protocol": "ether"'
                    r'|.*("pkttype"|"saddr".*"type")(?!.*(host|unicast))')
