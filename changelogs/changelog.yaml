@@ -312,6 +312,8 @@ releases:
           also in one command with ``join``.
         - With containerd's image store, the load of an image that Docker cannot unpack,
           for example on a full disk, no longer counts as a success.
+        - '``join`` starts a ring in which several nodes are stopped, as after ``uninstall``
+          without ``ringfleet_purge``.'
         - history - a misspelt or missing label ``ringfleet.history`` deletes no restore
           points, and a restore, rollback or recovery does not bring back an old rule.
           A rule ends only when you deploy another valid one. If you have shortened
@@ -323,6 +325,8 @@ releases:
         and fixes several ways in which copies, moves and restore points could lose
         data. Upgrade soon. The ring nodes restart, one at a time.
       security_fixes:
+        - Docker's error about a failed mount could bring the password of a CIFS volume
+          into the log, the page and notifications.
         - Every user of a host could administer its ring node through JMX. After ``upgrade``,
           that needs the password in ``/etc/ringfleet/node/jmx.password``, so run
           ``ringfleet-nodetool`` as root.

@@ -131,6 +131,21 @@ def test_a_failed_start_leaves_its_error_in_the_state_of_the_container(bench):
     assert failed_start(bench.engine.inspect(ident)) == state['Error'] != ''
 
 
+@pytest.mark.lab
+@pytest.mark.parametrize('bench', ['docker', 'newest'], indirect=True)
+def test_a_failed_mount_does_not_show_the_password_of_its_volume(bench):
+    options = {'type': 'tmpfs', 'device': 'tmpfs', 'o': 'username=shop,password=Q1,,Q2: Q3,pass=Q4'}
+    mount = {'Type': 'volume', 'Target': '/share', 'VolumeOptions': {'NoCopy': True, 'DriverConfig': {'Name': 'local', 'Options': options}}}
+    ident = bench.engine.create(bench.request(HostConfig={'Mounts': [mount]}), 'move-1', ALWAYS)
+    try:
+        with pytest.raises(EngineError) as raised:
+            bench.engine.start(ident)
+        for text in (str(raised.value), failed_start(bench.engine.inspect(ident))):
+            assert ('Q' in text, 'invalid argument' in text) == (False, True), text
+    finally:
+        bench.engine.remove(ident, anonymous_volumes=True)
+
+
 def test_containers_are_listed_with_state_and_labels(bench):
     ident = bench.engine.create(bench.request(), 'move-1', NO)
     found = [each for each in bench.engine.containers() if each.id == ident]

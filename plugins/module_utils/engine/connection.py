@@ -11,6 +11,7 @@ from typing import Any
 from urllib.parse import quote, urlencode
 
 from ..errors import EngineError, EngineUnavailable, NoSuchContainer
+from ..lib.redaction import without_options
 from . import reader
 
 try:
@@ -44,17 +45,17 @@ def connect(url: str, timeout_s: float | None) -> Any:
 
 @contextmanager
 def translated(missing: type[EngineError] = NoSuchContainer) -> Iterator[None]:
-    """Raise errors of the SDK as those of ringfleet. The engine's message is kept; it does not
-    contain the request body."""
+    """Raise errors of the SDK as those of ringfleet. The engine's message is kept, without the
+    options that may have passwords."""
     try:
         yield
     except docker.errors.NotFound as exc:
-        raise missing(exc.explanation or str(exc)) from exc
+        raise missing(without_options(exc.explanation or str(exc))) from exc
     except docker.errors.APIError as exc:
         # Docker still lists a container while it removes it.
         if missing is NoSuchContainer and 'is marked for removal' in (exc.explanation or ''):
             raise missing(exc.explanation) from exc
-        raise EngineError('Docker refused: %s' % (exc.explanation or exc)) from exc
+        raise EngineError(without_options('Docker refused: %s' % (exc.explanation or exc))) from exc
     except (docker.errors.DockerException, requests.exceptions.RequestException, OSError,
             # The SDK lets this error of urllib3 pass if Docker stops in the middle of an answer.
             requests.exceptions.BaseHTTPError) as exc:  # type: ignore[attr-defined]

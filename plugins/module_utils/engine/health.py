@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from ..lib.redaction import without_options
 from .labels import ALWAYS, UNLESS_STOPPED
 from .layer import ns_of
 
@@ -82,4 +83,4 @@ def failed_start(inspected):
     """
     state, policy = inspected.get('State') or {}, (inspected.get('HostConfig') or {}).get('RestartPolicy') or {}
     wanted = policy.get('Name') in (ALWAYS, UNLESS_STOPPED) and state.get('Status') in ('created', 'exited')
-    return state.get('Error') or '' if wanted else ''
+    return without_options(state.get('Error') or '') if wanted else ''

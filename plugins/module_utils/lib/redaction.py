@@ -42,6 +42,16 @@ def redacted(text: str, secrets: Iterable[str]) -> str:
                    for is_hidden, places in groupby(range(len(text)), hidden.__contains__))
 
 
+def without_options(text: str) -> str:
+    """An error of Docker without the mount options of a volume, and the logins in its URLs.
+
+    Docker masks only the option "password", up to its first comma, and older engines not even that
+    (moby/moby#43596). Log drivers quote their address.
+    """
+    text = re.sub(r'(?s)(\bmount .*?, data: ).*(?=: )', r'\1' + MASK, text)
+    return re.sub(r'(?<=://)[^\s/:]*:\S*(?=@)', MASK, text)
+
+
 def credentials_in(location: str) -> list[str]:
     """The secrets in a URL or a location of restic, also in one that no parser would accept."""
     found = re.findall(r"""[?&,][\w-]+=("[^"]*"|'[^']*'|[^&,]{4,})""", location)

@@ -10,10 +10,15 @@ import string
 from urllib.parse import quote
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.lib.redaction import redacted
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.redaction import redacted, without_options
 
 
 @pytest.mark.parametrize("written", [str, repr, json.dumps, quote])
 def test_a_short_secret_may_begin_or_end_with_any_character(written):
     secrets = [secret for each in string.punctuation for secret in (f"Zq7xk{each}", f"{each}Zq7xk")]
     assert [each for each in secrets if "Zq7" in redacted(f"login with {written(each)} failed", [each])] == []
+
+
+def test_the_login_in_the_address_of_a_log_driver_is_masked():
+    said = 'failed to initialize logging driver: parse "https://%s@logs.example.com/push": invalid port'
+    assert without_options(said % "shop:Q1/Q2@Q3") == said % "***"
