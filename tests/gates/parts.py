@@ -89,7 +89,7 @@ SHARES = (
         _on_lab("failures", "hosts freeze, shut down and lose their power or their Docker", "tests/integration/failures"),
         _on_lab("formats", "fleets with tables of version 6 are upgraded", "tests/life/test_5_first_format.py"),
     )),
-    Plan("share 4", background=(Part("importer", "galaxy-importer", importer.run), _variants(3)), setup=(_LAB, _FLEET), on_lab=(
+    Plan("share 4", background=(_variants(3),), setup=(_LAB, _FLEET), on_lab=(
         _on_lab("ring", "hosts reboot and are lost for good; the ring is lost", "tests/integration/ring"),
         _on_lab("five", "two more hosts join, fail, change their address and leave", "tests/five"),
     )),
@@ -104,7 +104,8 @@ SHARES = (
         Part("witness", "two hosts and a witness: each of them is lost", lab.molecule("witness", "converge")),
         _on_lab("quick-start", "the quick start of the README", "tests/life/test_3_quick_start.py"),
     )),
-    Plan("share 6", setup=(_LAB,), on_lab=(
+    # galaxy-importer gives ansible-lint 180 s, which is too little at idle priority.
+    Plan("share 6", early=(Part("importer", "galaxy-importer", importer.run),), setup=(_LAB,), on_lab=(
         _on_lab("notify", "mail and HTTP servers hear of a killed host, a lost quorum and a failing copy", "tests/notify"),
         _on_lab("history", "restores, rollbacks and the loss of all hosts, with restic and S3", "tests/history"),
     )),
