@@ -69,7 +69,7 @@ def test_load_is_reported_only_for_the_busy_host(fleet, name):
     assert not any(each['name'] == name for each in fleet[3].call('load.info', host=fleet[2].name)['hosts'][0]['workloads'])
     # Compared with the load afterwards, because that from before includes the work of the last test.
     fleet[1].docker('kill', name)
-    fleet.until(lambda: cpu_used() < busy - 0.08, 'the load of h1 to fall')
+    fleet.until(lambda: cpu_used() < min(0.5, busy - 0.08), 'the load of h1 to fall')
 
 
 def test_too_many_log_errors_are_reported(fleet, name):
