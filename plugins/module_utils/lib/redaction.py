@@ -49,7 +49,7 @@ def without_options(text: str) -> str:
     (moby/moby#43596). Log drivers quote their address.
     """
     text = re.sub(r'(?s)(\bmount .*?, data: ).*(?=: )', r'\1' + MASK, text)
-    return re.sub(r'(?<=://)[^\s/:]*:\S*(?=@)', MASK, text)
+    return re.sub(r'(?<=://)[^\s/:]*(?::\S*)?(?=@)', MASK, text)
 
 
 def credentials_in(location: str) -> list[str]:

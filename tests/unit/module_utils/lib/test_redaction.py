@@ -19,6 +19,7 @@ def test_a_short_secret_may_begin_or_end_with_any_character(written):
     assert [each for each in secrets if "Zq7" in redacted(f"login with {written(each)} failed", [each])] == []
 
 
-def test_the_login_in_the_address_of_a_log_driver_is_masked():
+@pytest.mark.parametrize("login", ["shop:Q1/Q2@Q3", "Q1token"])
+def test_the_login_in_the_address_of_a_log_driver_is_masked(login):
     said = 'failed to initialize logging driver: parse "https://%s@logs.example.com/push": invalid port'
-    assert without_options(said % "shop:Q1/Q2@Q3") == said % "***"
+    assert without_options(said % login) == said % "***"
