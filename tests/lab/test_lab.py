@@ -36,8 +36,8 @@ def test_the_digest_depends_on_the_boundaries_of_its_parts() -> None:
 
 
 def test_the_inventory_has_the_fixed_address_of_each_host() -> None:
-    group = inventory.build(["rflab-h1", "rflab-h12"], "/a.tar.gz", "00")["ringfleet"]
-    assert {n: h["ringfleet_address"] for n, h in group["hosts"].items()} == {"rflab-h1": f"{hosts.SUBNET}.11", "rflab-h12": f"{hosts.SUBNET}.22"}
+    group = inventory.build([hosts.name(1), hosts.name(12)], "/a.tar.gz", "00")["ringfleet"]
+    assert {n: h["ringfleet_address"] for n, h in group["hosts"].items()} == {hosts.name(1): f"{hosts.SUBNET}.11", hosts.name(12): f"{hosts.SUBNET}.22"}
     assert group["vars"]["ringfleet_cassandra_checksum"] == "sha256:00"
 
 
