@@ -20,6 +20,7 @@ from ..model import WorkloadRow
 from ..names import LABEL_PROJECT, UP
 from ..workloads.data import Data, data_in
 from ..workloads.file_versions import is_below
+from ..workloads.pinned import is_pinned
 from ..workloads.workload import Workload
 from .scheduler.placement_labels import replaces
 from .spec_store import kept
@@ -49,11 +50,12 @@ class Rival:
     """The workload on the other host.
 
     ``folder``: that of its Compose project; '' if it is a single container, None if it is not
-    known. ``data``: its volumes and folders with data.
+    known. ``data``: its volumes and folders with data. ``is_pinned``: it cannot move.
     """
 
     folder: str | None = None
     data: tuple[Data, ...] = ()
+    is_pinned: bool = False
 
     @property
     def has_data(self) -> bool:
@@ -73,7 +75,7 @@ def rival_of(store: Any, key: bytes, row: Any) -> Rival:
     bound = {each['DriverOpts'].get('device'): each['Name'] for each in spec.request['volumes']}
     data = tuple(each if each.container else replace(each, volume=bound.get(each.path, ''))
                  for each in data_in(spec.request))
-    return Rival(str(spec.labels.get(_FOLDER, '')), data)
+    return Rival(str(spec.labels.get(_FOLDER, '')), data, is_pinned(spec.request))
 
 
 def is_same_project(labels: Mapping[str, str], rival: Rival) -> bool | None:
@@ -160,6 +162,8 @@ def advice(here: Deployed, workload: Workload, row: Any, rival: Rival, own_data:
             '%s, but never got the data of this host. Remove the copy with the wrong data, '
             'and the fleet manages the other' % problem
         )
+    if rival.is_pinned and rival.has_data:
+        return '%s and has its data. Remove this one, and deploy on %s' % (problem, row.owner)
     if rival.has_data or any(each.mounts for each in workload.containers):
         return (
             '%s and has its data. Remove this one. To run it here with its data: ringfleet move %s'

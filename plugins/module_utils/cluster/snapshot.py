@@ -63,6 +63,7 @@ class Snapshot:
     names, and ``arriving`` names of those that it is about to adopt. ``statuses``, ``problems``, ``pinned`` (why they cannot move) and ``data`` (why a
     failover has to wait for this host) have texts by name, and ``devices`` has those that another host must have for them. The workloads named in
     ``uninspected`` are missing in these three until their inspection has ended. ``profiles``: network.surroundings.survey.Profile by name.
+    ``unstored``: why the present version has no stored specification, by name.
     """
     rows: dict = field(default_factory=dict)
     statuses: dict = field(default_factory=dict)
@@ -75,10 +76,11 @@ class Snapshot:
     devices: dict = field(default_factory=dict)
     uninspected: frozenset = frozenset()
     profiles: dict = field(default_factory=dict)
+    unstored: dict = field(default_factory=dict)
 
 
 def inspected_in(before, inspector, managed, statuses, rows):
-    """The fields ``pinned``, ``data``, ``devices``, ``uninspected`` and ``profiles`` of a Snapshot, by name.
+    """The fields ``pinned``, ``data``, ``devices``, ``uninspected``, ``unstored`` and ``profiles`` of a Snapshot, by name.
 
     :param before: the last Snapshot. :param inspector: runner.reconcile.inspector.Inspector.
     """
@@ -91,6 +93,7 @@ def inspected_in(before, inspector, managed, statuses, rows):
     profiles = {name: each.profile for name, each in found.items() if each is not None and each.profile}
     pinned = {name: each.pinned + inspector.surroundings.pinned.get(name, ()) for name, each in found.items() if each is not None}
     return {'pinned': {name: each for name, each in pinned.items() if each}, 'data': data, 'devices': devices, 'profiles': profiles,
+            'unstored': {name: each.unstored for name, each in found.items() if each is not None and each.unstored},
             'uninspected': frozenset(name for name, each in found.items() if each is None)}
 
 

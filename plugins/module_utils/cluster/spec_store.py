@@ -38,12 +38,12 @@ class Spec:
         return merged_labels({each['name']: each['config'].get('Labels') or {} for each in self.request['containers']})[0]
 
 
-def spec_of(workloads, key, workload, containers):
+def spec_of(workloads, key, workload, containers, is_pinned=False):
     """The Spec of a workload on this host. Raises as workloads.workloads.Workloads does.
 
-    :param containers: the inspected containers of the workload.
+    :param containers: the inspected containers of the workload. :param is_pinned: whether it cannot move.
     """
-    request = workloads.request(workload, containers)
+    request = workloads.request(workload, containers, is_pinned)
     return Spec(request, spec_hash(key, request), workloads.images(containers), host_names(request, containers))
 
 
@@ -58,6 +58,12 @@ def keep(store, key, name, spec):
 def kept(store, key, name, digest):
     """Load the Spec of the workload ``name``. :raises EngineError: there is none. :raises SealError: it cannot be decrypted."""
     return opened(store.spec(name, digest), key, name, digest)
+
+
+def kept_if_any(store, key, name, digest):
+    """The same, or None if there is none. :raises SealError: it cannot be decrypted."""
+    sealed = store.spec(name, digest) if digest else None
+    return opened(sealed, key, name, digest) if sealed is not None else None
 
 
 def kept_host_names(store, key, name, digest):

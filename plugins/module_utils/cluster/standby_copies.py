@@ -30,7 +30,8 @@ class StandbyCopy(FromDict):
     ``is_superseded``: a person has accepted other data since. ``is_changed``: somebody has changed the copy itself. ``deployment``: a hash of the images,
     commands, variables and data of the workload, '' if an older version made the copy. ``is_asked``: a person wants it to become a restore point.
     ``stretched_s``: seconds until the next copy if its pause was too long for the period in the label, otherwise 0.
-    ``host_names``: {container: the default host name with which it wrote this data}.
+    ``host_names``: {container: the default host name with which it wrote this data}. ``idle``: the containers that stay stopped when it is restored,
+    None if an older version made the copy.
     """
     number: int = 0
     slot: int = 0
@@ -48,6 +49,7 @@ class StandbyCopy(FromDict):
     is_asked: bool = False
     stretched_s: int = 0
     host_names: dict = field(default_factory=dict)
+    idle: tuple | None = None
 
     @property
     def good_size(self):

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Turns an inspected container into the request that creates it again, and compares two such requests.
 
-Only options on a known list are copied. Any other option that is not at its default pins the container to its host, so a move never changes
+Only options on a known list can move. Any other option that is not at its default pins the container to its host, so a move never changes
 a container silently. Some values need care because the Engine API loses them between inspect and create: the default hostname (the short id),
 an empty entrypoint, the daemon's defaults and the network settings of one instance.
 """
@@ -54,6 +54,11 @@ def _is_default(key, value):
     if key in _PROTECTED_PATHS:
         return value != []
     return value in (None, '', 0, False, [], {}, -1)
+
+
+def _other_options(options, known):
+    """The options that are not known and not at their defaults."""
+    return {key: copy.deepcopy(value) for key, value in sorted(options.items()) if key not in known and key not in _CLIENT_ONLY and not _is_default(key, value)}
 
 
 def name_of(inspected):
@@ -119,6 +124,12 @@ def request_of(inspected, image, names=None):
     # With cgroup v2, Docker drops this default at the start. Without it, each move between v1 and v2 would store a new specification.
     config['HostConfig'].setdefault('OomKillDisable', False)
     config['HostConfig'].update((key, copy.deepcopy(host[key])) for key in _DEVICES if host.get(key))
+    # These pin the container. A restore on its own host must not drop them.
+    config.update(_other_options(source, _CONFIG))
+    config['HostConfig'].update(_other_options(host, _HOST.union(_DEVICES)))
+    if host.get('VolumesFrom'):
+        parts = [each.partition(':') for each in host['VolumesFrom']]
+        config['HostConfig']['VolumesFrom'] = [(names or {}).get(other, other) + colon + mode for other, colon, mode in parts]
     for key in _NAMESPACES:
         if str(host.get(key)).startswith(_SHARED):
             other = host[key][len(_SHARED):]
@@ -196,13 +207,8 @@ def with_endpoints(config, endpoints, api_version):
 
 def unsupported_options(inspected):
     """Why a copy of the container would differ from it, as a list of reasons; empty if all of its options are supported."""
-    config, host, found = inspected['Config'], inspected['HostConfig'], []
-    for key, value in sorted(config.items()):
-        if key not in _CONFIG and key not in _CLIENT_ONLY and not _is_default(key, value):
-            found.append('unsupported option %s' % key)
-    for key, value in sorted(host.items()):
-        if key in _HOST or key in _DEVICES or key in _CLIENT_ONLY or _is_default(key, value):
-            continue
+    host, found = inspected['HostConfig'], ['unsupported option %s' % key for key in _other_options(inspected['Config'], _CONFIG)]
+    for key in _other_options(host, _HOST.union(_DEVICES)):
         if key == 'Privileged':
             found.append('it is privileged, which gives it access to its host')
         else:

@@ -31,6 +31,7 @@ from ..moves.migration.request import failover_plan
 from ..rpc.registry import method
 from ..settings import Settings
 from ..store.interface import Store
+from ..workloads.pinned import is_pinned
 from ..workloads import networks
 from ..workloads.workloads import Workloads
 from .prepared_containers import PreparedContainers
@@ -115,6 +116,8 @@ class Preparation:
             if row.exclusive:
                 self._lease.require()
             spec = kept(self._store, self._key, name, row.spec_hash)
+            if is_pinned(spec.request):
+                return
             if self._has_images(name, spec) and move and self._can_create(spec, row):
                 self._create(spec, row, move)
 

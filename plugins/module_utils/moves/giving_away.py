@@ -19,7 +19,7 @@ from ..cluster.leases.without_docker import WithoutDocker
 from ..cluster.load.engine_watch import EngineWatch
 from ..cluster.locks.lock import lock_of
 from ..cluster.membership import Membership
-from ..cluster.spec_store import kept
+from ..cluster.spec_store import kept, kept_if_any
 from ..cluster.standby_copies import copies_of
 from ..data import texts
 from ..data.ledger import Ledger
@@ -34,6 +34,7 @@ from ..settings import Settings
 from ..store.interface import Store
 from ..workloads.data import bound_to_host, data_in, moved_with
 from ..workloads.host_files import MISSING, HostFiles
+from ..workloads.pinned import is_pinned
 from ..workloads.workloads import Workloads
 
 _BACK = 'Docker answers again'
@@ -135,7 +136,12 @@ class GivingAway:
             return ''
         # Other or older data may be what a person wants, such as a backup. They must say so.
         is_forced = not verdict.may_start and copies_of(self._store, row.name).is_forced
-        return texts.reason(verdict) if verdict.kind is Kind.MISSING or is_forced else ''
+        is_lost = is_forced or verdict.kind is Kind.MISSING and not self._is_pinned(row)
+        return texts.reason(verdict) if is_lost else ''
+
+    def _is_pinned(self, row: WorkloadRow) -> bool:
+        spec = kept_if_any(self._store, self._key, row.name, row.spec_hash)
+        return spec is not None and is_pinned(spec.request)
 
     def _paths(self, name: str, request: dict[str, Any]) -> dict[int, str]:
         """{number: path} of everything that moves with a workload.

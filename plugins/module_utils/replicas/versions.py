@@ -20,6 +20,7 @@ from ..network.surroundings.controller import Surroundings
 from ..store.encryption import spec_hash
 from ..store.interface import Store
 from ..workloads.data import data_in
+from ..workloads.pinned import is_pinned
 from ..workloads.mounts import needed_files
 from ..workloads.workloads import Workloads
 
@@ -38,6 +39,8 @@ def check(spec: Spec) -> None:
     if is_exclusive(spec.labels):
         raise ScaleRefused('cannot have replicas: it is exclusive',
                            'Remove the labels ringfleet.exclusive and ringfleet.standby.')
+    if is_pinned(spec.request):
+        raise ScaleRefused('cannot have replicas: that version is pinned to its host')
 
 
 class VersionStore:

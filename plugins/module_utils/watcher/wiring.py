@@ -669,7 +669,7 @@ class Watcher:
         adoption = Adoption(self.store, self.events, self.host)
         self.inspector = Inspector(
             self.store, self.workloads, self.clock, self.key, self.new_pool('inspections', 2),
-            look_again, self.surroundings, self.ledger, self.host)
+            look_again, self.surroundings, self.ledger, self.host, self.host_versions)
         self.takeovers = Takeovers(
             self.store, self.workloads, self.clock, adoption, self.inspector, self.start_gate,
             self.stops, self.new_pool('takeovers', 4), self.host, look_again, self.log)
@@ -1012,6 +1012,7 @@ class Watcher:
         every(
             2.0, 'writes',
             lambda: self.inspector.forget_writers(self.workloads.data.written.take()))
+        every(2.0, 'postponed inspections', self.inspector.notice_upgrade)
         every(2.0, 'unhealthy containers', only(self.unhealthy.run))
         aside(1.0, 'shared networks', only(self.shared_networks.run))
 
@@ -1170,7 +1171,7 @@ class Watcher:
             lambda: self.reconciler.problems().values(),
             self.leases.problems, self.claims.problems, self.shared_networks.problems,
             self._tunnel_problems, self.upkeep.problems, self.standby.changed.problems,
-            lambda: self.standby.problems().values(),
+            lambda: self.standby.problems().values(), self.standby.unprotected,
             self.disks.problems, self.rehearsal.creations.problems, self.replicas.problems,
             self.dead_docker.problems, self.power.problems, self.renewed.problems,
             lambda: ['cannot switch %s off, so check its ringfleet_fence: %s' % each

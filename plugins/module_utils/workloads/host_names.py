@@ -37,7 +37,7 @@ def present_host_names(request: Document, containers: Collection[Document]) -> d
     """
     chosen = {each['name']: each['config']['Hostname'] for each in request['containers']
               if each['config'].get('Hostname') and (request['data'] or request['shared'])}
-    # A pinned application has no request of its own, so the containers may have set other names.
+    # The request may be that of another version, so the containers may have set other names.
     actual = {name_of(each): each['Config'].get('Hostname') for each in containers}
     return {container: actual.get(container) or name
             for container, name in {**chosen, **host_names(request, containers)}.items()}

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import posixpath
 import threading
+from dataclasses import replace
 
 from ..engine.layer import NEVER, ns_of
 from ..errors import EngineError, NoSuchVolume
@@ -221,6 +222,11 @@ class LocalData:
     def mounts(self, summary, path):
         """The same for one container."""
         return self._mounts(summary, self._real(path))
+
+    def may_write(self, summary, path):
+        """The same without its read-only mounts."""
+        mounts = self._engine.inspect(summary.id).get('Mounts') or ()
+        return self.mounts(replace(summary, mounts=tuple(each['Source'] for each in mounts if each.get('RW') and each.get('Source'))), path)
 
     def _mounts(self, summary, path):
         """Whether a container mounts a real path, or something above or below it, under whatever name. A monitoring tool mounts the whole disk."""

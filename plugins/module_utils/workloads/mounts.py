@@ -46,7 +46,8 @@ class Mounts:
     """``files``: paths of the configuration. ``data``: the Data. ``of_the_host``: {path that the new host must have: network storage that is mounted there,
     or ''}. ``shared``: network storage to which the workload writes, for people. ``reasons``: why the workload cannot leave its host.
     ``project``: Data for what the project's folder holds if that is too large for configuration. ``bypassed``: paths of network storage at which a
-    running container has a local folder.
+    running container has a local folder. ``wide``: mounted folders that hold more than the project. Among the reasons are ``faults``, while which it is
+    unknown what its data is, and ``gaps``, which a copy of its data would have.
     """
     files: tuple = ()
     data: tuple = ()
@@ -55,6 +56,9 @@ class Mounts:
     reasons: tuple = ()
     project: tuple = ()
     bypassed: tuple = ()
+    wide: tuple = ()
+    faults: tuple = ()
+    gaps: tuple = ()
 
 
 def sort_mounts(containers, host_files, volume, may_be_data, recorded):
@@ -64,6 +68,7 @@ def sort_mounts(containers, host_files, volume, may_be_data, recorded):
     :param may_be_data: as workloads.tracking.written.Written.is_data. :param recorded: {path: network storage that belongs there}.
     """
     files, of_the_host, shared, data, reasons, bypassed = set(), {}, set(), {}, [], set()
+    wide, faults, gaps = set(), [], []
     is_agent = any(replica_count(labels_of(each).get(LABEL_REPLICAS, '')) == ALL for each in containers)
     for each in containers:
         for mount in each.get('Mounts') or ():
@@ -72,7 +77,7 @@ def sort_mounts(containers, host_files, volume, may_be_data, recorded):
             storage = storage or recorded.get(path)
             if storage and _is_bypassed(each, mount, host_files):
                 bypassed.add(path)
-                reasons.append('it uses a local folder instead of %s (%s): mount the storage, and restart it' % (path, storage))
+                faults.append('it uses a local folder instead of %s (%s): mount the storage, and restart it' % (path, storage))
             if storage:
                 # Docker mounts a volume on network storage by itself on each host.
                 of_the_host.update({path: storage} if mount['Type'] == 'bind' else {})
@@ -86,7 +91,10 @@ def sort_mounts(containers, host_files, volume, may_be_data, recorded):
                 of_the_host[path] = ''
             elif mount.get('Type') == 'bind':
                 reason, points = _reason_against(path, host_files), host_files.storage_below(path)
-                reasons.extend([reason] if reason else ('bind mount %s contains the network storage at %s' % (path, point) for point in points))
+                is_gone = bool(reason) and not is_wide(path) and host_files.kind(path) == MISSING
+                (faults if is_gone else reasons).extend([reason] if reason else ())
+                wide.update([path] if reason and not is_gone else ())
+                gaps.extend('bind mount %s contains the network storage at %s' % (path, point) for point in points if not reason)
                 if not reason and (points or host_files.size(path) > LIMIT or mount.get('RW') and may_be_data(each, mount)):
                     is_written = mount.get('RW') or path in data and not data[path].read_only
                     data[path] = Data(FILE if host_files.kind(path) == FILE else FOLDER, path, read_only=not is_written)
@@ -94,13 +102,14 @@ def sort_mounts(containers, host_files, volume, may_be_data, recorded):
                     files.add(path)
     folders = {each.path for each in data.values() if each is not None and each.kind != VOLUME}
     small, project = local_project_files(containers, host_files, folders.union(path for path, storage in of_the_host.items() if storage))
-    reasons.extend('bind mount %s leads out of %s by a link, which a copy would not follow' % (path, outer)
-                   for path in sorted(folders) for outer in sorted(folders - {path})
-                   if is_below(path, (outer,)) and not is_below(host_files.real(path), (host_files.real(outer),)))
+    gaps.extend('bind mount %s leads out of %s by a link, which a copy would not follow' % (path, outer)
+                for path in sorted(folders) for outer in sorted(folders - {path})
+                if is_below(path, (outer,)) and not is_below(host_files.real(path), (host_files.real(outer),)))
     files = {found for path in files | set(small) for found in without(path, folders, host_files)}
     found = [each for each in data.values() if each is not None and not (each.kind != VOLUME and is_below(each.path, folders - {each.path}))]
     return Mounts(tuple(sorted(files)), tuple(sorted(found, key=str)), of_the_host, tuple(sorted(shared)),
-                  tuple(dict.fromkeys(reasons)), tuple(Data(host_files.kind(each), each, read_only=True) for each in project), tuple(sorted(bypassed)))
+                  tuple(dict.fromkeys(reasons + faults + gaps)), tuple(Data(host_files.kind(each), each, read_only=True) for each in project),
+                  tuple(sorted(bypassed)), tuple(sorted(wide)), tuple(dict.fromkeys(faults)), tuple(dict.fromkeys(gaps)))
 
 
 def _is_bypassed(container, mount, host_files):

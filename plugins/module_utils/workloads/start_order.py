@@ -26,6 +26,11 @@ def conditions(inspected):
     return found
 
 
+def jobs_of(containers):
+    """The services for whose end other inspected containers wait."""
+    return {service for each in containers for service, condition in conditions(each).items() if condition == _COMPLETED}
+
+
 def levels(containers):
     """Group inspected containers by the order in which they start. Those of one level can start, and stop, at the same time."""
     created = sorted(containers, key=lambda each: (each.get('Created', ''), each['Name']))

@@ -24,7 +24,7 @@ from ..errors import EngineError, NoSuchContainer
 from ..lib.files.record import NameRecord
 from ..lib.notes import Notes
 from ..names import ALIAS, LABEL_IMAGE, LABEL_MOVE, LABEL_PROJECT, UP, is_one_off, is_replica, leftover_name
-from . import layers, networks, start_order
+from . import layers, networks, pinned, start_order
 from .configuration import Configuration
 from .data import data_in, loses_layer, mode_of
 from .host_files import MISSING
@@ -141,15 +141,19 @@ class Workloads:
         known = self._engine.networks()
         return [known[name] for name in sorted(networks.names_of(containers)) if name in known]
 
-    def request(self, workload, containers):
+    def request(self, workload, containers, is_pinned=False):
         """Everything that another host needs to create the workload: its containers in the order of their start, networks and configuration files.
 
-        :raises FilesError: the files cannot be read.
+        :param is_pinned: whether it cannot move. :raises FilesError: the files cannot be read.
         """
         project, mounts = workload.labels.get(LABEL_PROJECT, ''), self.mounts(containers)
+        mark = {}
+        if is_pinned:
+            mounts = pinned.own_mounts(mounts, containers, self._engine.about()['root'], self._host_files.real)
+            mark = pinned.mark(mounts, containers, (*mounts.gaps, *self.data.blocking_reasons(mounts.data, containers, ())))
         found, copied = self._networks(containers), {name_of(each): self._copied_in(each) for each in containers}
         return {
-            'name': workload.name,
+            'name': workload.name, **mark,
             'containers': [dict(each, copied=copied[each['name']]) for each in self.container_requests(containers)],
             'networks': [networks.request_of(each, containers) for each in found if networks.is_own(each, project)],
             'external_networks': [each['Name'] for each in found if not networks.is_own(each, project)],

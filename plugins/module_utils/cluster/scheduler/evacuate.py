@@ -21,7 +21,7 @@ def pinned(row, report, copies, hosts):
     :param hosts: the HostRows of the fleet.
     """
     if copies.overrides(report) and copies.usable(hosts, report):
-        # A copy starts with its own spec, which was stored while nothing kept the workload on its host.
+        # A person has decided that the copy starts, with its own spec.
         return ''
     if report is not None and report.pinned:
         remedy = ' (to start its copy anyway: ringfleet use-copy)' if copies.hosts and not copies.overrides(report) else ''

@@ -127,7 +127,8 @@ class Holds:
         if is_due(point):
             row = self._store.read(WorkloadRow, name) or WorkloadRow(name)
             self._add_if_complete(
-                Hold(replace(point, host=row.owner), copy.spec_hash, row.stopped, folder,
+                Hold(replace(point, host=row.owner), copy.spec_hash,
+                     row.stopped if copy.idle is None else copy.idle, folder,
                      host_names=copy.host_names), copy)
 
     def is_off(self, name: str, copy: StandbyCopy) -> bool:

@@ -24,6 +24,7 @@ from ...names import LABEL_CONFIG_HASH
 from ...store.encryption import spec_hash
 from ...workloads.data import data_in
 from ...workloads.host_files import HostFiles
+from ...workloads.idle import idle_at_start
 from .points import Point, image_key
 from .start_script import start_script
 
@@ -102,4 +103,4 @@ def read(files: HostFiles, folder: str, key: bytes, name: str) -> Manifest:
     request = dict(found['request'], name=name)
     images = {image: ImageIdentity.from_dict(each) for image, each in found['images'].items()}
     spec = Spec(request, spec_hash(key, request), images, found.get('host_names', {}))
-    return Manifest(spec, tuple(found['idle']))
+    return Manifest(spec, idle_at_start(request, found['idle']))

@@ -34,6 +34,8 @@ from ...store.interface import Store
 from ...workloads.data import data_in
 from ...workloads.host_files import MISSING, HostFiles
 from ...workloads.host_names import host_names
+from ...workloads.idle import idle_at_copy
+from ...workloads.pinned import SINCE, against_copies
 from ...workloads.workloads import Workloads
 from .. import texts
 from ..ledger import Ledger
@@ -44,6 +46,9 @@ from .quiesce import Quiescer
 from .received import copied_data, folder_of, next_slot, project_data
 
 _AGAIN_S = 60.0
+# Longer than a reboot of the only other host.
+_ALONE_S = 600.0
+_NO_BACKUP = 'no other host can take a copy. Add a host, or start or resume one'
 # The share of its time for which a workload with a short period may be paused.
 _PAUSED_SHARE = 0.02
 # Added to StandbyCopies.deployment, so that it matches that of no copy.
@@ -118,7 +123,7 @@ class StandbyCopier:
         self._store = store
         self._workloads = workloads
         self._jobs = jobs
-        # {(id of a workload, hash of its specification, backup): monotonic second of its next copy}
+        # {(id of a workload, hash of its specification, its desired state, backup): monotonic second of its next copy}
         self._due = Notes()
         # {(workload, backup): wall-clock millisecond of its last copy}, and {the same: why the last try failed}
         self.taken, self._problems = Notes(), Notes()
@@ -131,6 +136,8 @@ class StandbyCopier:
         self._filled = Record(records, 'filled-slots')
         # {workload: wall-clock millisecond at which a person asked for a restore point}
         self._asked = Notes()
+        # {workload: monotonic second since which no host can take its copies}
+        self._alone = {}
         self.period_s = 5.0
         self.changed = changed_copies
         self._quiescer = quiescer
@@ -159,6 +166,39 @@ class StandbyCopier:
         self.hurry(row)
         return asked
 
+    def why_no_copy(self, row):
+        """Why a workload of this host would get no copy after ``ask``, or ''. :param row: its WorkloadRow."""
+        view = self._last_pass.view
+        workload = next((each for each in view.managed if each.name == row.name), None)
+        if workload is None:
+            return 'Docker does not have its containers'
+        if not standby_s(workload.labels):
+            return 'it lacks the label ringfleet.standby'
+        if row.name in view.unstored or not row.spec_hash:
+            return view.unstored.get(row.name, 'it has not been inspected yet')
+        request = kept(self._store, self._key, row.name, row.spec_hash).request
+        if not data_in(request):
+            return 'it has no volume or data folder of its own'
+        return '; '.join(against_copies(request)) or self._why_not_yet(workload, row) or ('' if self._backups() else _NO_BACKUP)
+
+    def _backups(self):
+        """The HostRows of the hosts that get the copies."""
+        rows = {row.host: row for row in self._members.hosts() if row.state == NORMAL}
+        return [rows[name] for name in self._detector.backups().get(self._host, ()) if name in rows]
+
+    def _why_not_yet(self, workload, row):
+        """Why a stopped Workload gets no copies, or ''."""
+        if row.desired_state == RUNNING:
+            return ''
+        if workload.state == 'created':
+            return 'its containers have never run'
+        return '' if self._host_versions.all_have(SINCE) else 'it is stopped, and a host has a version of ringfleet before %s' % SINCE
+
+    def unprotected(self):
+        """A sentence about each workload that has had no backup host for a while."""
+        now = self._clock.monotonic()
+        return ['application %s gets no copies and no restore points: %s' % (name, _NO_BACKUP) for name, since in self._alone.items() if now - since >= _ALONE_S]
+
     def forget(self, name):
         """Forget when the copies of a workload were filled, because it will not return."""
         self._filled.drop(name)
@@ -169,17 +209,17 @@ class StandbyCopier:
         if self._quiescer.must_tidy:
             self._jobs.start('tidy', self._tidy)
             return
-        view, rows, now = self._last_pass.view, {row.host: row for row in self._members.hosts() if row.state == NORMAL}, self._clock.monotonic()
-        backups = [rows[name] for name in self._detector.backups().get(self._host, ()) if name in rows]
+        view, backups, now = self._last_pass.view, self._backups(), self._clock.monotonic()
         wanted, keys = [], set()
         for workload in view.managed:
             row = view.rows.get(workload.name)
-            is_ours = view.statuses.get(workload.name) == OURS and row is not None and row.desired_state == RUNNING
-            # Without a stored specification it cannot start elsewhere. "ringfleet status" shows why.
-            if is_ours and row.spec_hash and standby_s(workload.labels):
+            is_ours = view.statuses.get(workload.name) == OURS and row is not None
+            # The reconciler reports why a specification is not stored.
+            if is_ours and row.spec_hash and standby_s(workload.labels) and not self._why_not_yet(workload, row):
                 keys.update(_key(row, backup) for backup in backups)
                 wanted.extend([(workload, row)] if not row.move else ())
         self._due.retain(keys)
+        self._alone = {row.name: self._alone.get(row.name, now) for _workload, row in wanted if not backups}
         # A pass that does not know the status of a workload must not end a request.
         self._asked.retain({workload.name for workload in view.managed})
         self.period_s = 1.0 if any(self._asked.get(row.name) or standby_s(workload.labels) < STRETCHED_S for workload, row in wanted) else 5.0
@@ -250,6 +290,8 @@ class StandbyCopier:
         if copies.hosts and copies.deployment != deployment and (verdict.is_right or is_replaced):
             change_copies(self._store, row.name, lambda found: replace(found, deployment=deployment))
         _check(verdict, row.name)
+        if against_copies(spec.request):
+            raise MoveRefused('; '.join(against_copies(spec.request)))
         if not data_in(spec.request) and not spec.request['shared']:
             raise MoveRefused(_NO_DATA)
         return spec.request
@@ -267,7 +309,8 @@ class StandbyCopier:
         is_good = last is not None and not (last.is_superseded or last.is_changed or shipment.is_asked)
         if is_good and (last.instance, last.spec_hash) == (row.instance, row.spec_hash) and last.taken_at <= began:
             age_s = (began - last.taken_at) / 1000.0
-            if age_s < old_s:
+            # The final state of a stopped workload is copied at once.
+            if age_s < old_s and row.desired_state == RUNNING:
                 # Made before this watcher started.
                 shipment.is_open, shipment.wait_s = False, shipment.wait_s - age_s
                 return
@@ -275,9 +318,11 @@ class StandbyCopier:
                 return
             self._workloads.data.flush()
             # The command may write what the workload has only in its memory.
-            has_command = any(LABEL_STANDBY_BEFORE in each.labels for each in workload.containers)
-            if same_clock and not has_command and not self._sender.changed(copied_data(request), self._workloads.inspect(workload.id), last.taken_at * 10 ** 6):
-                self._record(workload, row, shipment.backup.host, last, replace(last, taken_at=began, pause_ms=0, stretched_s=0))
+            has_command = any(LABEL_STANDBY_BEFORE in each.labels and each.state in UP for each in workload.containers)
+            containers = self._workloads.inspect(workload.id)
+            if same_clock and not has_command and not self._sender.changed(copied_data(request), containers, last.taken_at * 10 ** 6):
+                self._record(workload, row, shipment.backup.host, last,
+                             replace(last, taken_at=began, pause_ms=0, stretched_s=0, idle=idle_at_copy(containers, row.stopped)))
                 self._offsets.put(key, offset)
                 shipment.is_open = False
 
@@ -336,7 +381,8 @@ class StandbyCopier:
         if not generation:
             raise MoveRefused('another host has taken it over')
         copy = StandbyCopy(0, 0, row.instance, row.spec_hash, taken_at, size, pause_ms, verdict.identity, verdict.history, deployment=deployment,
-                           generation=generation, stretched_s=stretched_s(standby_s(workload.labels), pause_ms), host_names=host_names(request, containers))
+                           generation=generation, stretched_s=stretched_s(standby_s(workload.labels), pause_ms), host_names=host_names(request, containers),
+                           idle=idle_at_copy(containers, row.stopped))
         for each in done:
             each.attempt(lambda each: self._record(workload, row, each.backup.host, each.last,
                                                    replace(copy, slot=next_slot(each.last), is_asked=each.is_asked)))
@@ -451,4 +497,4 @@ def stretched_s(period_s, pause_ms):
 
 
 def _key(row, backup):
-    return row.instance, row.spec_hash, backup.host
+    return row.instance, row.spec_hash, row.desired_state, backup.host

@@ -19,6 +19,7 @@ from ...moves.migration.controller import MigrationController
 from ...moves.migration.request import failover_plan
 from ...store.interface import Store
 from ...workloads.data import bound_to_host
+from ...workloads.pinned import is_pinned
 from .creation import Creations
 
 # A creation takes Docker about a tenth of a second. The others follow in the next passes.
@@ -71,7 +72,8 @@ class Check:
         self._admission = new_admission()
 
     def reasons(self, row: Any, has_copy: bool) -> list[str] | None:
-        """Why this host could not start a workload, given its row. None if its data is not here.
+        """Why this host could not start a workload, given its row. None if its data is not here,
+        or if it cannot move.
 
         :param has_copy: whether there may be a standby copy of its data on this host.
         :raises StoreError, EngineUnavailable: it is not known now.
@@ -83,7 +85,7 @@ class Check:
         copy = copies.hosts.get(self._host) if copies else None
         try:
             spec = kept(self._specs, self._key, row.name, copy.spec_hash if copy else row.spec_hash)
-            if copy is None and bound_to_host(spec.request, row.exclusive):
+            if is_pinned(spec.request) or copy is None and bound_to_host(spec.request, row.exclusive):
                 return None
             # A move removes them before it looks at the names.
             unstarted = admission.workloads.data.placeholders.unstarted(row.name)

@@ -15,6 +15,7 @@ from ...cluster.host_states import NORMAL
 from ...cluster.last_pass import LastPass
 from ...cluster.membership import Membership
 from ...cluster.workload_status import OURS
+from ...engine.labels import standby_s
 from ...errors import RingfleetError
 from ...lib.clock import Clock
 from ...lib.notes import Notes
@@ -101,6 +102,8 @@ class ImagePrefetcher:
         view = self._last_pass.view
         for each in view.managed:
             row = view.rows.get(each.name)
-            is_movable = each.name not in view.pinned and each.name != DRILL
-            if view.statuses.get(each.name) == OURS and is_movable and row is not None and row.desired_state == RUNNING:
+            if view.statuses.get(each.name) != OURS or row is None or each.name == DRILL:
+                continue
+            # The backups store the images with the restore points.
+            if each.name not in view.pinned and row.desired_state == RUNNING or row.spec_hash and standby_s(each.labels):
                 yield each

@@ -19,7 +19,7 @@ from ...cluster.scheduler.cooldown import DOWN, DRAIN, REBALANCE, cools_s
 from ...cluster.scheduler.decision_log import Considered
 from ...cluster.scheduler.placement_labels import problems
 from ...cluster.scheduler.select_host import plan as choose_target
-from ...cluster.spec_store import keep, kept, spec_of
+from ...cluster.spec_store import keep, kept, kept_if_any, spec_of
 from ...cluster.standby_copies import copies_of
 from ...cluster.takeover import in_words, is_down, is_replacing, misfit
 from ...data import texts
@@ -37,6 +37,7 @@ from ...rpc import envelope
 from ...store.recent_rows import RecentRows
 from ...workloads.data import bound_to_host, data_in, moved_with
 from ...workloads.host_files import HostFiles
+from ...workloads.pinned import is_pinned
 from ...workloads.workloads import Workloads
 from ..giving_away import GivingAway
 from ..needs import KnownStops
@@ -186,6 +187,10 @@ class Planner:
         copy = copies_of(self._store, name).hosts.get(request.target) if request.target else None
         copy = None if lives and copy and copy.spec_hash != row.spec_hash and self._giving_away.can_send_data(row) else copy
         spec = kept(self._store, self._key, name, copy.spec_hash if copy is not None else row.spec_hash)
+        # The report may be older than the deployment.
+        present = kept_if_any(self._store, self._key, name, row.spec_hash) if spec.digest != row.spec_hash else None
+        if any(is_pinned(each.request) for each in (spec, present or spec)) and not (copy and copies_of(self._store, name).is_forced):
+            raise NotMovable('Application %s cannot run elsewhere: it is pinned to its host' % name, 'It waits for %s.' % request.source)
         # Without a copy, a living host sends its data.
         sent = self._giving_away.own_data(row) if lives and copy is None and data_in(spec.request) else {}
         reasons = bound_to_host(spec.request, row.exclusive)

@@ -282,7 +282,7 @@ class Replacements:
             return '%s is being drained. Deploy on another host' % self._host
         if is_exclusive(here.labels) != row.exclusive:
             return 'only one of the two is exclusive. ' + _BY_HAND % (row.name, self._host)
-        if not row.spec_hash:
+        if not row.spec_hash or self._rival(row).is_pinned:
             return 'that one cannot move. "ringfleet why %s" shows the reasons' % row.name
         return ''
 

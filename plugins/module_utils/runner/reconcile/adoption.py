@@ -28,7 +28,7 @@ class LocalWorkload:
     """A managed container on this host, as its engine and its labels describe it.
 
     ``replaces``: whether it may replace the workload of its name on another host. ``spec_hash``: hash of its stored creation request, '' if it
-    cannot move, None while it is being inspected. ``containers``: the names of its containers. ``has_failed``: it has crashed or could not start
+    cannot be stored, None while it is being inspected. ``containers``: the names of its containers. ``has_failed``: it has crashed or could not start
     right after its deployment.
     """
     name: str

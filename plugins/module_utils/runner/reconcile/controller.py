@@ -18,7 +18,7 @@ from ...cluster.snapshot import Snapshot, inspected_in, managed_of, missing_in, 
 from ...cluster.workload_status import ADOPT, COPY, DUPLICATE, LEFTOVER, OURS, REFUSED, REPLACES, STRAY, VERSION
 from ...data import texts
 from ...engine.interface import STATE
-from ...engine.labels import is_exclusive
+from ...engine.labels import is_exclusive, standby_s
 from ...errors import ContainerLocked, EngineError, EngineUnavailable, LabelError
 from ...lib.time_slice import TimeSlice
 from ...model import RELEASED, RUNNING, STOPPED, HostRow, Placement, WorkloadRow
@@ -197,6 +197,8 @@ class Reconciler:
         found = self._inspector.of(summary, row.spec_hash) if not row.move else None
         if found is not None and (found.replaced or found.rebuilt):
             problems.setdefault(local.name, found.replaced or found.rebuilt)
+        elif found is not None and found.unstored and not found.waits_for_upgrade and standby_s(summary.labels):
+            problems.setdefault(local.name, 'Application %s gets no copies and no restore points of its present version: %s' % (local.name, found.unstored))
         started = (row.desired_state == STOPPED and local.running) or any(each.name in row.stopped and each.state in UP for each in summary.containers)
         is_new = found is not None and found.spec_hash not in ('', row.spec_hash)
         if not (started or is_new or local.exclusive != row.exclusive) or not self.time.take():

@@ -110,7 +110,11 @@ class Duplicates:
         if has_own_data(workload, self._ledger.check(workload.name, workload.id), row, self._host):
             return
         try:
-            if not is_same_project(workload.labels, rival_of(self._store, self._key, row)) or not any(map(_has_data, self._workloads.inspect(workload.id))):
+            rival = rival_of(self._store, self._key, row)
+            if rival.is_pinned and rival.folder and all(each.read_only for each in rival.data):
+                # People deploy an agent on each host. What it mounts, such as Docker's socket, is no data.
+                return
+            if not is_same_project(workload.labels, rival) or not any(map(_has_data, self._workloads.inspect(workload.id))):
                 return
             problem = self._before_stop(workload, row)
             self._stops.announce([each.id for each in workload.containers])

@@ -13,7 +13,7 @@ from dataclasses import dataclass, field, replace
 from fnmatch import fnmatchcase
 
 from ...cluster.name_conflict import is_same_project, rival_of
-from ...cluster.spec_store import keep, kept_host_names, spec_of
+from ...cluster.spec_store import keep, kept_host_names, kept_if_any, spec_of
 from ...data import texts
 from ...engine.labels import is_exclusive
 from ...errors import EngineError, EngineUnavailable, FilesError, NetworkError, NoSuchContainer, NoSuchImage, SpecTooLarge, StoreError
@@ -21,7 +21,9 @@ from ...lib.notes import Notes
 from ...model import WorkloadRow
 from ...moves.migration.planner import pinned
 from ...names import is_replica
+from ...store.encryption import canonical
 from ...workloads.data import bound_to_host, data_in
+from ...workloads.pinned import SINCE, unmarked
 from ...workloads.workloads import ONE_OFF
 
 _FILES_S = 60.0
@@ -29,19 +31,21 @@ _FILES_S = 60.0
 _PINNED_S = 120.0
 # Report a workload whose inspections have failed for so long.
 _FAILING_S = 30.0
+_OF_ONE_WORKLOAD = (SpecTooLarge, NoSuchImage, EngineError, FilesError, NetworkError)
 REPLICA_WITH_DATA = ('replica %s writes data that the other replicas do not have, and of which there is no copy (%s). Scale it to 1 after you have saved '
                      'the data of each host. If it is only a cache, use the label ringfleet.volumes=empty')
 
 
 @dataclass(frozen=True)
 class Inspection:
-    """``pinned``: why the workload cannot move, () if it can. ``spec_hash``: of its stored creation request, '' if it cannot move.
+    """``pinned``: why the workload cannot move, () if it can. ``spec_hash``: of its stored creation request, '' if there is none.
 
     ``files``: paths of its configuration. ``data``: why the workload cannot start elsewhere while this host is down.
     ``devices``: those that another host must have. ``has_data``: whether it has data that a move copies. ``at``: when the inspection began, in
     wall-clock milliseconds. ``replaced``: what is wrong if other data is in the place of its data, or ''.
     ``rebuilt``: what is wrong if an image was built again and the engine has removed the one that it uses, or ''. ``names``: as in its creation request.
-    ``profile``: its network.surroundings.survey.Profile.
+    ``profile``: its network.surroundings.survey.Profile. ``unstored``: why its creation request cannot be stored, or ''. ``waits_for_upgrade``: it is
+    stored when all hosts know requests of workloads that cannot move.
     """
     pinned: tuple = ()
     spec_hash: str = ''
@@ -54,16 +58,19 @@ class Inspection:
     rebuilt: str = ''
     names: dict = field(default_factory=dict)
     profile: object = None
+    unstored: str = ''
+    waits_for_upgrade: bool = False
 
 
 class Inspector:
     """Inspects each workload after every start of this watcher, and again after every change of its containers or configuration files.
 
     :param clock: ``monotonic()`` seconds and ``wall()`` milliseconds. :param jobs: as lib.workers.Workers. :param done: called after each inspection.
-    :param surroundings: network.surroundings.controller.Surroundings. :param ledger: data.ledger.Ledger.
+    :param surroundings: network.surroundings.controller.Surroundings. :param ledger: data.ledger.Ledger. :param host_versions: cluster.versions.HostVersions.
     """
 
-    def __init__(self, store, workloads, clock, key, jobs, done, surroundings, ledger, host):
+    def __init__(self, store, workloads, clock, key, jobs, done, surroundings, ledger, host, host_versions):
+        self._host_versions = host_versions
         self._host = host
         self._ledger = ledger
         self.surroundings = surroundings
@@ -107,7 +114,18 @@ class Inspector:
         :param found: its Inspection, or None while it is under way.
         """
         rival = self.rival(row)
-        return not (rival.has_data or found is not None and found.has_data) and is_same_project(workload.labels, rival) is not False
+        has_data = rival.has_data or not row.spec_hash and self._stores_pinned() and self._ledger.holder(row.name) == row.owner
+        return not (has_data or found is not None and found.has_data) and is_same_project(workload.labels, rival) is not False
+
+    def _stores_pinned(self):
+        return self._host_versions.all_have(SINCE)
+
+    def notice_upgrade(self):
+        """Inspect the workloads again that have waited for the upgrade of the last host, or for its first heartbeat."""
+        with self._lock:
+            waiting = [key[1] for key, each in self._found.items() if each.waits_for_upgrade]
+        if waiting and self._stores_pinned():
+            self.forget_writers(waiting)
 
     def of(self, workload, stored=''):
         """The Inspection of a Workload, or None while it is under way.
@@ -165,24 +183,40 @@ class Inspector:
             return replace(self._inspection(workload, containers, stored, began), profile=profile)
         except (EngineUnavailable, NoSuchContainer):
             raise
-        except SpecTooLarge as exc:
-            return Inspection((exc.message,), profile=profile)
-        except NoSuchImage as exc:
-            return Inspection((str(exc).rstrip('.'),), profile=profile)
-        except (EngineError, FilesError, NetworkError) as exc:
-            return Inspection(('it cannot be inspected: %s' % exc.message,), profile=profile)
+        except _OF_ONE_WORKLOAD as exc:
+            return Inspection((_reason(exc),), profile=profile, unstored=_reason(exc))
 
     def _inspection(self, workload, containers, stored, began):
         other = self._wrong_data(workload, containers)
         # A one-off container dies with its host. The planner of a move looks for it.
         reasons = tuple(each for each in pinned(self._workloads, workload, containers) if not fnmatchcase(each, ONE_OFF % '*'))
-        if reasons:
-            return Inspection(reasons, replaced=other, has_data=bool(self._workloads.mounts(containers).data))
-        spec = spec_of(self._workloads, self._key, workload, containers)
+        found = Inspection(reasons, at=began, replaced=other)
+        if not reasons:
+            return replace(self._with_spec(found, workload, containers, stored), rebuilt=self._rebuilt(workload.name, containers))
+        mounts = self._workloads.mounts(containers)
+        found = replace(found, has_data=bool(mounts.data), unstored='; '.join(mounts.faults))
+        # A new request would lack a folder that is gone, and so would the next copy.
+        if mounts.faults or is_replica(workload.name):
+            return found
+        if not self._stores_pinned():
+            return replace(found, waits_for_upgrade=True, unstored='it cannot move, and a host has a version of ringfleet before %s' % SINCE)
+        try:
+            return self._with_spec(found, workload, containers, stored)
+        except (EngineUnavailable, NoSuchContainer):
+            raise
+        except _OF_ONE_WORKLOAD as exc:
+            return replace(found, unstored=_reason(exc))
+
+    def _with_spec(self, found, workload, containers, stored):
+        """Store the creation request, and complete an Inspection with it."""
+        spec = spec_of(self._workloads, self._key, workload, containers, bool(found.pinned))
+        if found.pinned and stored not in ('', spec.digest) and (before := kept_if_any(self._store, self._key, workload.name, stored)) is not None:
+            # An obstacle that comes and goes, such as a backup container, does not outdate the copies. The report of this host has it.
+            if canonical(before.request) == canonical(unmarked(spec.request)) and before.images == spec.images:
+                spec = replace(before, host_names=spec.host_names)
         self._keep(workload.name, spec, stored)
-        return Inspection((), spec.digest, tuple(spec.request['paths']), bound_to_host(spec.request, is_exclusive(workload.labels)), began,
-                          self._workloads.devices(containers), other, bool(data_in(spec.request)), self._rebuilt(workload.name, containers),
-                          spec.request.get('names', {}))
+        return replace(found, spec_hash=spec.digest, files=tuple(spec.request['paths']), data=bound_to_host(spec.request, is_exclusive(workload.labels)),
+                       devices=self._workloads.devices(containers), has_data=bool(data_in(spec.request)), names=spec.request.get('names', {}))
 
     def _keep(self, name, spec, stored):
         """Store a Spec if it is new. Other containers with the same options have the same digest, but other host names."""
@@ -232,6 +266,12 @@ class Inspector:
             if [self._changes.get(ident, 0) for ident in key] == changes:
                 self._found[key] = found
         self._done()
+
+
+def _reason(exc):
+    if isinstance(exc, SpecTooLarge):
+        return exc.message
+    return str(exc).rstrip('.') if isinstance(exc, NoSuchImage) else 'it cannot be inspected: %s' % exc.message
 
 
 def _key(workload):

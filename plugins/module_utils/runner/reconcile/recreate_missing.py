@@ -28,6 +28,7 @@ from ...names import LABEL_MOVE, is_replica
 from ...settings import Settings
 from ...store.interface import Store
 from ...workloads.data import data_in
+from ...workloads.pinned import is_pinned
 from ...workloads.workloads import Workloads
 from ..starter import Starter
 from .adoption import recovery_of
@@ -96,12 +97,15 @@ class MissingWorkloads:
         if row.desired_state != RUNNING:
             return 'its user stopped it'
         if not row.spec_hash:
-            return 'its spec was never stored, because it cannot run on another host either'
+            return 'its spec was never stored'
         ident = recovery_of(row)
         here = [each for each in self._workloads.list() if each.name == name or each.id == row.instance]
         if any(each.labels.get(LABEL_MOVE) != ident for each in here):
             return ''
         spec = kept(self._store, self._key, name, row.spec_hash)
+        if is_pinned(spec.request):
+            # The ledger cannot tell whether its devices and the folders of its host are still what they were.
+            return 'it depends on its host, so only a deployment or "ringfleet restore" creates it again'
         if row.exclusive != is_exclusive(spec.labels):
             return 'its row and its spec differ in whether it is exclusive'
         unmounted = self._workloads.data.storage.unmounted(name)

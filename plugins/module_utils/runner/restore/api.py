@@ -28,7 +28,7 @@ from ...engine.labels import standby_s
 from ...errors import EngineError, HistoryError
 from ...lib.clock import Clock
 from ...lib.workers import Hurry, Workers
-from ...model import RUNNING, WorkloadRow
+from ...model import WorkloadRow
 from ...names import application_of, check_workload_name
 from ...rpc.registry import method, query
 from ...settings import Settings
@@ -117,18 +117,20 @@ class HistoryApi:
         """
         row = self._lookups.row_of(_checked(name))
         spec = self._spec_of(name, row)
-        if spec is None or not (standby_s(spec.labels) and policy_in_force(spec.labels)):
+        is_unwanted = spec and not (standby_s(spec.labels) and policy_in_force(spec.labels))
+        if is_unwanted or not row.owner:
             raise HistoryError('Application %s has no history of its data' % name,
                                'Give it the label ringfleet.standby, without ringfleet.history=off.'
                                ' "ringfleet why %s" shows other causes.' % name)
         if not self._settings.history_percent:
             raise HistoryError('The fleet keeps no history', 'Raise the setting history_percent.')
-        if row.desired_state != RUNNING or row.move:
-            raise HistoryError('Application %s %s' % (name, 'is moving' if row.move else
-                                                      'is stopped'), 'Try again when it runs.')
+        if row.move:
+            raise HistoryError('Application %s is moving' % name, 'Try again when it has arrived.')
         self._check_versions()
         if row.owner != self._host:
             return self._ask(row.owner, 'history.backup', name=name, check=check)
+        if reason := self._standby.why_no_copy(row):
+            raise HistoryError('Application %s cannot get a point: %s' % (name, reason))
         asked = self._clock.wall() if check else self._standby.ask(row)
         self._hurry('standby copies')
         return {'name': name, 'host': row.owner, 'asked': asked}

@@ -18,6 +18,7 @@ from ...data.standby.received import name_of
 from ...names import LABEL_CONFIG_HASH, LABEL_DEPENDS_ON, LABEL_ONEOFF, LABEL_PROJECT, LABEL_SERVICE
 from ...workloads.data import VOLUME, data_in, project_in
 from ...workloads.file_versions import is_below
+from ...workloads.pinned import left_out
 
 # As workloads.workloads.Workloads.request returns it, and the parts of Docker's API in it.
 Request = dict[str, Any]
@@ -38,13 +39,19 @@ _HARMLESS = ('/etc/localtime', '/etc/timezone')
 def needs(request: Request) -> list[str]:
     """What an application has and a copy that is cut off lacks."""
     hosts = [each['config']['HostConfig'] for each in request['containers']]
+    own = {each['name'] for each in request['containers']}
     found = {
         'network storage': request['shared'] or any(request['host_paths'].values()),
-        'devices': any(each.get('Devices') or each.get('DeviceRequests') for each in hosts),
+        'devices': any(each.get(key) for each in hosts
+                       for key in ('Devices', 'DeviceRequests', 'DeviceCgroupRules')),
+        'access to other containers': any(
+            each.get('VolumesFrom') or each.get('Links') or set(_shared(each).values()) - own
+            for each in hosts),
         'privileges': any(map(_has_privileges, hosts)),
         'the network of its host': any(each.get('NetworkMode') == 'host' for each in hosts),
-        'files of its host': any(not storage and path not in _HARMLESS
-                                 for path, storage in request['host_paths'].items())}
+        'files of its host': left_out(request) or any(
+            not storage and path not in _HARMLESS
+            for path, storage in request['host_paths'].items())}
     return [text for text, is_needed in found.items() if is_needed]
 
 
@@ -69,9 +76,8 @@ def cut_off(request: Request, name: str, folder: str, images: Mapping[str, Reque
         config, image = copy.deepcopy(each['config']), images[each['config']['Image']]
         before = config['HostConfig']
         host = {key: before[key] for key in _KEPT if key in before}
-        host.update({key: _SHARED + names[before[key][len(_SHARED):]]
-                     for key in ('NetworkMode', 'IpcMode', 'PidMode')
-                     if str(before.get(key)).startswith(_SHARED)})
+        host.update({key: _SHARED + names[other] for key, other in _shared(before).items()
+                     if other in names})
         if before.get('IpcMode') == 'shareable':
             host['IpcMode'] = 'shareable'
         has_network = host.setdefault('NetworkMode', network) == network
@@ -99,8 +105,15 @@ def cut_off(request: Request, name: str, folder: str, images: Mapping[str, Reque
             'Labels': {LABEL_PROJECT: name, 'com.docker.compose.network': 'default'}}]}
 
 
+def _shared(host: Request) -> dict[str, str]:
+    """{option: the container whose namespace it names}."""
+    return {key: host[key][len(_SHARED):] for key in ('NetworkMode', 'IpcMode', 'PidMode')
+            if str(host.get(key)).startswith(_SHARED)}
+
+
 def _has_privileges(host: Request) -> bool:
-    return any((*(host.get(key) == 'host' for key in ('UsernsMode', 'PidMode', 'IpcMode')),
+    return any((host.get('Privileged'), host.get('MaskedPaths') == [],
+                *(host.get(key) == 'host' for key in ('UsernsMode', 'PidMode', 'IpcMode')),
                 *(not _is_usual(each) for each in host.get('CapAdd') or ()),
                 *('unconfined' in each for each in host.get('SecurityOpt') or ())))
 
@@ -144,7 +157,7 @@ def _mounts(request: Request, container: Request, folder: str,
         if mount['Type'] == 'volume' and volume is not None:
             found = posixpath.join(folder, name_of(volume),
                                    (mount.get('VolumeOptions') or {}).get('Subpath', ''))
-        elif path.startswith('/'):
+        elif path.startswith('/') and path not in left_out(request):
             found = next((posixpath.join(folder, name_of(each)) + path[len(each.path):]
                           for each in data if each.kind != VOLUME and is_below(path, (each.path,))),
                          files_in(folder) + path)

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import posixpath
 from collections.abc import Callable
+from dataclasses import replace
 from logging import Logger
 
 from ...cluster.spec_store import kept
@@ -20,6 +21,7 @@ from ...data.transfer.ssh import SshTransfer
 from ...errors import EngineError, FilesError
 from ...store.interface import Store
 from ...workloads.host_files import MISSING, HostFiles
+from ...workloads.pinned import left_out
 from .journal import Entry
 
 
@@ -49,6 +51,10 @@ class FormerData:
                 files.kind(path) == MISSING for path in entry.former.values()) or any(
                 each.point.id == ident for each in self._holds.all()):
             return
+        # An application that cannot move may mount folders of its host, which are in no point.
+        of_host = left_out(kept(self._store, self._key, entry.name, digest).request)
+        entry = replace(entry, former={name: path for name, path in entry.former.items()
+                                       if path not in map(files.real, of_host)})
         size = sum(map(files.disk_usage, entry.former.values()))
         point = described(Point(ident, entry.name, BEFORE_RESTORE, entry.stopped_at, self._host,
                                 size=size), self._key,

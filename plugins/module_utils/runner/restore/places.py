@@ -19,7 +19,7 @@ from ...data.standby.received import copied_data, name_of
 from ...data.transfer.ssh import SshTransfer
 from ...engine.interface import Engine, Inspected
 from ...errors import FilesError, HistoryError
-from ...names import UP, is_one_off
+from ...names import LABEL_MOVE, UP, is_one_off
 from ...workloads.data import LAYER, VOLUME, Data, data_in, project_in
 from ...workloads.file_versions import hidden, is_below
 from ...workloads.host_files import FILE, MISSING, HostFiles
@@ -176,11 +176,19 @@ class Places:
                      *((path, place) for place, path in arriving.items())))
 
     def _check_unused(self, paths: Sequence[str], own: set[str]) -> None:
+        """A container that only reads, such as that of a backup program, is no obstacle."""
         for other in self._engine.containers():
             counts = other.id not in own and (other.state in UP or not is_one_off(other.labels))
             for path in paths if counts else ():
-                if self._local.mounts(other, path):
-                    raise HistoryError('container %s also uses %s' % (other.name, path))
+                if self._local.mounts(other, path) and self._local.may_write(other, path):
+                    raise HistoryError('container %s also uses %s' % (other.name, path),
+                                       'Remove that container, or let it mount the data read-only.')
+
+    def readers(self, entry: Entry) -> list[str]:
+        """The running containers of others that still have the data which a restore put aside."""
+        return sorted(each.name for each in self._engine.containers()
+                      if each.state in UP and each.labels.get(LABEL_MOVE) != entry.id
+                      if any(self._local.mounts(each, path) for path in entry.aside))
 
     def fill_layers(self, spec: Spec, folder: str, containers: Sequence[Inspected],
                     names: Mapping[str, str] | None = None) -> None:

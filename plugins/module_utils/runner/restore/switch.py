@@ -139,8 +139,10 @@ class Switch:
                 yield 'cannot end yet: %s' % exc
 
     def _end(self, entry: Entry) -> str:
+        readers = []
         if entry.stage == FINISHING:
             self._finish(entry)
+            readers = self._places.readers(entry)
         elif entry.stage == UNDOING:
             self._undo(entry)
         for path in entry.near:
@@ -157,7 +159,8 @@ class Switch:
         if entry.failure:
             raise HistoryError('Application %s is back on %s, but %s' % (
                 entry.name, self._host, failure), 'It may need another application.')
-        return _result(entry, self._host)
+        return _result(entry, self._host) + ''.join(
+            '\nContainer %s may still read the former data. Restart it.' % each for each in readers)
 
     # -- forward ----------------------------------------------------------------------------------
 
@@ -177,6 +180,9 @@ class Switch:
             self._store.swap(row, taken(row, Lock(_BY, 'a restore', now + _LOCK_S * 1000, _LOCK_S),
                                         now))
         old = self._workloads.inspect(row.instance) if here else []
+        if any(each['HostConfig'].get('AutoRemove') for each in old):
+            raise HistoryError('it was started with --rm, so Docker would delete it at its stop',
+                               'Deploy it without that option, or use --into.')
         self._journal.put(replace(
             entry, stage=STOPPING, before=row.to_dict(), stopped_at=now,
             old={each['Id']: name_of(each) for each in old},

@@ -100,7 +100,7 @@ class RenewedFiles:
         try:
             paths = kept(self._store, self._key, row.name, row.spec_hash).request['paths']
         except EngineError:
-            # Its present version cannot move, so nothing is known about what it mounts.
+            # Its present version is not stored, so nothing is known about what it mounts.
             return {}
         return {path: its for path, its in found.items() if its and path in paths}
 
