@@ -22,7 +22,9 @@ options:
     type: str
     required: true
   to:
-    description: The id of a point, V(latest), or a time such as V(2 hours ago). Times are in UTC.
+    description:
+      - The id of a point, V(latest), or a time in the past such as V(2 hours ago).
+      - Times are in UTC, unless they end with an offset, or with V(local) for the zone of the host.
     type: str
     required: true
   copy:

@@ -4,6 +4,8 @@
 """Virtual time, which advances only when a test or the scheduler lets it."""
 from __future__ import annotations
 
+from datetime import timezone
+
 
 class VirtualClock:
     """The clocks of one host.
@@ -15,6 +17,7 @@ class VirtualClock:
         self._time = time
         self._skew_ms = skew_ms
         self.jumps = 0
+        self.time_zone = timezone.utc
         # Starts at another value than monotonic(), so that code that mixes up the two clocks fails.
         self._booted_at = -50_000.0
 
@@ -30,6 +33,9 @@ class VirtualClock:
 
     def wall(self):
         return 1_750_000_000_000 + int(self._time.now * 1000) + self._skew_ms
+
+    def zone(self):
+        return self.time_zone
 
     def jump(self, by_ms):
         """Change the wall clock; monotonic() and boottime() are not affected."""

@@ -72,6 +72,8 @@ def restore(client: Client, arguments: Namespace) -> Answer:
         raise HistoryError('Say to which point %s should go back' % arguments.name,
                            'Add for example --to "2 hours ago", or --to latest.')
     found = operations.plan(client, arguments.name, to=' '.join(arguments.to), in_place=in_place)
+    if found.get('to_means'):
+        arguments.say(found['to_means'])
     if in_place:
         return _in_place(client, arguments, found)
     arguments.say(_described(found))

@@ -1,11 +1,14 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The clocks of the system. The simulator passes an object with the same three methods."""
+"""The clocks of the system. The simulator passes an object with the same methods."""
 from __future__ import annotations
 
 import time
+from datetime import tzinfo
 from typing import Protocol
+
+from .host_zone import host_zone
 
 # A wall clock that moves this far against the monotonic one was set.
 STEP_MS = 1000
@@ -22,6 +25,9 @@ class Clock(Protocol):
 
     def wall(self) -> int:
         """Milliseconds since the epoch."""
+
+    def zone(self) -> tzinfo:
+        """The time zone of the host."""
 
 
 class SystemClock:
@@ -41,6 +47,11 @@ class SystemClock:
     def wall():
         """Milliseconds since the epoch."""
         return int(time.time() * 1000)
+
+    @staticmethod
+    def zone():
+        """The time zone of the host."""
+        return host_zone()
 
 
 def offset_ms(clock):

@@ -7,52 +7,91 @@ from __future__ import annotations
 
 import contextlib
 import re
-from datetime import datetime, timedelta, timezone
+from datetime import datetime, timedelta, timezone, tzinfo
 
 from ..errors import HistoryError
 from ..notation import duration_s, unquoted
+from .timestamps import time_of
 
 _MONTHS = ('january', 'february', 'march', 'april', 'may', 'june', 'july', 'august', 'september',
            'october', 'november', 'december')
 _DAYS = ('monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday', 'sunday')
 _TIME = re.compile(
     r'(?:^|(?<=[0-9])t|\s)(?:at )?([0-9]{1,2})(?=:|\s?[ap]m)(?::([0-9]{2}))?(?::([0-9]{2}))?'
-    r'(?:[.,][0-9]+)?\s?([ap]m)?\s?(?:z|utc|gmt)?\s?(?:([+-][0-9]{2}):?([0-9]{2})?)?$')
+    r'(?:[.,][0-9]+)?\s?([ap]m)?\s?(z|utc|gmt)?\s?(?:([+-][0-9]{2}):?([0-9]{2})?)?$')
+_LOCAL = re.compile(r'^local(?: time)? | ?local(?: time)?$')
+_ZONES = 'Times are in UTC unless you add "local" or an offset such as +01:00.'
 _REMEDY = ('Write a point of "ringfleet history", or a time such as "2 hours ago", "yesterday '
-           '14:00" or "2026-12-24 18:30". Times are in UTC unless you add an offset such as '
-           '+01:00.')
+           '14:00" or "2026-12-24 18:30". ' + _ZONES)
+# A script may pass the present time of a machine whose clock is a little ahead.
+_SKEW = timedelta(seconds=5)
 
 
-def moment_of(text: str, now: int) -> int:
+def moment_of(text: str, now: int, zone: tzinfo = timezone.utc) -> int:
     """The last wall-clock millisecond of the moment in a text: a day without a time is its end.
 
-    :param now: wall-clock milliseconds. :raises HistoryError: it is no moment, or could be two.
+    :param now: wall-clock milliseconds. :param zone: that of the host, which "local" chooses.
+    :raises HistoryError: it is no moment, could be two, or is in the future.
     """
-    words = ' '.join(unquoted(text).lower().split())
+    words, is_local = _LOCAL.subn('', ' '.join(unquoted(text).lower().split()))
     ago_s = duration_s(re.sub(r'^an? ', '1 ', re.sub(r'^-| ago$', '', words)))
-    if ago_s is not None:
+    if ago_s is not None and ago_s * 1000 <= now:
         return now - ago_s * 1000
     with contextlib.suppress(ValueError, OverflowError):
-        return round(_end_of(words, now).timestamp() * 1000) - 1
+        present = datetime.fromtimestamp(now // 1000, zone)
+        start, end = _span(words, present, bool(is_local))
+        if start > present.astimezone(timezone.utc) + _SKEW:
+            raise HistoryError('%r is in the future: it means %s, and now it is %s' % (
+                text[:80], in_both_zones(_ms(start), zone), in_both_zones(now, zone)), _ZONES)
+        return _ms(end) - 1
     raise HistoryError('%r is neither a restore point nor a clear time' % text[:80], _REMEDY)
 
 
-def _end_of(words: str, now: int) -> datetime:
-    time = _TIME.search(words)
+def in_both_zones(at: int, zone: tzinfo) -> str:
+    """A wall-clock millisecond in UTC, and in the zone of the host if that differs."""
+    local = datetime.fromtimestamp(at // 1000, zone)
+    return str(time_of(at)) + (local.strftime(' (%Y-%m-%d %H:%M:%S %Z on this host)')
+                               if local.utcoffset() else '')
+
+
+def meaning_of(text: str, now: int, zone: tzinfo) -> str:
+    """A sentence that says how ``moment_of`` reads a text; '' if that is no time."""
+    # The id of a point, such as 123d, may look like a duration.
+    if not re.fullmatch('[0-9a-f]{4,8}', text.strip().lower()):
+        with contextlib.suppress(HistoryError):
+            return '"%s" means up to %s.' % (text.strip(),
+                                             in_both_zones(moment_of(text, now, zone), zone))
+    return ''
+
+
+def _ms(moment: datetime) -> int:
+    return round(moment.timestamp() * 1000)
+
+
+def _span(words: str, present: datetime, is_local: bool) -> tuple[datetime, datetime]:
+    """The start and the end of a day, minute or second. :param present: in the host's zone."""
+    time, today = _TIME.search(words), present if is_local else present.astimezone(timezone.utc)
     if time is None:
-        today = datetime.fromtimestamp(now // 1000, timezone.utc)
-        return _day(words, today) + timedelta(days=1)
-    hour, minute, second, half, hours, minutes = time.groups()
-    offset = timedelta(hours=int(hours or 0), minutes=int((hours or '+')[0] + (minutes or '0')))
-    if half and not 1 <= int(hour) <= 12:
+        return _day(words, today), _day(words, today) + timedelta(days=1)
+    hour, minute, second, half, utc, hours, minutes = time.groups()
+    if half and not 1 <= int(hour) <= 12 or is_local and (utc or hours):
         raise ValueError(words)
-    today = datetime.fromtimestamp(now // 1000, timezone(offset))
+    if hours:
+        today = today.astimezone(timezone(timedelta(hours=int(hours),
+                                                    minutes=int(hours[0] + (minutes or '0')))))
     found = _day(words[:time.start()].strip(' ,') or 'today', today).replace(
         hour=int(hour) % 12 + 12 * (half == 'pm') if half else int(hour),
-        minute=int(minute or 0), second=int(second or 0))
-    if not time.start() and found > today:
+        minute=int(minute or 0), second=int(second or 0), fold=0)
+    # A time that the host's own clock has just shown must not go back a whole day.
+    has_just_passed = not (utc or hours) and _ms(found.replace(tzinfo=present.tzinfo)) <= _ms(
+        present)
+    if not time.start() and found > today and not has_just_passed:
         found -= timedelta(days=1)
-    return found + timedelta(seconds=1 if second else 60)
+    if found.utcoffset() != found.replace(fold=1).utcoffset():
+        raise HistoryError('The local time %s is unclear, because the clocks were changed then'
+                           % found.strftime('%Y-%m-%d %H:%M'), 'Write %s or %s instead of "local".'
+                           % (found.strftime('%z'), found.replace(fold=1).strftime('%z')))
+    return found, found.astimezone(timezone.utc) + timedelta(seconds=1 if second else 60)
 
 
 def _day(words: str, now: datetime) -> datetime:

@@ -154,6 +154,7 @@ def for_module(client: Client, found: Answer, check: bool, in_place: bool,
         raise HistoryError(ended['message'])
     result = {'point': point, 'host': found['host'], 'msg': ended['message'] or (
         ' '.join(effects(found)) if in_place else 'Point %s would be restored.' % point['id'])}
+    result['msg'] = ' '.join(filter(None, (found.get('to_means'), result['msg'])))
     after = '%s\n%s' % (point['version'], 'data of %s\n' % point['taken_at'] * point['has_data'])
     diff = {'before': found['present'] and found['present'] + '\n', 'after': after}
     return dict(result, diff=diff) if in_place else result

@@ -27,6 +27,7 @@ from ...engine.history_label import policy_in_force
 from ...engine.labels import standby_s
 from ...errors import EngineError, HistoryError
 from ...lib.clock import Clock
+from ...lib.moments import meaning_of
 from ...lib.workers import Hurry, Workers
 from ...model import WorkloadRow
 from ...names import application_of, check_workload_name
@@ -175,12 +176,12 @@ class HistoryApi:
         """
         history, now = self._catalogue.read(_checked(name)), self._clock.wall()
         row = self._store.read(WorkloadRow, name) or WorkloadRow(name)
-        spec = self._spec_of(name, row)
+        spec, zone = self._spec_of(name, row), self._clock.zone()
         try:
             if rollback and spec is None:
                 raise HistoryError('The present version of application %s is unknown' % name,
                                    'Choose a point for "ringfleet restore %s --to".' % name)
-            found = choice.for_restore(name, history.points, to, now) if spec is None or (
+            found = choice.for_restore(name, history.points, to, now, zone) if spec is None or (
                 not rollback) else choice.for_rollback(name, history.points,
                                                        release_of(self._key, spec), with_data)
         except HistoryError as exc:
@@ -189,6 +190,7 @@ class HistoryApi:
                     history.silent.items()))])) from exc
         point = found.point
         return {'name': name, 'point': _point(point, history), 'now_at': now,
+                'to_means': meaning_of(to, now, zone),
                 'version': found.version.id if found.version else '',
                 'host': self._host_for(row, point) if in_place else self._host,
                 'exists': bool(row.owner) or spec is not None, 'silent': history.silent,

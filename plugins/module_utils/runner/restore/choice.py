@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass
+from datetime import tzinfo
 
 from ...data.history.points import Point, deployments
 from ...errors import HistoryError
@@ -30,7 +31,7 @@ class Choice:
     deployed_at: int = 0
 
 
-def for_restore(name: str, points: Sequence[Point], to: str, now: int) -> Choice:
+def for_restore(name: str, points: Sequence[Point], to: str, now: int, zone: tzinfo) -> Choice:
     """The point with an id, or the newest one up to a time.
 
     :param points: of the application, oldest first. :raises HistoryError: there is none.
@@ -49,7 +50,7 @@ def for_restore(name: str, points: Sequence[Point], to: str, now: int) -> Choice
             raise HistoryError('Application %s has %s point %s' % (
                 name, 'more than one' if found else 'no', text), _SEE % name)
     else:
-        moment = moment_of(to, now)
+        moment = moment_of(to, now, zone)
         found = [each for each in usable if each.taken_at <= moment]
         if not found:
             raise HistoryError('Application %s has no point from before %s; its oldest is from %s'

@@ -6,12 +6,14 @@
 from __future__ import annotations
 
 from datetime import datetime
+from zoneinfo import ZoneInfo
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.data.history.access import offsite_of
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.history_label import USUAL, policy_of, text_of
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import ConfigError, HistoryError, LabelError
-from ansible_collections.ringfleet.core.plugins.module_utils.lib.moments import moment_of
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.host_zone import host_zone
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.moments import meaning_of, moment_of
 
 
 def at(text):
@@ -20,6 +22,7 @@ def at(text):
 
 # A Wednesday.
 NOW = at("2026-12-30 10:15:30")
+BERLIN = ZoneInfo("Europe/Berlin")
 
 
 @pytest.mark.parametrize("texts, moment", [
@@ -37,10 +40,40 @@ def test_moments(texts, moment):
 
 @pytest.mark.parametrize("text", ["soon", "03/04/2026", "29.12.26", "2026-13-01", "25:00", "13pm", "2 months ago", "12", "²h", "2026-12-29 14:00 CET",
                                   "9" * 5000,
-                                  "14:00 +99:00", "99999-01-01"])
+                                  "14:00 +99:00", "99999-01-01", "local", "9:00 UTC local", "9:00 +01:00 local", "999999 days ago"])
 def test_what_is_no_clear_moment_is_refused(text):
     with pytest.raises(HistoryError, match="such as"):
         moment_of(text, NOW)
+
+
+@pytest.mark.parametrize("text, moment", [
+    ("9:00", "2026-12-30 09:00"), ("11:00 local", "2026-12-30 10:00"), ("12:00 Local Time", "2026-12-29 11:00"), ("11:00 UTC", "2026-12-29 11:00"),
+    ("2026-07-01 12:00 local", "2026-07-01 10:00"), ("2026-10-25 local", "2026-10-25 22:59"), ("2026-10-25 01:59 local", "2026-10-24 23:59"),
+    ("today", "2026-12-30 23:59"), ("today 10:15", "2026-12-30 10:15")])
+def test_only_local_chooses_the_zone_of_the_host(text, moment):
+    assert moment_of(text, NOW, BERLIN) == at(f"{moment}:59.999")
+
+
+@pytest.mark.parametrize("text", ["2026-12-30 11:10:00", "11:10", "today 11:20 local", "2026-12-31", "2026-12-30 10:00 -01:00"])
+def test_a_time_in_the_future_is_refused(text):
+    with pytest.raises(HistoryError, match='in the future.*10:15:30 UTC.*11:15:30 CET.*add "local"'):
+        moment_of(text, NOW, BERLIN)
+
+
+@pytest.mark.parametrize("day", ["2026-03-29", "2026-10-25"])
+def test_a_local_time_that_was_skipped_or_repeated_is_refused(day):
+    with pytest.raises(HistoryError, match=r"clocks were changed.*\+0200"):
+        moment_of(f"{day} 02:30 local", NOW, BERLIN)
+
+
+def test_a_time_is_shown_in_both_zones():
+    assert [meaning_of(text, NOW, BERLIN) for text in ("9:00:00", "latest", "", "123d")] == [
+        '"9:00:00" means up to 2026-12-30 09:00:00 UTC (2026-12-30 10:00:00 CET on this host).', "", "", ""]
+
+
+@pytest.mark.parametrize("path, name", [("/usr/share/zoneinfo/Europe/Berlin", "CEST"), ("/dev/null", "UTC"), ("/missing", "UTC")])
+def test_the_zone_of_the_host(path, name):
+    assert datetime(2026, 7, 1, tzinfo=host_zone(path)).tzname() == name
 
 
 @pytest.mark.parametrize("texts, policy", [
