@@ -26,6 +26,7 @@ options:
     description:
       - With O(dead=true), give up the workloads that cannot run on another host. They lose their owner. A workload with the same name is adopted wherever
         it is started later.
+      - For a living host, give up the restore points that only this host has.
     type: bool
     default: false
   disarm:
@@ -82,22 +83,28 @@ abandoned:
   returned: success
   type: list
   elements: str
+waits_for:
+  description: The history that other hosts must still copy from the drained host. Empty if there is none.
+  returned: success
+  type: str
+  version_added: 1.12.0
 """
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.rpc.client import argument_spec, asker, run
+from ..module_utils.rpc.history import patient
 
 
 def leave(module, client):
     """Return the module's result."""
-    params = module.params
+    params, client = module.params, patient(client)
     request = {key: params[key] for key in ('host', 'dead', 'abandon', 'disarm')}
     answer = client.call('exit.check', **request)
     before = answer['state']
     if not module.check_mode:
         answer = client.call('exit.leave', by=asker(), **request)
-    return dict({key: answer[key] for key in ('host', 'state', 'address', 'drained', 'abandoned')}, changed=before != 'left',
+    return dict({key: answer[key] for key in ('host', 'state', 'address', 'drained', 'abandoned')}, changed=before != 'left', waits_for=answer.get('waits_for', ''),
                 diff={'before': {'state': before}, 'after': {'state': 'left'}})
 
 

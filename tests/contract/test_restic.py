@@ -24,6 +24,8 @@ AT = 1_700_000_000_000
 
 
 class Real:
+    rename = staticmethod(os.rename)
+
     def __init__(self):
         self.restic = Restic(str(lab_restic.program().parent), has_scope=False)
 
@@ -41,6 +43,7 @@ class Fake:
     def __init__(self):
         self._files = FakeHostFiles(VirtualClock(VirtualTime()))
         self.restic, self.write = FakeRestic(self._files, {}), self._files.edit
+        self.rename = self._files.rename
 
     def read(self, folder):
         return {path[len(folder) + 1:]: text for path, text in self._files.content.items() if path.startswith(folder + "/")}
@@ -77,6 +80,31 @@ def test_points_and_images_are_stored_copied_restored_and_forgotten(kind, tmp_pa
     assert host.read(f"{tmp_path}/restored") == {"-volume db/rows": "rows", "application/point.json": "{}", IMAGE_FILE: "an image"}
     with pytest.raises(HistoryError, match="wrong password"):
         restic.snapshots(location(tmp_path, password="mistyped"), TAGS)
+
+
+@pytest.mark.parametrize("kind", [Fake, pytest.param(Real, marks=pytest.mark.lab)])
+def test_snapshots_travel_in_a_folder_with_all_their_tags_and_arrive_once(kind, tmp_path):
+    host, where, other = kind(), location(tmp_path), location(tmp_path, "other")
+    for each in (where, other):
+        host.restic.init(each)
+    host.restic.backup_image(where, [b"an image"], TAGS)
+    host.restic.export(where, location(tmp_path, "sent"), [host.restic.snapshots(where, TAGS)[0].id, "f" * 64])
+    host.rename(f"{tmp_path}/sent", f"{tmp_path}/received")
+    for _again in range(2):
+        host.restic.copy(location(tmp_path, "received"), other, ())
+    assert [(each.tags, each.size) for each in host.restic.snapshots(other, TAGS)] == [(TAGS, 8)]
+
+
+@pytest.mark.lab
+def test_the_same_data_from_two_hosts_is_stored_outside_once(tmp_path):
+    restic, data, outside = Real().restic, os.urandom(8 << 20), location(tmp_path, "outside", "its own")
+    restic.init(outside)
+    for where in (location(tmp_path, "h2"), location(tmp_path, "h3")):
+        restic.init(where)
+        restic.backup_image(where, [data], TAGS)
+        restic.copy(where, outside, ())
+    assert len(restic.snapshots(outside, TAGS)) == 2
+    assert sum(each.stat().st_size for each in tmp_path.glob("outside/data/*/*")) < 1.1 * len(data)
 
 
 @pytest.fixture

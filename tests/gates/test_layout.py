@@ -57,7 +57,7 @@ PURE = (
     "network/surroundings/addresses.py", "network/surroundings/compose_inputs.py", "network/surroundings/dependencies.py",
     "network/surroundings/starters.py", "network/mesh/port_users.py",
     "cluster/ring/view.py", "cluster/ring/splits.py", "failover/drill/result.py", "failover/drill/route.py", "failover/drill/texts.py",
-    "failover/drill/application.py", "watcher/notify/journal.py",
+    "failover/drill/application.py", "watcher/notify/journal.py", "data/history/placement.py",
 )
 # Clocks, randomness and I/O. A pure file receives such values as arguments.
 IMPURE = {"asyncio", "docker", "cassandra", "datetime", "io", "logging", "os", "pathlib", "random", "secrets", "selectors", "signal",

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import itertools
+import json
 import posixpath
 from dataclasses import dataclass, field
 
@@ -44,6 +45,8 @@ class FakeRestic:
 
     def _open(self, where):
         found = self._all(where).get(where.repository)
+        if parcel := self._files.content.get(where.repository + "/parcel"):
+            found = Stored(*json.loads(parcel))
         if found is None:
             raise NoRepository("restic failed: repository does not exist")
         if found.failure or found.password != where.password:
@@ -63,7 +66,7 @@ class FakeRestic:
         self._note(where)
 
     def snapshots(self, where, tags):
-        return [Snapshot(ident, dict(own), sum(map(len, files.values())))
+        return [Snapshot(ident, dict(own), *[sum(map(len, files.values()))] * 2)
                 for ident, (own, files) in self._open(where).snapshots.items() if tags.items() <= own.items()]
 
     def _add(self, where, tags, files):
@@ -107,6 +110,16 @@ class FakeRestic:
         self._open(where)
         self._note(where)
 
+    def _read(self, source, snapshots):
+        found = self._open(source)
+        if found.damaged & set(snapshots):
+            raise HistoryError("restic copy failed: ciphertext verification failed")
+        return {each: found.snapshots[each] for each in snapshots or found.snapshots if each in found.snapshots}
+
     def copy(self, source, where, snapshots):
-        for each in snapshots:
-            self._add(where, *self._open(source).snapshots[each])
+        for tags, files in self._read(source, snapshots).values():
+            if (tags, files) not in self._open(where).snapshots.values():
+                self._add(where, tags, files)
+
+    def export(self, source, where, snapshots):
+        self._files.edit(where.repository + "/parcel", json.dumps([where.password, self._read(source, snapshots)]))

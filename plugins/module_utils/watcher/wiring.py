@@ -73,6 +73,7 @@ from ..data.history.fetch import Fetcher
 from ..data.history.holds import Holds
 from ..data.history.keeper import Keeper
 from ..data.history.offsite import OffsiteCopier
+from ..data.history.replenisher import Replenisher
 from ..data.history.shelf import Shelf
 from ..data.history.sightings import Sightings
 from ..data.history.space import Space
@@ -512,7 +513,7 @@ class Watcher:
         self.keeper = Keeper(
             outside.restic, history=self.catalogue.read, new_id_of=self.new_id, access=self.access,
             is_read=lambda: bool(self.operations.open() or self.fetcher.sending()),
-            last_pass=self.last_pass,
+            last_pass=self.last_pass, new_pool=self.new_pool,
             clock=self.clock, engine=self.engine, holds=self.holds, host=self.host, key=self.key,
             log=self.log, received=self.received, records=self.records, settings=self.settings,
             sightings=self.sightings, space=self.space, store=self.store)
@@ -523,10 +524,14 @@ class Watcher:
             trials=lambda: self.trials.results(), access=self.access, holds=self.holds,
             keeper=self.keeper, offsite=self.offsite, settings=self.settings)
         self.fetcher = Fetcher(
-            self.keeper.repository, self.offsite.repository, self.new_pool('points', 2),
+            self.keeper.repository, self.offsite.repository, self.new_pool('points', 4),
             access=self.access, engine=self.engine, free_disk=self.free_disk, host=self.host,
             members=self.members, new_id=self.new_id, records=self.records, sender=self.sender,
             settings=self.settings, transfer=self.transfer)
+        self.replenisher = Replenisher(
+            self.keeper.writer, catalogue=self.catalogue, clock=self.clock, fetcher=self.fetcher,
+            host=self.host, host_versions=self.host_versions, last_pass=self.last_pass,
+            log=self.log, transfer=self.transfer)
         self.journal = Journal(self.records)
 
     def _build_starts(self) -> None:
@@ -1034,6 +1039,7 @@ class Watcher:
             every(3.0, 'versions', self.sightings.run)
             aside(self.keeper.period_s, 'restore points', only(self.keeper.run))
             aside(10.0, 'offsite', only(self.offsite.run))
+            aside(self.replenisher.period_s, 'places of points', only(self.replenisher.run))
             aside(600.0, 'trials', only(self.trials.run))
             aside(20.0, 'restored files', self.restorer.tidy)
 
@@ -1121,7 +1127,7 @@ class Watcher:
         register(
             ExitApi(
                 clock=self.clock, detector=self.detector, drains=self.drains, events=self.events,
-                lookups=self.lookups, members=self.members,
+                lookups=self.lookups, lost_with=self.replenisher.lost_with, members=self.members,
                 pending_workloads=self.pending_workloads, settings=self.settings, store=self.store))
         register(
             RebalanceApi(
@@ -1153,7 +1159,7 @@ class Watcher:
         for part in (
                 self.adopt_release, self.peer_pull, self.deletion, self.preparation,
                 self.project_files, self.participant, self.shelf, self.fetcher, self.history,
-                self.notify_api, self.migrations):
+                self.notify_api, self.migrations, self.replenisher):
             self.peer_api.register(part)
         self.peer_api.add(
             UNCOPIED, lambda name: self.lookups.changed_files(self.lookups.row_of(name)),
@@ -1177,7 +1183,7 @@ class Watcher:
             lambda: ['cannot switch %s off, so check its ringfleet_fence: %s' % each
                      for each in self.fence_agents.results() if each[1]],
             self.drills.problems, self.keeper.problems, self.offsite.problems, self.trials.problems,
-            self.notifier.problems,
+            self.replenisher.problems, self.notifier.problems,
             partial(summary.unchecked, self.last_pass, self.loop, self.engine_watch),
             TaskFailures(self.loop.failures, self.engine_watch.silent_s, self.clock).problems]
         for check in checks:

@@ -33,7 +33,7 @@
   when: not leave_check.drained
 
 # Another host may have failed during the drain.
-- name: Check again whether the host can leave
+- name: Check again whether the host can leave, and wait until others have its restore points
   ringfleet.core.leave:
     host: "{{ fleet_targets[0] }}"
     dead: "{{ ringfleet_dead | default(false) | bool }}"
@@ -43,6 +43,16 @@
   register: leave_final_check
   changed_when: false
   when: not ansible_check_mode
+  until: leave_final_check.waits_for | default('') == '' or leave_final_check.attempts | default(0) >= 120
+  retries: 121
+  delay: 15
+
+- name: Stop if the host would take restore points with it
+  ansible.builtin.fail:
+    msg: >-
+      {{ fleet_targets[0] }} still has {{ leave_final_check.waits_for }}. Its ring node was not removed. Other hosts copy them;
+      "ringfleet status" shows what hinders that. Run this again, or give them up with ringfleet_abandon.
+  when: leave_final_check.waits_for | default('') != ''
 
 - name: Stop if the host was used again in the meantime
   ansible.builtin.fail:

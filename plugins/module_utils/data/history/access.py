@@ -75,6 +75,10 @@ class Access:
         """The repository of this host."""
         return Location(self.folder('repository'), self.password, self.folder('cache'))
 
+    def parcel(self, folder: str) -> Location:
+        """A repository in a folder, in which points travel from one host to another."""
+        return Location(folder + '/repository', self.password, folder + '/cache')
+
     def outside(self) -> Location:
         """The repository outside the fleet. :raises ConfigError: there is none."""
         if self.offsite is None:

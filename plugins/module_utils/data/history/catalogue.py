@@ -41,7 +41,8 @@ class Listing(FromDict):
     ``points`` and ``images`` are in its own repository. ``offsite`` and ``offsite_images`` were in
     the one outside ``offsite_age_s`` ago, or that is negative. ``trials``: by application.
     ``problem``: why it lacks a listing. ``is_pending``: it is still reading one.
-    ``keeps_none``: it has neither restic nor a repository.
+    ``keeps_none``: it has neither restic nor a repository. ``room``: the bytes that it can take
+    from other repositories; None if it keeps no points now. ``coming``: keys that it is storing.
     """
 
     points: tuple[dict[str, object], ...] = ()
@@ -53,13 +54,17 @@ class Listing(FromDict):
     problem: str = ''
     is_pending: bool = False
     keeps_none: bool = False
+    room: int | None = None
+    coming: tuple[str, ...] = ()
+    image_sizes: Mapping[str, int] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
 class History:
     """``points``: oldest first. ``places``: {id of a point or key of an image: hosts and OFFSITE}.
     ``trials``: the newest one of each application. ``silent``: {host: why its points are unknown}.
-    ``is_complete``: each host that may have points has listed them.
+    ``is_complete``: each host that may have points has listed them. ``room`` and ``coming``:
+    by host, as in Listing.
     """
 
     points: tuple[Point, ...] = ()
@@ -68,6 +73,9 @@ class History:
     silent: Mapping[str, str] = field(default_factory=dict)
     is_pending: bool = False
     is_complete: bool = True
+    room: Mapping[str, int] = field(default_factory=dict)
+    coming: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    image_sizes: Mapping[str, int] = field(default_factory=dict)
 
     def by_name(self) -> dict[str, list[Point]]:
         """The points of each application."""
@@ -97,7 +105,12 @@ def merged(listings: Mapping[str, Listing]) -> History:
                    {host: each.problem for host, each in listings.items() if each.problem},
                    any(each.is_pending for each in listings.values()),
                    all(each.keeps_none or not (each.problem or each.is_pending)
-                       for each in listings.values()))
+                       for each in listings.values()),
+                   room={host: each.room for host, each in listings.items()
+                         if each.room is not None},
+                   coming={host: each.coming for host, each in listings.items()},
+                   image_sizes={key: size for each in listings.values()
+                                for key, size in each.image_sizes.items()})
 
 
 class Catalogue:

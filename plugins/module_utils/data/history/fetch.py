@@ -26,6 +26,7 @@ from .catalogue import History
 from .points import OFFSITE, image_key
 from .repository import Repository
 from .restic import IMAGE_FILE
+from .writer import Writer
 
 # Steps of a long operation. Each says what it does or waits for, and the caller asks again soon.
 Steps = Iterator[str]
@@ -113,17 +114,39 @@ class Fetcher:
                 images.take(self._engine, stream, {name: image})
             self._files.delete(folder)
 
+    def copy(self, keys: Sequence[str], size: int, place: str, writer: Writer) -> Steps:
+        """Add points and images from another place to the repository of this host."""
+        if place == OFFSITE:
+            self._offsite.refresh()
+            writer.write(size, lambda _tags: self._offsite.send(keys, self._local))
+            return
+        parcel = self._access.parcel(self._access.folder('parcel'))
+        self.drop_parcel()
+        try:
+            self._files.create_empty(parcel.repository, FOLDER)
+            yield from self._receive(place, keys[0], size, parcel.repository,
+                                     parcel=' '.join(keys))
+            writer.write(size, lambda _tags: self._local.take(parcel))
+        except RingfleetError:
+            self.drop_parcel()
+            raise
+        self.drop_parcel()
+
+    def drop_parcel(self) -> None:
+        """Delete what ``copy`` has received."""
+        self._files.delete(self._access.folder('parcel'))
+
     def _read(self, place: str, key: str, folder: str) -> None:
         if place == OFFSITE and not self._offsite.has(key):
             self._offsite.refresh()
         (self._offsite if place == OFFSITE else self._local).restore(key, folder)
 
-    def _receive(self, host: str, key: str, size: int, folder: str) -> Steps:
+    def _receive(self, host: str, key: str, size: int, folder: str, **more: object) -> Steps:
         ticket, row = self._new_id(), self._members.row(host)
         self._expected.put(ticket, (host, folder))
         try:
             while (state := self._transfer.call(row, _SEND, key=key, size=size, to=self._host,
-                                                ticket=ticket)) == _OPEN:
+                                                ticket=ticket, **more)) == _OPEN:
                 yield 'reading %s from %s' % (key, host)
         finally:
             self._expected.drop(ticket)
@@ -136,24 +159,32 @@ class Fetcher:
         return str(folder) if host == source else ''
 
     @method(_SEND)
-    def send(self, key: str, size: int, to: str, ticket: str) -> str:
-        """Begin to send a point or image to a host. Returns the state; repeat it until the end."""
+    def send(self, key: str, size: int, to: str, ticket: str, parcel: str = '') -> str:
+        """Begin to send a point or image to a host. Returns the state; repeat it until the end.
+
+        :param parcel: send a repository with these keys, separated by spaces, and no files.
+        """
         if not ticket.replace('-', '').isalnum():
             raise HistoryError('%r is no ticket' % ticket)
         if self._sending.get(ticket) is None:
             self._sending.put(ticket, _OPEN)
-            self._jobs.start(ticket, partial(self._send, key, size, to, ticket))
+            self._jobs.start(ticket, partial(self._send, key, size, to, ticket, parcel.split()))
         state: str = self._sending.get(ticket)
         if state != _OPEN:
             self._sending.drop(ticket)
         return state
 
-    def _send(self, key: str, size: int, to: str, ticket: str) -> None:
+    def _send(self, key: str, size: int, to: str, ticket: str, parcel: Sequence[str]) -> None:
         state = 'an internal error'
         try:
             self.check_room(size)
-            self._local.restore(key, self.folder(ticket))
-            self._sender.send(self._members.row(to), ticket, {0: self.folder(ticket)}, 0)
+            folder = self.folder(ticket)
+            if parcel:
+                self._local.export(parcel, self._access.parcel(folder))
+                folder = self._access.parcel(folder).repository
+            else:
+                self._local.restore(key, folder)
+            self._sender.send(self._members.row(to), ticket, {0: folder}, 0)
             state = _DONE
         except RingfleetError as exc:
             state = exc.message

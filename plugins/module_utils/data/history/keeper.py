@@ -21,35 +21,33 @@ from ...engine.interface import Engine
 from ...errors import HistoryError, RingfleetError, StoreError
 from ...lib.backoff import Backoff
 from ...lib.clock import Clock
-from ...lib.files.record import Record
 from ...lib.notes import Notes
-from ...lib.texts import size_text
 from ...lib.timestamps import time_of
+from ...lib.workers import Workers
 from ...model import RUNNING
 from ...names import LABEL_MOVE
 from ...settings import Settings
 from ...store.interface import Store
-from ...workloads.host_files import FOLDER, MISSING, HostFiles
+from ...workloads.host_files import FOLDER, HostFiles
 from ..standby.received import ReceivedCopies
 from . import manifest, retention
 from .access import Access
 from .catalogue import History
 from .holds import Hold, Holds, point_id
 from .points import MANUAL, PERIODIC, REMOVAL, VERSION, Point, image_key, is_due, new_id, tags_of
-from .repository import Repository
 from .restic import Folder, Restic
 from .sightings import Sighting, Sightings
 from .space import Space
+from .writer import MORE_ROOM, Writer
 
-_RECORD, _UNFINISHED = 'history', 'unfinished'
 # The keys of problems that concern no single application. No application has such a name.
 _REPOSITORY, _FULL = ' repository', ' full'
 _ATTENTIVE_S, _SHORTAGE_S, _RETENTION_S, _SHOWN_S = 6.0, 600.0, 3600.0, 86400.0
-_MORE_ROOM = 'Free some room on its disk, or raise the setting history_percent'
 
 
 class Keeper:
-    """Only ``run`` writes to the repository, on a thread of its own.
+    """``run`` needs a thread of its own. Requested points, other points and images are stored by
+    separate jobs, so that none waits for another. ``room``: as Listing.room.
 
     :param history: returns the History of the fleet. :param is_read: whether a restore is under
         way on this host.
@@ -58,7 +56,8 @@ class Keeper:
     def __init__(self, restic: Restic, *, access: Access, clock: Clock, engine: Engine,
                  history: Callable[[], History], holds: Holds, host: str,
                  is_read: Callable[[], bool], key: bytes, last_pass: LastPass, log: Logger,
-                 new_id_of: Callable[[], str], received: ReceivedCopies, records: HostFiles,
+                 new_id_of: Callable[[], str], new_pool: Callable[[str, int], Workers],
+                 received: ReceivedCopies, records: HostFiles,
                  settings: Settings, sightings: Sightings, space: Space, store: Store) -> None:
         self._restic = restic
         self._access = access
@@ -71,16 +70,20 @@ class Keeper:
         self._key = key
         self._last_pass = last_pass
         self._log = log
-        self._new_id = new_id_of
         self._received = received
         self._files = records
         self._settings = settings
         self._sightings = sightings
         self._space = space
         self._store = store
-        self._record = Record(records, _RECORD)
-        self.repository = Repository(restic, access.local, access.fleet,
-                                     lambda: self._record.entries().get(_UNFINISHED, ''))
+        self.writer = Writer(restic, access=access, new_id=new_id_of, records=records, space=space)
+        self.repository = self.writer.repository
+        self._requested, self._jobs = new_pool('requested points', 8), new_pool('storing', 2)
+        # {application: the Hold that a job is storing}. Its points share the manifest's folder.
+        self._storing: dict[str, Hold] = {}
+        # The keys of the images that a job is storing.
+        self._saving: tuple[str, ...] = ()
+        self.room: int | None = None
         self._problems, self._lacks = Notes(), ''
         self.keeps_none = False
         self._tries = Backoff(clock.monotonic, 30.0, 900.0)
@@ -89,7 +92,7 @@ class Keeper:
         self._retention_at = clock.monotonic() + _RETENTION_S
         self._shrunk_at: float | None = None
         self._short_since: float | None = None
-        self._attentive_until, self._is_compact = 0.0, False
+        self._attentive_until = 0.0
         # {application: the wall-clock millisecond up to which its newest point has its data}
         self.newest = Notes()
 
@@ -124,37 +127,73 @@ class Keeper:
             found.append('it keeps no restore points: %s. Run the playbook ringfleet.core.upgrade, '
                          'or install restic' % self._lacks)
         if self._shrunk_at is not None and self._clock.monotonic() < self._shrunk_at + _SHOWN_S:
-            found.append('restore points were removed early to make room. %s' % _MORE_ROOM)
+            found.append('restore points were removed early to make room. %s' % MORE_ROOM)
         return found + ['the data of %s from %s did not become a restore point. %s'
-                        % (name, time_of(each.taken_at), _MORE_ROOM)
+                        % (name, time_of(each.taken_at), MORE_ROOM)
                         for name, each in sorted(self._holds.lost.copy().items())
                         if self._clock.wall() < each.taken_at + _SHOWN_S * 1000]
 
     def run(self) -> None:
         """Do all that is due. Raises as store and engine do."""
         self._lacks = self._restic.problem()
-        self.keeps_none = bool(self._lacks) and not self._exists()
+        self.keeps_none = bool(self._lacks) and not self.writer.exists()
         if not self._lacks:
             self._attempt(_REPOSITORY, 'its repository of restore points cannot be opened',
-                          self._open)
+                          self.writer.open)
         self._look_at_copies()
         if self._lacks or not self.repository.is_listed:
+            self.room = None
             return
-        self._attempt(_FULL, 'its restore points cannot be pruned', self._limit)
+        for hold in self._holds.all():
+            if hold.point.why == MANUAL:
+                self._requested.start(hold.point.name, partial(self._try_hold, hold))
+        is_requested = any(each.point.why == MANUAL and not self.has_failed(each.point.name)
+                           for each in self._holds.all())
+        with self.writer.alone() as is_alone:
+            if is_alone and not is_requested:
+                self._attempt(_FULL, 'its restore points cannot be pruned', self._limit)
         for sighting in self._sightings.waiting():
             self._attempt(sighting.workload + ' version',
                           'the version of %s cannot be recorded' % sighting.name,
                           partial(self._store_version, sighting))
-        for hold in sorted(self._holds.all(), key=lambda each: each.point.why != MANUAL):
-            self._attempt(hold.point.name, 'no restore point of %s can be made' % hold.point.name,
-                          partial(self._store_hold, hold))
-        for key in list(self._images):
-            self._attempt(key, 'image %s cannot be stored with its restore points'
-                          % self._images[key][0], partial(self._store_image, key))
+        if self._holds.all():
+            self._jobs.start('points', self._store_holds)
+        if self._images:
+            self._jobs.start('images', self._store_images)
+        self.room = self._space.for_copies()
         self._problems.retain({
             _REPOSITORY, _FULL, *self._images, *self.newest.all(),
             *(each.point.name for each in self._holds.all()),
             *(each.workload + ' version' for each in self._sightings.waiting())})
+
+    def _store_holds(self) -> None:
+        for hold in self._holds.all():
+            if hold.point.why != MANUAL:
+                self._try_hold(hold)
+
+    def _try_hold(self, hold: Hold) -> None:
+        name = hold.point.name
+        if self._storing.setdefault(name, hold) is not hold:
+            return
+        try:
+            # Without the ring, the Hold stays for the next run.
+            with contextlib.suppress(StoreError):
+                self._attempt(name, 'no restore point of %s can be made' % name,
+                              partial(self._store_hold, hold))
+        finally:
+            del self._storing[name]
+
+    def _store_images(self) -> None:
+        self._saving = tuple(self._images)
+        for key in self._saving:
+            self._attempt(key, 'image %s cannot be stored with its restore points'
+                          % self._images[key][0], partial(self._store_image, key))
+        self._saving = ()
+
+    def coming(self) -> set[str]:
+        """The keys of the points and images that this host is about to store."""
+        return {*self._saving, *(each.point.id for each in self._holds.all()
+                                 if not self.has_failed(each.point.name))}
 
     def _attempt(self, key: str, failure: str, step: Callable[[], None]) -> None:
         if not self._tries.ready(key):
@@ -173,41 +212,6 @@ class Keeper:
 
     # -- the repository ---------------------------------------------------------------------------
 
-    def _open(self) -> None:
-        """List the repository, and remove what an interrupted run of restic has left."""
-        is_interrupted = _UNFINISHED in self._record.entries()
-        if not self._exists():
-            self.repository.clear()
-        elif is_interrupted or not self.repository.is_listed:
-            self.repository.refresh()
-            if self.repository.incomplete:
-                self._restic.forget(self._access.local(), self.repository.incomplete)
-            if is_interrupted:
-                self._restic.prune(self._access.local(), False)
-        self._record.drop(_UNFINISHED)
-
-    def _exists(self) -> bool:
-        return bool(self._files.kind(self._access.local().repository + '/config') != MISSING)
-
-    def _write(self, size: int, backup: Callable[[dict[str, str]], None]) -> None:
-        """Call ``backup`` with the tags of a new snapshot. :param size: bytes that it may add."""
-        if _UNFINISHED in self._record.entries():
-            self._open()
-        if size > min(self._space.limit(), self._space.spare()) or self._space.left() < 0:
-            raise HistoryError('the repository is full: it has %s, and may have %s' % (
-                size_text(self._space.used()),
-                size_text(max(0, self._space.used() + self._space.left()))), _MORE_ROOM + '.')
-        if not self._exists():
-            self._restic.init(self._access.local())
-        # restic also stores a snapshot if it could not read all files. Until the record is gone,
-        # nobody sees that one.
-        attempt = self._new_id()
-        self._record.put(_UNFINISHED, attempt)
-        backup({**self.repository.tags, 'attempt': attempt})
-        self._record.drop(_UNFINISHED)
-        self.repository.is_listed = self._is_compact = False
-        self.repository.refresh()
-
     def _limit(self) -> None:
         """Remove the points that have expired, and more if the repository is too large."""
         stored, now = self.repository.points(), self._clock.monotonic()
@@ -221,18 +225,18 @@ class Keeper:
                     retention.expired(stored, history.points, self._clock.wall()))
             self._retention_at = now + _RETENTION_S
         while (excess := self._excess()) > 0:
-            if not self._is_compact:
+            if not self.writer.is_compact:
                 # While this fails, removing points would free nothing.
                 self._restic.prune(self._access.local(), True)
-                self._is_compact = True
+                self.writer.is_compact = True
                 continue
             points = retention.evicted(self.repository.points(), self.repository.sizes(), excess)
             if not points:
                 return
             self._log.warning('%d restore points are removed to make room', len(points))
-            self._shrunk_at, self._is_compact = now, False
+            self._shrunk_at, self.writer.is_compact = now, False
             self.repository.remove(points, is_full=True)
-            self._is_compact = True
+            self.writer.is_compact = True
 
     def _excess(self) -> int:
         """The bytes by which the repository must shrink. A shortage of the disk counts only if it
@@ -338,9 +342,10 @@ class Keeper:
                 pass
 
         sizes = self.repository.sizes()
-        before = [sizes[each.id] for each in self.repository.points(point.name) if each.has_data]
+        before = [sizes.get(each.id, 0) for each in self.repository.points(point.name)
+                  if each.has_data]
         try:
-            self._write(min(point.size, 2 * before[-1]) if before else point.size, backup)
+            self.writer.write(min(point.size, 2 * before[-1]) if before else point.size, backup)
         finally:
             self._files.delete(posixpath.join(parent, manifest.FOLDER))
         self._log.info('application %s: stored the point %s (%s)', point.name, point.id, point.why)
@@ -359,7 +364,7 @@ class Keeper:
                 # A backup host gets the image a little later, or never.
                 return
             ref = images.saved_as(self._engine, name, image.to_dict(), with_name=False)
-            self._write(image.size // 2, lambda tags: self._restic.backup_image(
+            self.writer.write(image.size // 2, lambda tags: self._restic.backup_image(
                 self._access.local(), self._engine.save(ref), {**tags, 'image': key}))
         del self._images[key]
 

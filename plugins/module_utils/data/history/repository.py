@@ -5,7 +5,9 @@
 
 from __future__ import annotations
 
+import threading
 from collections.abc import Callable, Collection
+from dataclasses import replace
 
 from ...errors import HistoryError, NoRepository
 from .points import Point, in_order, point_in
@@ -25,11 +27,11 @@ class Repository:
     Methods that run restic raise HistoryError. ``is_listed``: whether ``refresh`` has succeeded.
 
     :param fleet: only snapshots with this tag are seen, so no others are ever removed.
-    :param unfinished: returns the tag ``attempt`` of snapshots that may be incomplete, or ''.
+    :param unfinished: returns the tags ``attempt`` of snapshots that may be incomplete.
     """
 
     def __init__(self, restic: Restic, where: Callable[[], Location], fleet: str,
-                 unfinished: Callable[[], str] = str) -> None:
+                 unfinished: Callable[[], Collection[str]] = tuple) -> None:
         self._restic = restic
         self.where = where
         self.tags = {'fleet': fleet}
@@ -38,16 +40,19 @@ class Repository:
         # By application, and all of them under ''.
         self._points: dict[str, list[Point]] = {}
         self._images: frozenset[str] = frozenset()
+        # Otherwise an older listing could replace a newer one.
+        self._listing = threading.Lock()
         self.incomplete: list[str] = []
         self.is_listed = self.exists = False
 
     def refresh(self) -> None:
         """List it again. :raises NoRepository: it does not exist, and is now known to be empty."""
-        try:
-            self._note(self._restic.snapshots(self.where(), self.tags))
-        except NoRepository:
-            self.clear()
-            raise
+        with self._listing:
+            try:
+                self._note(self._restic.snapshots(self.where(), self.tags))
+            except NoRepository:
+                self.clear()
+                raise
 
     def clear(self) -> None:
         """Note that it does not exist."""
@@ -56,8 +61,8 @@ class Repository:
 
     def _note(self, listed: list[Snapshot]) -> None:
         found: dict[str, list[Snapshot]] = {}
-        unfinished = self._unfinished() or None
-        self.incomplete = [each.id for each in listed if each.tags.get('attempt', '') == unfinished]
+        unfinished = self._unfinished()
+        self.incomplete = [each.id for each in listed if each.tags.get('attempt', '') in unfinished]
         for each in listed:
             if key_of(each) and each.id not in self.incomplete:
                 found.setdefault(key_of(each), []).append(each)
@@ -80,6 +85,11 @@ class Repository:
         """{key: the bytes that it has added}."""
         return {key: each[0].added for key, each in self._snapshots.items()}
 
+    def image_sizes(self) -> dict[str, int]:
+        """{key of an image: the bytes of its file}."""
+        return {key: each[0].size for key, each in self._snapshots.items()
+                if 'image' in each[0].tags}
+
     def has(self, key: str) -> bool:
         """Whether it has the point or image with this key."""
         return key in self._snapshots
@@ -92,6 +102,17 @@ class Repository:
         """Copy points and images to another repository."""
         self._restic.copy(self.where(), other.where(), [self._snapshot(key) for key in keys])
         other.refresh()
+        if lacking := [key for key in keys if not other.has(key)]:
+            raise HistoryError('restic copy has left out %s' % lacking[0])
+
+    def take(self, parcel: Location) -> None:
+        """Copy all that ``export`` has written. Call ``refresh`` afterwards."""
+        # restic's cache of the parcel is deleted with it.
+        self._restic.copy(parcel, replace(self.where(), scratch=parcel.scratch), ())
+
+    def export(self, keys: Collection[str], where: Location) -> None:
+        """Copy points and images into a new repository."""
+        self._restic.export(self.where(), where, [self._snapshot(key) for key in keys])
 
     def remove(self, points: Collection[str], is_full: bool = False) -> None:
         """Remove points by their ids, and images that no point needs.

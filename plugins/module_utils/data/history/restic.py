@@ -11,8 +11,9 @@ import os
 import re
 import shutil
 import subprocess
+import tempfile
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import IO, ContextManager
 from urllib.parse import quote, unquote
 
@@ -20,6 +21,7 @@ from ...errors import HistoryError, NoRepository
 from ...lib.commands import scope
 from ...lib.redaction import credentials_in, redacted
 from ...lib.timestamps import time_of
+from .chunker import write_template
 
 # The first version with exit codes for a missing or locked repository. Older ones also change
 # some symbolic links.
@@ -29,6 +31,7 @@ _OF_THE_ROLE = '/opt/ringfleet/restic'
 _OF_CGROUP_V2 = '/sys/fs/cgroup/cgroup.controllers'
 _MISSING, _LOCKED = 10, 11
 _LIST_S = 90.0
+_SOURCE = 'RESTIC_FROM_REPOSITORY'
 _LAST_BYTES = 4000
 # The last two are from ssh, whose errors restic reports only as a closed connection.
 _CAUSE = re.compile('error|fatal|fail|unable|denied|ssh: ssh:', re.IGNORECASE)
@@ -50,11 +53,12 @@ class Location:
 
 @dataclass(frozen=True)
 class Snapshot:
-    """``added``: the bytes by which it made its first repository grow."""
+    """``added``: the bytes by which it made its first repository grow. ``size``: of its files."""
 
     id: str
     tags: Mapping[str, str]
     added: int = 0
+    size: int = 0
 
 
 class Restic:
@@ -88,8 +92,16 @@ class Restic:
             *LEAST, shown.partition(' compiled')[0].strip()[:60])
 
     def init(self, where: Location) -> None:
-        """Create a repository."""
-        self._run(where, ['init'], timeout_s=_LIST_S)
+        """Create a repository. All with the same password split files alike."""
+        with contextlib.ExitStack() as stack:
+            like = {}
+            # A repository that wastes room outside is better than none.
+            with contextlib.suppress(OSError, ValueError):
+                os.makedirs(where.scratch, mode=0o700, exist_ok=True)
+                folder = stack.enter_context(tempfile.TemporaryDirectory(dir=where.scratch))
+                like = _as_source(Location(folder, write_template(folder, where.password), ''))
+            self._run(where, ['init', '--no-cache', *['--copy-chunker-params'] * bool(like)],
+                      more=like, timeout_s=_LIST_S)
 
     def snapshots(self, where: Location, tags: Mapping[str, str]) -> list[Snapshot]:
         """The snapshots that have all these tags. :raises NoRepository: there is none."""
@@ -98,7 +110,8 @@ class Restic:
         return [Snapshot(each['id'],
                          {key: unquote(value) for key, _sign, value in (
                              tag.partition('=') for tag in each['tags'])},
-                         each.get('summary', {}).get('data_added_packed', 0))
+                         each.get('summary', {}).get('data_added_packed', 0),
+                         each.get('summary', {}).get('total_bytes_processed', 0))
                 for each in json.loads(shown)]
 
     def backup(self, where: Location, folder: Folder, paths: Sequence[str],
@@ -137,9 +150,21 @@ class Restic:
         self._run(where, ['prune', '--max-unused', '0' if is_full else '10%'])
 
     def copy(self, source: Location, where: Location, snapshots: Sequence[str]) -> None:
-        """Copy snapshots of a repository on this host to another one."""
-        self._run(where, ['copy', '--no-lock', '--retry-lock', '10m', *snapshots], more={
-            'RESTIC_FROM_REPOSITORY': source.repository, 'RESTIC_FROM_PASSWORD': source.password})
+        """Copy snapshots with their tags and times. One of the repositories is on this host.
+
+        restic silently skips a snapshot that it cannot find, or has copied before.
+
+        :param snapshots: empty for all.
+        """
+        # In the environment, the credentials of the source are also removed from errors.
+        both = replace(where, environment={**source.environment, **where.environment,
+                                           **_as_source(source)})
+        self._run(both, ['copy', '--no-lock', '--retry-lock', '10m', *snapshots])
+
+    def export(self, source: Location, where: Location, snapshots: Sequence[str]) -> None:
+        """Copy snapshots into a new repository, whose folder can be sent to another host."""
+        self.init(where)
+        self.copy(source, where, snapshots)
 
     def _run(self, where: Location, words: Sequence[str], *, folder: Folder | None = None,
              chunks: Iterable[bytes] | None = None, more: Mapping[str, str] | None = None,
@@ -188,6 +213,10 @@ def _in_memory() -> IO[bytes]:
     return open(os.memfd_create('restic'), 'w+b')
 
 
+def _as_source(source: Location) -> dict[str, str]:
+    return {_SOURCE: source.repository, 'RESTIC_FROM_PASSWORD': source.password}
+
+
 def _joined(tags: Mapping[str, str]) -> str:
     return ','.join('%s=%s' % (key, quote(value, safe=':/@+')) for key, value in tags.items())
 
@@ -231,6 +260,8 @@ def _cause(said: str, where: Location) -> str:
     found = next(iter(causes), next(filter(None, reversed(lines)), ''))
     secrets = [where.password, *credentials_in(where.repository)]
     for name, value in where.environment.items():
-        if (len(value) > 3 or 'PASS' in name) and not _PUBLIC.fullmatch(name):
+        if name == _SOURCE:
+            secrets += credentials_in(value)
+        elif (len(value) > 3 or 'PASS' in name) and not _PUBLIC.fullmatch(name):
             secrets += [value, *credentials_in(value)]
     return redacted(found, secrets)[:200]

@@ -43,6 +43,8 @@ class Shelf:
         return Listing(
             *_content(keeper.repository, name), *_content(offsite.repository, name),
             offsite_age_s=offsite.age_s(), problem=problem, keeps_none=keeper.keeps_none,
+            room=keeper.room, coming=tuple(sorted(keeper.coming())),
+            image_sizes={**offsite.repository.image_sizes(), **keeper.repository.image_sizes()},
             trials={each: trial.to_dict() for each, trial in self._trials().items()
                     if name in ('', each)},
             is_pending=not problem and (is_unread or is_storing or not keeper.repository.is_listed))

@@ -50,3 +50,9 @@ class Space:
     def left(self) -> int:
         """By how much the repository may grow; negative if it must shrink."""
         return min(self.limit() - self.used(), self.spare())
+
+    def for_copies(self) -> int:
+        """The room for points from other repositories. The rest stays for new points, so that a
+        copy never causes an eviction. A copy is on the disk twice for a moment.
+        """
+        return max(0, min(self.limit() * 4 // 5 - self.used(), self.spare() // 3))

@@ -7,6 +7,7 @@ In between, the playbook ringfleet.core.exit removes its node from the ring.
 """
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import replace
 
 from ...cluster.detector.detector import FailureDetector
@@ -31,15 +32,16 @@ from ..needs import Pending
 
 
 class ExitApi:
-    """The methods of one watcher."""
+    """The methods of one watcher. :param lost_with: as Replenisher.lost_with."""
 
     def __init__(self, *, clock: Clock, detector: FailureDetector, drains: Drains, events: ClusterEvents, lookups: Lookups, members: Membership,
-                 pending_workloads: Pending, settings: Settings, store: Store):
+                 lost_with: Callable[[str], str], pending_workloads: Pending, settings: Settings, store: Store):
         self._clock = clock
         self._detector = detector
         self._drains = drains
         self._events = events
         self._lookups = lookups
+        self._lost_with = lost_with
         self._members = members
         self._pending_workloads = pending_workloads
         self._settings = settings
@@ -50,6 +52,7 @@ class ExitApi:
         """Whether a host may leave the fleet. ``drained`` is false for a live host that must be drained first.
 
         ``abandoned``: names of the workloads that are lost with a dead host; only with ``abandon``.
+        ``waits_for``: the history that other hosts must still copy from a drained host, or ''.
 
         :raises UnknownHost, ExitRefused: the host may not leave.
         """
@@ -61,7 +64,8 @@ class ExitApi:
             if dead or row.state == DOWN:
                 self._check_dead(row, rows, owned, dead, abandon)
         return {'observer': self._settings.host, 'host': host, 'state': row.state, 'address': row.address,
-                'drained': row.state in (DRAINED, LEFT) or dead, 'abandoned': owned if dead else []}
+                'drained': row.state in (DRAINED, LEFT) or dead, 'abandoned': owned if dead else [],
+                'waits_for': self._lost_with(host) if row.state == DRAINED and not abandon else ''}
 
     @method('exit.leave')
     def exit_leave(self, host: str, dead: bool = False, abandon: bool = False, disarm: bool = False, by: str = 'unknown'):
@@ -72,6 +76,9 @@ class ExitApi:
         answer = self.exit_check(host, dead, abandon, disarm)
         if answer['state'] == LEFT:
             return dict(answer, changed=False)
+        if answer['waits_for']:
+            raise ExitRefused('Host %s has %s' % (host, answer['waits_for']),
+                              'Other hosts copy them; "ringfleet status" shows what hinders that. Run this again, or give them up with ringfleet_abandon.')
         before = self._store.read(HostRow, host)
         after = moved(before, LEFT, PERSON, by, self._clock.wall())
         for name in answer['abandoned']:
