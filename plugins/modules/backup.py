@@ -46,7 +46,10 @@ EXAMPLES = r"""
 
 RETURN = r"""
 point:
-  description: The restore point, as M(ringfleet.core.history_info) shows it.
+  description:
+    - The restore point, as M(ringfleet.core.history_info) shows it.
+    - C(missing) lists the backup hosts that lack it, and V(offsite) until the repository outside
+      has it and its images. The module does not wait for that repository.
   returned: success, except in check mode
   type: dict
 """
@@ -68,7 +71,7 @@ def backup(module: AnsibleModule, client: Client) -> dict[str, Any]:
     point = history.backup(client, name, module.params['timeout'])
     for each in point.pop('problems'):
         module.warn(each)
-    return {'changed': True, 'point': point}
+    return {'changed': True, 'point': point, 'msg': history.whereabouts(name, point)}
 
 
 def main() -> None:

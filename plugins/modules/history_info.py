@@ -67,6 +67,11 @@ applications:
           with data, otherwise V(version) or V(removal).
       type: list
       elements: dict
+at_risk:
+  description: A sentence that says what would be lost together with all hosts.
+  returned: success
+  type: str
+  version_added: 1.12.0
 silent:
   description: Why the points of a host are unknown, by host.
   returned: success
@@ -84,7 +89,8 @@ from ..module_utils.rpc.client import Client, argument_spec, run
 def info(module: AnsibleModule, client: Client) -> dict[str, Any]:
     """Return the module's result."""
     found = history.info(client, module.params['name'])
-    return {'changed': False, 'applications': found['applications'], 'silent': found['silent']}
+    return {'changed': False, 'applications': found['applications'], 'silent': found['silent'],
+            'at_risk': found.get('at_risk', '')}
 
 
 def main() -> None:

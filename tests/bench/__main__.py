@@ -12,7 +12,7 @@ from contextlib import nullcontext
 from dataclasses import dataclass
 
 from bench import (
-    ambassadors, balance, corpus, corpus_moves, decide, downtime, drain, failover, false_loss, fencing, fleet, freezes, history, join, move, proxy,
+    ambassadors, archive, balance, corpus, corpus_moves, decide, downtime, drain, failover, false_loss, fencing, fleet, freezes, history, join, move, proxy,
     release, replicas, sampling, scale, score, standby, through, watcher,
 )
 
@@ -38,6 +38,7 @@ BENCHMARKS = {
     "standby": Benchmark(standby.run, needs_hosts=True),
     "restore": Benchmark(history.downtimes, needs_hosts=True),
     "lost-writes": Benchmark(history.lost_writes, needs_hosts=True),
+    "archive": Benchmark(archive.memory, needs_hosts=False),
     "history": Benchmark(history.listing, needs_hosts=False),
     "decide": Benchmark(decide.run, needs_hosts=True),
     "failover": Benchmark(failover.run, needs_hosts=True),

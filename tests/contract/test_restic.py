@@ -38,12 +38,25 @@ class Real:
     def read(folder):
         return {str(each.relative_to(folder)): each.read_text(encoding="utf-8") for each in Path(folder).rglob("*") if each.is_file()}
 
+    @staticmethod
+    def damage(where):
+        pack = largest_pack(where)
+        pack.write_bytes(bytes(64) + pack.read_bytes()[64:])
+
+
+def largest_pack(where):
+    return max(Path(where.repository).glob("data/*/*"), key=lambda each: each.stat().st_size)
+
 
 class Fake:
     def __init__(self):
         self._files = FakeHostFiles(VirtualClock(VirtualTime()))
         self.restic, self.write = FakeRestic(self._files, {}), self._files.edit
         self.rename = self._files.rename
+
+    def damage(self, where):
+        found = self.restic.local[where.repository]
+        found.damaged.update(found.snapshots)
 
     def read(self, folder):
         return {path[len(folder) + 1:]: text for path, text in self._files.content.items() if path.startswith(folder + "/")}
@@ -105,6 +118,41 @@ def test_the_same_data_from_two_hosts_is_stored_outside_once(tmp_path):
         restic.copy(where, outside, ())
     assert len(restic.snapshots(outside, TAGS)) == 2
     assert sum(each.stat().st_size for each in tmp_path.glob("outside/data/*/*")) < 1.1 * len(data)
+
+
+@pytest.mark.parametrize("kind", [Fake, pytest.param(Real, marks=pytest.mark.lab)])
+def test_damage_is_found_and_mended_by_a_copy(kind, tmp_path):
+    host, where, outside, text = kind(), location(tmp_path), location(tmp_path, "outside"), os.urandom(5000).hex()
+    restic = host.restic
+    for each in (where, outside):
+        restic.init(each)
+    restic.backup_image(where, [text.encode()], TAGS)
+    restic.copy(where, outside, ())
+    (sent,) = restic.scan(outside, {})
+    host.damage(outside)
+    damage = restic.check(outside, 1, 1)
+    assert "ciphertext verification failed" in damage.cause
+    assert restic.check(outside, int(damage.packs[0][:2], 16) % 12 + 1, 12).packs == damage.packs
+    restic.repair(outside, damage.packs)
+    assert (restic.broken(outside, TAGS), restic.broken(outside, {"fleet": "two"})) == ([sent.id[:8]], [])
+    restic.tag(where, [restic.snapshots(where, TAGS)[0].id], {"again": "1"})
+    restic.copy(where, outside, ())
+    restic.restore(outside, sent.id, f"{tmp_path}/restored")
+    assert (restic.check(outside, 1, 1), host.read(f"{tmp_path}/restored")) == (None, {IMAGE_FILE: text})
+
+
+@pytest.mark.lab
+def test_a_lost_pack_and_a_damaged_snapshot_are_found(real, tmp_path):
+    where = location(tmp_path)
+    real.backup_image(where, [os.urandom(5000)], TAGS)
+    (file,) = Path(where.repository).glob("snapshots/*")
+    largest_pack(where).unlink()
+    real.repair(where, real.check(where, 1, 12).packs)
+    assert real.broken(where, TAGS) == [file.name[:8]]
+    file.write_bytes(bytes(200))
+    assert real.check(where, 1, 12).unreadable == (file.name[:8],)
+    with pytest.raises(NoRepository):
+        real.check(location(tmp_path, "none"), 1, 12)
 
 
 @pytest.fixture

@@ -10,7 +10,7 @@ import json
 import posixpath
 from dataclasses import dataclass, field
 
-from ansible_collections.ringfleet.core.plugins.module_utils.data.history.restic import IMAGE_FILE, Snapshot
+from ansible_collections.ringfleet.core.plugins.module_utils.data.history.restic import IMAGE_FILE, Damage, Snapshot
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import HistoryError, NoRepository
 
 _NUMBERS = itertools.count(1)
@@ -18,13 +18,18 @@ _NUMBERS = itertools.count(1)
 
 @dataclass
 class Stored:
-    """A repository. ``snapshots``: {id: (tags, {path: text})}. ``damaged``: ids of those that cannot be read."""
+    """A repository. ``snapshots``: {id: (tags, {path: text})}. ``damaged``: ids of those that cannot be read.
+
+    ``dropped``: those of them whose data has left the index. ``shares``: those that were checked.
+    """
 
     password: str
     snapshots: dict = field(default_factory=dict)
     damaged: set = field(default_factory=set)
     is_append_only: bool = False
     failure: str = ""
+    dropped: set = field(default_factory=set)
+    shares: list = field(default_factory=list)
 
 
 class FakeRestic:
@@ -69,8 +74,11 @@ class FakeRestic:
         return [Snapshot(ident, dict(own), *[sum(map(len, files.values()))] * 2)
                 for ident, (own, files) in self._open(where).snapshots.items() if tags.items() <= own.items()]
 
+    def scan(self, where, tags):
+        return iter(self.snapshots(where, tags))
+
     def _add(self, where, tags, files):
-        self._open(where).snapshots[f"{next(_NUMBERS):064x}"] = (dict(tags), files)
+        self._open(where).snapshots[f"{next(_NUMBERS):08x}" * 8] = (dict(tags), files)
         self._note(where)
 
     def backup(self, where, folder, paths, tags, at):
@@ -120,6 +128,37 @@ class FakeRestic:
         for tags, files in self._read(source, snapshots).values():
             if (tags, files) not in self._open(where).snapshots.values():
                 self._add(where, tags, files)
+                self._share_data(self._open(where), files)
+
+    @staticmethod
+    def _share_data(found, files):
+        """restic sends only what the index lacks, and that serves all snapshots."""
+        same = {ident for ident, each in found.snapshots.items() if each[1] == files}
+        if same & found.dropped:
+            found.damaged -= same
+            found.dropped -= same
+        elif same & found.damaged:
+            found.damaged |= same
 
     def export(self, source, where, snapshots):
         self._files.edit(where.repository + "/parcel", json.dumps([where.password, self._read(source, snapshots)]))
+
+    def tag(self, where, snapshots, tags):
+        for each in snapshots:
+            own, files = self._open(where).snapshots.pop(each)
+            self._add(where, {**own, **tags}, files)
+
+    def check(self, where, share, shares):
+        """Each snapshot has one pack, with its own id. That is in the first share."""
+        found = self._open(where)
+        found.shares.append((share, shares))
+        packs = (found.damaged - found.dropped) & found.snapshots.keys() if share == 1 else ()
+        return Damage("ciphertext verification failed", tuple(packs)) if packs or found.dropped & found.snapshots.keys() else None
+
+    def repair(self, where, packs):
+        if self._open(where).is_append_only:
+            raise HistoryError("restic repair failed: the storage refuses to delete")
+        self._open(where).dropped.update(packs)
+
+    def broken(self, where, tags):
+        return [each.id[:8] for each in self.snapshots(where, tags) if each.id in self._open(where).dropped]

@@ -30,6 +30,10 @@ def history(client: Client, arguments: Namespace) -> Answer:
         return answer, '\n'.join([
             'There are no restore points%s. The label ringfleet.standby=15m asks for them.' % (
                 arguments.name and ' of %s' % arguments.name), *notes]), is_well
+    if answer.get('has_unlisted'):
+        notes.append('The repository outside also has expired points that are not listed. '
+                     '"ringfleet restore --to" finds them by time or id.')
+    notes += filter(None, [answer.get('at_risk')])
     if not arguments.name:
         return answer, Table(('APPLICATION', 'POINTS', 'NEWEST', 'OLDEST', 'DEPLOYMENTS', 'TRIAL'),
                              [_summary(each, now) for each in found], (), '\n'.join(notes)), is_well
@@ -60,8 +64,8 @@ def _summary(found: operations.Answer, now: int) -> tuple[object, ...]:
 def backup(client: Client, arguments: Namespace) -> Answer:
     """Make a restore point of an application now. It stays for 14 days."""
     point = operations.backup(client, arguments.name, _BACKUP_S, arguments.say)
-    return point, '\n'.join(['Point %s of %s is on %s.' % (
-        point['id'], arguments.name, ', '.join(point['places'])), *point['problems']]), True
+    text = operations.whereabouts(arguments.name, point)
+    return point, '\n'.join([text, *point['problems']]), True
 
 
 def restore(client: Client, arguments: Namespace) -> Answer:

@@ -18,6 +18,8 @@ Say = Callable[[str], object]
 # The watcher asks all hosts, and one of them may have just failed.
 _CALL_S = 60.0
 _LISTED_S = 120.0
+# An old point is searched among all snapshots outside.
+_RECALL_S = 900.0
 # For a host that restarts its watcher, or reboots.
 _SILENT_S = 300.0
 _WHY = {'hourly': 'hourly', 'manual': 'asked for', 'deployment': 'before a deployment',
@@ -25,9 +27,9 @@ _WHY = {'hourly': 'hourly', 'manual': 'asked for', 'deployment': 'before a deplo
         'removal': 'removed'}
 
 
-def patient(client: Client) -> Client:
+def patient(client: Client, timeout_s: float = _CALL_S) -> Client:
     """The same Client with a longer time-out."""
-    return type(client)(client.path, max(client.timeout_s, _CALL_S))
+    return type(client)(client.path, max(client.timeout_s, timeout_s))
 
 
 def info(client: Client, name: str) -> Answer:
@@ -49,7 +51,7 @@ def plan(client: Client, name: str, **options: object) -> Answer:
         raise HistoryError('The fleet has not recorded the last deployment of %s' % name,
                            '"ringfleet status" on its host shows why.')
     info(client, name)
-    found: Answer = patient(client).call('history.plan', name=name, **options)
+    found: Answer = patient(client, _RECALL_S).call('history.plan', name=name, **options)
     return found
 
 
@@ -62,6 +64,8 @@ def backup(client: Client, name: str, timeout_s: float, say: Say = bool) -> Answ
     while True:
         now = client.poll(lambda now: now['point'] and not now['waiting'], 'history.asked',
                           timeout_s=5.0, every_s=1.0, name=name, asked=asked)
+        if now['point']:
+            now['point']['missing'] = now.get('missing', [])
         if now['point'] and not now['waiting']:
             is_single = len(now['point']['places']) == 1
             return dict(now['point'], problems=_problems(client, name) if is_single else [])
@@ -73,6 +77,19 @@ def backup(client: Client, name: str, timeout_s: float, say: Say = bool) -> Answ
             raise HistoryError('No point of %s was made: %s' % (
                 name, '; '.join(problems) or 'it takes too long'),
                 '"ringfleet history %s" shows whether it follows later.' % name)
+
+
+def whereabouts(name: str, point: Answer) -> str:
+    """Where a point of ``backup`` is, and where not."""
+    hosts = [each for each in point['missing'] if each != 'offsite']
+    lines = ['Point %s of %s is on %s.' % (point['id'], name, ', '.join(point['places']))]
+    lines += ['It is not on %s.' % ', '.join(hosts)] * bool(hosts)
+    if 'offsite' in point['missing']:
+        lines.append('%s not outside the fleet yet; "ringfleet history %s" shows what is.' % (
+            'Its images are' if 'offsite' in point['places'] else 'It is', name))
+    elif 'offsite' not in point['places']:
+        lines.append('The fleet has no repository outside.')
+    return ' '.join(lines)
 
 
 def _problems(client: Client, name: str) -> list[str]:

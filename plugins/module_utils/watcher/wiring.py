@@ -68,6 +68,7 @@ from ..cluster.workload_status import OURS
 from ..data.api import DataApi
 from ..data.full_disks import FullDisks
 from ..data.history.access import Access
+from ..data.history.auditor import Auditor
 from ..data.history.catalogue import Catalogue
 from ..data.history.fetch import Fetcher
 from ..data.history.holds import Holds
@@ -271,6 +272,7 @@ class Watcher:
     images: ImagePrefetcher
     holds: Holds
     keeper: Keeper
+    offsite: OffsiteCopier
     shelf: Shelf
     trials: Trials
     restorer: Restorer
@@ -501,6 +503,7 @@ class Watcher:
         self.access = Access(self.key, self.settings.ring, outside.offsite, self.engine)
         self.catalogue = Catalogue(
             lambda name: self.shelf.listing(name), for_each=self.for_each, host=self.host,
+            recall=lambda *asked: self.offsite.recall(*asked),
             members=self.members, transfer=self.transfer)
         self.space = Space(
             access=self.access, engine=self.engine, free_disk=self.free_disk, host=self.host,
@@ -518,11 +521,16 @@ class Watcher:
             log=self.log, received=self.received, records=self.records, settings=self.settings,
             sightings=self.sightings, space=self.space, store=self.store)
         self.offsite = OffsiteCopier(
-            outside.restic, self.keeper.repository, access=self.access, catalogue=self.catalogue,
-            clock=self.clock, host=self.host, log=self.log, records=self.records)
+            outside.restic, self.keeper.writer, access=self.access, catalogue=self.catalogue,
+            clock=self.clock, host=self.host, log=self.log, new_pool=self.new_pool,
+            records=self.records)
+        self.auditor = Auditor(
+            outside.restic, self.offsite, access=self.access, catalogue=self.catalogue,
+            clock=self.clock, host=self.host, host_versions=self.host_versions, log=self.log,
+            records=self.records, transfer=self.transfer)
         self.shelf = Shelf(
             trials=lambda: self.trials.results(), access=self.access, holds=self.holds,
-            keeper=self.keeper, offsite=self.offsite, settings=self.settings)
+            auditor=self.auditor, keeper=self.keeper, offsite=self.offsite, settings=self.settings)
         self.fetcher = Fetcher(
             self.keeper.repository, self.offsite.repository, self.new_pool('points', 4),
             access=self.access, engine=self.engine, free_disk=self.free_disk, host=self.host,
@@ -915,6 +923,7 @@ class Watcher:
             key=self.key, operations=self.operations, records=self.records, store=self.store)
         self.trials = Trials(
             free_memory=lambda: self.load.host().memory_free, new_id_of=self.new_id,
+            fetcher=self.fetcher,
             repository=self.keeper.repository, sandbox=sandbox, catalogue=self.catalogue,
             clock=self.clock, host=self.host, last_pass=self.last_pass, operations=self.operations,
             records=self.records, restorer=self.restorer, space=self.space, store=self.store)
@@ -1039,6 +1048,7 @@ class Watcher:
             every(3.0, 'versions', self.sightings.run)
             aside(self.keeper.period_s, 'restore points', only(self.keeper.run))
             aside(10.0, 'offsite', only(self.offsite.run))
+            aside(20.0, 'offsite checks', only(self.auditor.run))
             aside(self.replenisher.period_s, 'places of points', only(self.replenisher.run))
             aside(600.0, 'trials', only(self.trials.run))
             aside(20.0, 'restored files', self.restorer.tidy)
@@ -1159,7 +1169,7 @@ class Watcher:
         for part in (
                 self.adopt_release, self.peer_pull, self.deletion, self.preparation,
                 self.project_files, self.participant, self.shelf, self.fetcher, self.history,
-                self.notify_api, self.migrations, self.replenisher):
+                self.notify_api, self.migrations, self.replenisher, self.offsite):
             self.peer_api.register(part)
         self.peer_api.add(
             UNCOPIED, lambda name: self.lookups.changed_files(self.lookups.row_of(name)),
@@ -1183,7 +1193,7 @@ class Watcher:
             lambda: ['cannot switch %s off, so check its ringfleet_fence: %s' % each
                      for each in self.fence_agents.results() if each[1]],
             self.drills.problems, self.keeper.problems, self.offsite.problems, self.trials.problems,
-            self.replenisher.problems, self.notifier.problems,
+            self.auditor.problems, self.replenisher.problems, self.notifier.problems,
             partial(summary.unchecked, self.last_pass, self.loop, self.engine_watch),
             TaskFailures(self.loop.failures, self.engine_watch.silent_s, self.clock).problems]
         for check in checks:

@@ -54,7 +54,8 @@ def task(function, check=False, **params):
 
 def test_history_shows_points_and_deployments(fleet):
     code, text = command("history", "shop")
-    rows = {tuple(re.split(" {2,}", line)[2:]) for line in text.splitlines()[1:]}
+    rows = {tuple(re.split(" {2,}", line)[2:]) for line in text.splitlines()[1:] if "  " in line}
+    assert "If all hosts burnt now, you would lose the changes to shop in the last" in text
     assert (code, rows) == (0, {
         ("db:2", "18 bytes", "h2, h3, offsite", "hourly"), ("db:2", "-", "h1, h2, offsite", "deployed"), ("db:1", "-", "h1, h2, offsite", "deployed"),
         ("db:1", "10 bytes", "h2, h3, offsite", "before the deployment of db:2"), ("db:1", "10 bytes", "h2, h3, offsite", "hourly")})
@@ -83,6 +84,12 @@ def test_the_commands_of_the_manual_work(fleet):
         code, output = command(*words, *["--yes"] * (words[0] in ("restore", "rollback")))
         assert code == 0, (words, output)
         fleet.run(40)
+
+
+def test_a_backup_says_where_the_point_is_not(fleet):
+    fleet.repositories["s3:outside"].failure = "connection refused"
+    fleet["h2"].restic.lacks = "restic is not installed"
+    assert "is on h3. It is not on h2. It is not outside the fleet yet" in command("backup", "shop")[1]
 
 
 def test_a_backup_does_not_wait_for_a_host_that_has_missed_its_copy(fleet):

@@ -6,32 +6,43 @@
 
 from __future__ import annotations
 
+import contextlib
+import re
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from datetime import timezone, tzinfo
 
 from ...cluster.host_states import DOWN, LEFT
 from ...cluster.membership import Membership
-from ...errors import RingfleetError
+from ...errors import HistoryError, RingfleetError
 from ...from_dict import FromDict
 from ...lib.bulk import at_once
+from ...lib.moments import moment_of
 from ...lib.workers import ForEach
 from ...model import HostRow
 from ...names import WITNESS
 from ..transfer.ssh import SshTransfer
 from .points import OFFSITE, Point, in_order
 
-LIST = 'history.list'
+LIST, RECALL = 'history.list', 'history.recall'
 PASSED, NOT_STARTED, FAILED = 'passed', 'restored, not started', 'failed'
 
 
 @dataclass(frozen=True)
 class Trial(FromDict):
-    """The last time that a point of an application was tried. ``at``: wall-clock millisecond."""
+    """The last time that a point of an application was tried. ``at``: wall-clock millisecond.
+
+    ``place``: the only one that was read, or ''. ``turn``: the number of weekly trials that have
+    not failed. ``was_read``: False if it has failed while reading the point or its images.
+    """
 
     point: str = ''
     at: int = 0
     outcome: str = ''
     reason: str = ''
+    place: str = ''
+    turn: int = 0
+    was_read: bool = True
 
 
 @dataclass(frozen=True)
@@ -43,6 +54,8 @@ class Listing(FromDict):
     ``problem``: why it lacks a listing. ``is_pending``: it is still reading one.
     ``keeps_none``: it has neither restic nor a repository. ``room``: the bytes that it can take
     from other repositories; None if it keeps no points now. ``coming``: keys that it is storing.
+    ``unlisted``: the number of expired points outside that ``offsite`` leaves out. ``damaged``:
+    keys that cannot be restored from outside. ``offsite_doubt``: why others may not be either.
     """
 
     points: tuple[dict[str, object], ...] = ()
@@ -57,6 +70,10 @@ class Listing(FromDict):
     room: int | None = None
     coming: tuple[str, ...] = ()
     image_sizes: Mapping[str, int] = field(default_factory=dict)
+    has_offsite: bool = False
+    unlisted: int = 0
+    damaged: tuple[str, ...] = ()
+    offsite_doubt: str = ''
 
 
 @dataclass(frozen=True)
@@ -64,7 +81,7 @@ class History:
     """``points``: oldest first. ``places``: {id of a point or key of an image: hosts and OFFSITE}.
     ``trials``: the newest one of each application. ``silent``: {host: why its points are unknown}.
     ``is_complete``: each host that may have points has listed them. ``room`` and ``coming``:
-    by host, as in Listing.
+    by host, as in Listing. ``archivist``: a host that can recall unlisted points, if there are any.
     """
 
     points: tuple[Point, ...] = ()
@@ -76,6 +93,10 @@ class History:
     room: Mapping[str, int] = field(default_factory=dict)
     coming: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     image_sizes: Mapping[str, int] = field(default_factory=dict)
+    has_offsite: bool = False
+    archivist: str = ''
+    damaged: frozenset[str] = frozenset()
+    offsite_doubt: str = ''
 
     def by_name(self) -> dict[str, list[Point]]:
         """The points of each application."""
@@ -99,6 +120,9 @@ def merged(listings: Mapping[str, Listing]) -> History:
                 points[str(each['id'])] = Point.from_dict(each)
         for key in (*(str(each['id']) for each in listed), *images):
             places[key] = (*places.get(key, ()), place)
+    damaged = frozenset(key for each in listings.values() for key in each.damaged)
+    for key in damaged & places.keys():
+        places[key] = tuple(each for each in places[key] if each != OFFSITE) or places[key]
     trials = sorted(((name, Trial.from_dict(trial)) for each in listings.values()
                      for name, trial in each.trials.items()), key=lambda item: item[1].at)
     return History(tuple(in_order(points.values())), places, dict(trials),
@@ -108,20 +132,27 @@ def merged(listings: Mapping[str, Listing]) -> History:
                        for each in listings.values()),
                    room={host: each.room for host, each in listings.items()
                          if each.room is not None},
+                   has_offsite=any(each.has_offsite for each in listings.values()), damaged=damaged,
+                   archivist=next((host for host, each in listings.items() if each.unlisted), ''),
+                   offsite_doubt=max((e.offsite_doubt for e in listings.values()), default=''),
                    coming={host: each.coming for host, each in listings.items()},
                    image_sizes={key: size for each in listings.values()
                                 for key, size in each.image_sizes.items()})
 
 
 class Catalogue:
-    """:param own: returns the Listing of this host for an application, or for all with ''."""
+    """:param own: returns the Listing of this host for an application, or for all with ''.
+    :param recall: the method RECALL of this host.
+    """
 
     def __init__(self, own: Callable[[str], Listing], *, for_each: ForEach, host: str,
-                 members: Membership, transfer: SshTransfer) -> None:
+                 members: Membership, recall: Callable[[str, str, int], list[dict[str, object]]],
+                 transfer: SshTransfer) -> None:
         self._own = own
         self._for_each = for_each
         self._host = host
         self._members = members
+        self._recall = recall
         self._transfer = transfer
 
     def keepers(self) -> list[HostRow]:
@@ -142,3 +173,24 @@ class Catalogue:
 
         at_once(self._for_each, ask, [row for row in self.keepers() if row.host != self._host])
         return merged(listings)
+
+    def read_for(self, name: str, to: str, now: int = 0, zone: tzinfo = timezone.utc) -> History:
+        """As ``read``, with the unlisted points outside that an id or a time may mean."""
+        history, ident, moment = self.read(name), to.strip().lower(), 0
+        if not re.fullmatch('[0-9a-f]{4,8}', ident):
+            ident = ''
+            # The choice of the point explains a text that is no time.
+            with contextlib.suppress(HistoryError):
+                moment = moment_of(to, now, zone) if to else 0
+        if not history.archivist or ident in history.places or not (ident or moment):
+            return history
+        try:
+            found = [Point.from_dict(each) for each in (
+                self._recall(name, ident, moment) if history.archivist == self._host else
+                self._transfer.call(self._members.row(history.archivist), RECALL, name=name,
+                                    ident=ident, moment=moment))]
+        except RingfleetError as exc:
+            return replace(history, silent={**history.silent, 'offsite': exc.message[:120]})
+        return replace(history, points=tuple(in_order([*found, *history.points])), places={
+            **{key: (OFFSITE,) for each in found for key in (each.id, *each.images)},
+            **history.places})

@@ -137,8 +137,6 @@ class Fetcher:
         self._files.delete(self._access.folder('parcel'))
 
     def _read(self, place: str, key: str, folder: str) -> None:
-        if place == OFFSITE and not self._offsite.has(key):
-            self._offsite.refresh()
         (self._offsite if place == OFFSITE else self._local).restore(key, folder)
 
     def _receive(self, host: str, key: str, size: int, folder: str, **more: object) -> Steps:

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Sequence
+from functools import partial
 from logging import Logger
 
 from ...cluster.host_states import DOWN
@@ -12,38 +14,49 @@ from ...errors import HistoryError, NoRepository, RingfleetError
 from ...lib.backoff import Backoff
 from ...lib.clock import Clock
 from ...lib.files.record import Record
+from ...lib.notes import Notes
+from ...lib.workers import Workers
+from ...rpc.registry import method
 from ...workloads.host_files import FOLDER, HostFiles
-from . import retention
+from . import placement
 from .access import Access
-from .catalogue import Catalogue
-from .points import OFFSITE, Point, new_id
-from .repository import Repository
+from .archive import Archive
+from .catalogue import RECALL, Catalogue
+from .points import MANUAL, OFFSITE, new_id
 from .restic import Location, Restic
+from .writer import Writer
 
+RESEND = 'history.resend'
 _LIST_S, _RETENTION_S = 3600.0, 86400.0
 # Each further host with a point waits so long for those before it.
 _TURN_S = 900.0
 _SLOW_S = 7200.0
-_PREFIX = 'the repository outside the fleet (ringfleet_offsite)'
+# Jobs. That for requested points has the name of their application, which has no space.
+_POINTS, _IMAGES, _AGAIN = ' points', ' images', ' again'
+PREFIX = 'the repository outside the fleet (ringfleet_offsite)'
 
 
 class OffsiteCopier:
     """``run`` needs a thread of its own. ``repository``: the one outside.
 
-    :param local: the repository of this host.
+    Separate jobs send the requested points of each application, all other points, and images.
     """
 
-    def __init__(self, restic: Restic, local: Repository, *, access: Access, catalogue: Catalogue,
-                 clock: Clock, host: str, log: Logger, records: HostFiles) -> None:
+    def __init__(self, restic: Restic, writer: Writer, *, access: Access, catalogue: Catalogue,
+                 clock: Clock, host: str, log: Logger, new_pool: Callable[[str, int], Workers],
+                 records: HostFiles) -> None:
         self._restic = restic
-        self._local = local
+        self._writer, self._local = writer, writer.repository
         self._access = access
         self._catalogue = catalogue
         self._clock = clock
         self._host = host
         self._log = log
         self._files = records
-        self.repository = Repository(restic, access.outside, access.fleet)
+        self.repository = Archive(restic, access.outside, access.fleet, self._local.has, clock.wall)
+        self._requested, self._jobs = new_pool('requested offsite', 8), new_pool('sending', 3)
+        # {job: the keys that it sends}, {job: its last error}, and the keys to send again.
+        self._sending, self._failures, self._again = Notes(), Notes(), Notes()
         # The repositories that have existed.
         self._seen = Record(records, 'offsite')
         self._tries = Backoff(clock.monotonic, 30.0, 900.0)
@@ -62,12 +75,12 @@ class OffsiteCopier:
     def problems(self) -> list[str]:
         """Sentences for "ringfleet status"."""
         since = min((each[0] for each in list(self._waiting.values())), default=None)
-        if self.failure:
-            return ['%s gets no restore points: %s' % (_PREFIX, self.failure)]
+        if failure := self.failure or min(self._failures.all().values(), default=''):
+            return ['%s gets no restore points: %s' % (PREFIX, failure)]
         if since is not None and self._clock.monotonic() - since > _SLOW_S:
-            return ['%s is slow: a restore point has waited for over two hours' % _PREFIX]
+            return ['%s is slow: a restore point has waited for over two hours' % PREFIX]
         return ['%s cannot be pruned: %s. If that is intended, set append_only: true' % (
-            _PREFIX, self._prune_failure)] if self._prune_failure else []
+            PREFIX, self._prune_failure)] if self._prune_failure and self.is_first() else []
 
     def run(self) -> None:
         """Do all that is due."""
@@ -80,15 +93,24 @@ class OffsiteCopier:
         except RingfleetError as exc:
             self._tries.failed(OFFSITE)
             self.failure = str(exc)
-            self._log.warning('%s: %s', _PREFIX, exc)
+            self._log.warning('%s: %s', PREFIX, exc)
             return
         self._tries.forget(OFFSITE)
         self.failure = ''
-        if self._clock.monotonic() >= self._retention_at:
-            self._prune()
 
-    def _is_first(self) -> bool:
-        """One host creates and prunes it. Two that create it at once would damage it."""
+    @method(RESEND)
+    def resend(self, keys: str) -> None:
+        """Send points and images whose snapshots are damaged. :param keys: separated by spaces."""
+        for key in keys.split():
+            self._again.put(key, True)
+
+    @method(RECALL)
+    def recall(self, name: str, ident: str, moment: int) -> list[dict[str, object]]:
+        """As Archive.recall."""
+        return [vars(each) for each in self.repository.recall(name, ident, moment)]
+
+    def is_first(self) -> bool:
+        """One host creates, checks and prunes it. Two that create it at once would damage it."""
         return next((row.host for row in self._catalogue.keepers() if row.state != DOWN),
                     '') == self._host
 
@@ -100,9 +122,9 @@ class OffsiteCopier:
             if where.repository.startswith('/') and self._files.kind(where.repository) != FOLDER:
                 # Otherwise a disk that is not mounted would get a repository in its place.
                 raise HistoryError('its folder does not exist', 'Mount or create it.') from exc
-            if self._seen.entries().get(_digest(where)):
+            if self._seen.entries().get(digest_of(where)):
                 raise HistoryError('it is gone', 'Bring it back, or name a new place.') from exc
-            if self._is_first():
+            if self.is_first():
                 self._restic.init(where)
             elif self._waiting and self._clock.monotonic() - min(self._waiting.values())[0] > 300:
                 raise
@@ -110,7 +132,7 @@ class OffsiteCopier:
                 self._listed_at = self._clock.monotonic()
                 return
             self.repository.refresh()
-        self._seen.put(_digest(where), True)
+        self._seen.put(digest_of(where), True)
         self._listed_at = self._clock.monotonic()
 
     def _missing(self) -> list[str]:
@@ -119,51 +141,85 @@ class OffsiteCopier:
         self._expired.intersection_update(keys)
         return [key for key in keys if not self.repository.has(key) and key not in self._expired]
 
+    def _job_of(self, keys: Sequence[str]) -> dict[str, str]:
+        jobs = {each.id: each.name if each.why == MANUAL else _POINTS
+                for each in self._local.points()}
+        return {key: jobs.get(key, _IMAGES) for key in keys}
+
+    def _is_free(self, job: str) -> bool:
+        return self._sending.get(job) is None and bool(self._tries.ready(job))
+
     def _send(self) -> None:
-        now = self._clock.monotonic()
-        self._waiting = {key: self._waiting.get(key, (now, now)) for key in self._missing()}
-        if all(now < due for _since, due in self._waiting.values()):
+        now, jobs = self._clock.monotonic(), self._job_of(self._missing())
+        self._waiting = {key: self._waiting.get(key, (now, now)) for key in jobs}
+        again = [key for key in self._again.all() if self._local.has(key)]
+        self._failures.retain({*jobs.values(), *[_AGAIN] * bool(again)})
+        if again and self._is_free(_AGAIN):
+            self._start(_AGAIN, again)
+        free = {job for job in jobs.values() if self._is_free(job)}
+        if all(now < due or jobs[key] not in free for key, (_since, due) in self._waiting.items()):
             return
         self._refresh()
         if not self.repository.exists:
             return
         # In this order, so that the history has all that is missing.
-        missing, history, keys = self._missing(), self._catalogue.read(), []
-        wanted = _wanted(history.by_name(), self._clock.wall())
-        for key in missing:
+        jobs, history = self._job_of(self._missing()), self._catalogue.read()
+        wanted = {key for each in placement.wanted(history, self._clock.wall())
+                  for key in (each.id, *each.images)}
+        batches: dict[str, list[str]] = {}
+        for key, job in jobs.items():
             since = self._waiting.get(key, (now, now))[0]
             hosts = [each for each in history.places.get(key, ()) if each != OFFSITE]
             due = since + _TURN_S * hosts.index(self._host) if self._host in hosts else since
             self._waiting[key] = (since, due)
             if key not in wanted:
                 self._expired.add(key)
-            elif due <= now:
-                keys.append(key)
-        if keys:
-            self._local.send(keys, self.repository)
-            self._listed_at = self._clock.monotonic()
+            elif due <= now and job in free:
+                batches.setdefault(job, []).append(key)
+        for job, keys in batches.items():
+            self._start(job, keys)
 
-    def _prune(self) -> None:
-        self._retention_at, self._prune_failure = self._clock.monotonic() + _RETENTION_S, ''
-        offsite = self._access.offsite
-        if offsite is None or offsite.is_append_only or not self._is_first():
-            return
+    def _start(self, job: str, keys: Sequence[str]) -> None:
+        self._sending.put(job, keys)
+        pool = self._jobs if job in (_POINTS, _IMAGES, _AGAIN) else self._requested
+        if not pool.start(job, partial(self._copy, job, keys)):
+            self._sending.drop(job)
+
+    def _copy(self, job: str, keys: Sequence[str]) -> None:
         try:
-            self._refresh()
-            # By its own points alone: after a fire, those of the hosts do not count.
-            self.repository.remove(
-                retention.expired(self.repository.points(), (), self._clock.wall()))
+            if job != _AGAIN or self._writer.renew(keys):
+                self._local.send(keys, self.repository)
+                self._listed_at = self._clock.monotonic()
+                self._tries.forget(job)
+                self._failures.drop(job)
+                for key in keys:
+                    self._again.drop(key)
+        except RingfleetError as exc:
+            self._tries.failed(job)
+            self._failures.put(job, str(exc))
+            self._log.warning('%s: %s', PREFIX, exc)
+        finally:
+            self._sending.drop(job)
+
+    def relist(self) -> None:
+        """List it now, and let other hosts use that listing. :raises HistoryError: as restic."""
+        self.repository.refresh()
+        self._listed_at = self._clock.monotonic()
+
+    def prune(self) -> None:
+        """Remove the expired points if that is due."""
+        offsite, now = self._access.offsite, self._clock.monotonic()
+        if offsite is None or offsite.is_append_only or now < self._retention_at or (
+                self._sending.all()):
+            return
+        self._retention_at, self._prune_failure = now + _RETENTION_S, ''
+        try:
+            self.relist()
+            self.repository.expire()
         except RingfleetError as exc:
             self._retention_at, self._prune_failure = self._clock.monotonic() + _LIST_S, str(exc)
 
 
-def _digest(where: Location) -> str:
+def digest_of(where: Location) -> str:
     """The location may contain a password."""
     return new_id(where.repository, where.password)
-
-
-def _wanted(points: dict[str, list[Point]], now: int) -> set[str]:
-    """The keys of the points that retention keeps, and of their images."""
-    idents = set[str]().union(*(retention.wanted(each, now) for each in points.values()))
-    return idents.union(key for listed in points.values() for each in listed
-                        if each.id in idents for key in each.images)

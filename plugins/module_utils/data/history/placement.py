@@ -10,9 +10,10 @@ because it has more places.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 
+from ...lib.texts import age, listed
 from . import retention
 from .catalogue import History
 from .points import OFFSITE, Point, new_id
@@ -35,10 +36,10 @@ class Gap:
     is_version: bool
 
 
-def wanted(history: History, now: int) -> list[Point]:
-    """The points that retention keeps, newest first. :param now: wall-clock milliseconds."""
+def wanted(history: History, now: int, keeps_unclear: bool = True) -> list[Point]:
+    """The points that retention keeps, newest first. Arguments as for retention.wanted."""
     idents = {ident for points in history.by_name().values()
-              for ident in retention.wanted(points, now)}
+              for ident in retention.wanted(points, now, keeps_unclear)}
     return [each for each in reversed(history.points) if each.id in idents]
 
 
@@ -85,5 +86,40 @@ def gaps(history: History, owners: Mapping[str, str], parting: Collection[str],
 
 def only_on(history: History, host: str, now: int) -> list[str]:
     """The applications that would lose a wanted point or its image together with a host."""
-    return sorted({each.name for each in wanted(history, now)
-                   if any(history.places.get(key) == (host,) for key in (each.id, *each.images))})
+    return sorted({each.name for each in wanted(history, now) for key in (each.id, *each.images)
+                   if history.places.get(key) == (host,)})
+
+
+def is_outside(point: Point, history: History) -> bool:
+    """Whether a point can be restored without any host."""
+    return all(OFFSITE in history.places.get(key, ()) and key not in history.damaged
+               for key in (point.id, *point.images))
+
+
+def lost_in_a_fire(pasts: Mapping[str, Sequence[Point]], history: History, now: int) -> str:
+    """One sentence. :param pasts: {application: the points that lead to it, oldest first}."""
+    begin = 'If all hosts burnt now, you would lose %s.'
+    if not history.has_offsite:
+        return begin % 'everything: the fleet has no repository outside (ringfleet_offsite)'
+    whole, images, versions, ages = [], [], [], {}
+    for name, points in sorted(pasts.items()):
+        last = next((each for each in reversed(points) if each.is_complete
+                     if OFFSITE in history.places.get(each.id, ())
+                     if each.id not in history.damaged), None)
+        if last is None or points[-1].needs_data and not last.has_data:
+            whole.append(name)
+            continue
+        if last.has_data:
+            ages[name] = max(0, now - last.taken_at) // 1000
+        if points[-1].release not in ('', last.release):
+            versions.append(name)
+        if not is_outside(last, history):
+            images.append(name)
+    parts = [text % listed(names) for text, names in (
+        ('all of %s', whole), ('the images of %s', images), ('the last deployment of %s', versions),
+        ('the changes to %s', ['%s in the last %s' % (name, age(ages[name]))
+                               for name in sorted(ages, key=lambda name: -ages[name])])) if names]
+    if history.offsite_doubt:
+        parts.append('perhaps %s, because the repository outside %s' % (
+            'more' if parts else 'everything', history.offsite_doubt))
+    return begin % ('; '.join(parts) or 'nothing')

@@ -49,10 +49,13 @@ class Repository:
         """List it again. :raises NoRepository: it does not exist, and is now known to be empty."""
         with self._listing:
             try:
-                self._note(self._restic.snapshots(self.where(), self.tags))
+                self._note(self._list())
             except NoRepository:
                 self.clear()
                 raise
+
+    def _list(self) -> list[Snapshot]:
+        return self._restic.snapshots(self.where(), self.tags)
 
     def clear(self) -> None:
         """Note that it does not exist."""
@@ -94,6 +97,10 @@ class Repository:
         """Whether it has the point or image with this key."""
         return key in self._snapshots
 
+    def ids(self, keys: Collection[str]) -> list[str]:
+        """The ids of all snapshots with these keys."""
+        return [each.id for key in sorted(keys) for each in self._snapshots.get(key, ())]
+
     def restore(self, key: str, folder: str) -> None:
         """Write a point or an image into a folder."""
         self._restic.restore(self.where(), self._snapshot(key), folder)
@@ -122,8 +129,7 @@ class Repository:
         needed = {key for each in self.points() if each.id not in points for key in each.images}
         keys = {*points, *self.images() - needed}
         if keys:
-            self._restic.forget(self.where(), [
-                each.id for key in sorted(keys) for each in self._snapshots[key]])
+            self._restic.forget(self.where(), self.ids(keys))
             self.refresh()
             self._restic.prune(self.where(), is_full)
 

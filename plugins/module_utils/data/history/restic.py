@@ -6,15 +6,16 @@
 from __future__ import annotations
 
 import contextlib
+import io
 import json
 import os
 import re
 import shutil
 import subprocess
 import tempfile
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import IO, ContextManager
+from typing import IO, Any, ContextManager
 from urllib.parse import quote, unquote
 
 from ...errors import HistoryError, NoRepository
@@ -30,7 +31,9 @@ IMAGE_FILE = 'image.tar'
 _OF_THE_ROLE = '/opt/ringfleet/restic'
 _OF_CGROUP_V2 = '/sys/fs/cgroup/cgroup.controllers'
 _MISSING, _LOCKED = 10, 11
-_LIST_S = 90.0
+_LIST_S, _PROBE_S, _LONG_LIST_S = 90.0, 15.0, 3600.0
+# So many damaged files and snapshots are reported at a time.
+_MOST_PACKS, _MOST_SNAPSHOTS = 50, 1000
 _SOURCE = 'RESTIC_FROM_REPOSITORY'
 _LAST_BYTES = 4000
 # The last two are from ssh, whose errors restic reports only as a closed connection.
@@ -59,6 +62,31 @@ class Snapshot:
     tags: Mapping[str, str]
     added: int = 0
     size: int = 0
+
+
+@dataclass(frozen=True)
+class Damage:
+    """``packs``: the files with wrong content. ``unreadable``: short ids of damaged snapshots."""
+
+    cause: str
+    packs: tuple[str, ...] = ()
+    unreadable: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
+class _Ended:
+    """A run of restic. ``failure``: None if it has succeeded."""
+
+    status: int
+    output: IO[str]
+    errors: IO[str]
+    failure: HistoryError | None
+
+    def checked(self) -> IO[str]:
+        """Its output. Raises its failure."""
+        if self.failure is not None:
+            raise self.failure
+        return self.output
 
 
 class Restic:
@@ -105,14 +133,32 @@ class Restic:
 
     def snapshots(self, where: Location, tags: Mapping[str, str]) -> list[Snapshot]:
         """The snapshots that have all these tags. :raises NoRepository: there is none."""
-        shown = self._run(where, ['snapshots', '--no-lock', '--json', '--tag', _joined(tags)],
-                          timeout_s=_LIST_S)
-        return [Snapshot(each['id'],
-                         {key: unquote(value) for key, _sign, value in (
-                             tag.partition('=') for tag in each['tags'])},
-                         each.get('summary', {}).get('data_added_packed', 0),
-                         each.get('summary', {}).get('total_bytes_processed', 0))
-                for each in json.loads(shown)]
+        return list(self.scan(where, tags))
+
+    def scan(self, where: Location, tags: Mapping[str, str]) -> Iterator[Snapshot]:
+        """The same one by one, oldest first. restic leaves out those that it cannot read."""
+        with self._listing(where, ['snapshots', '--no-lock', '--json',
+                                   *['--tag', _joined(tags)] * bool(tags)]) as output:
+            for each in _items(output):
+                summary = each.get('summary', {})
+                yield Snapshot(each['id'], {key: unquote(value) for key, _sign, value in (
+                    tag.partition('=') for tag in each.get('tags', ()))},
+                    summary.get('data_added_packed', 0), summary.get('total_bytes_processed', 0))
+
+    @contextlib.contextmanager
+    def _listing(self, where: Location, words: Sequence[str]) -> Iterator[IO[str]]:
+        """Gives up soon if the storage is away, but not if it has many snapshots."""
+        with self._ended(where, words, timeout_s=_LIST_S) as ended:
+            if ended.status >= 0 or not self._answers(where):
+                yield ended.checked()
+                return
+        with self._ended(where, words, timeout_s=_LONG_LIST_S) as ended:
+            yield ended.checked()
+
+    def _answers(self, where: Location) -> bool:
+        with self._ended(where, ['cat', '--no-lock', 'config'], is_idle=False,
+                         timeout_s=_PROBE_S) as ended:
+            return not ended.status
 
     def backup(self, where: Location, folder: Folder, paths: Sequence[str],
                tags: Mapping[str, str], at: int) -> None:
@@ -141,9 +187,9 @@ class Restic:
         """Remove snapshots. Their room is free after ``prune``."""
         self._run(where, ['forget', *snapshots])
         # restic also exits with 0 if the storage has refused to delete.
-        left = self._run(where, ['list', '--no-lock', 'snapshots'], timeout_s=_LIST_S).split()
-        if set(left) & set(snapshots):
-            raise HistoryError('restic forget failed: the storage refuses to delete')
+        with self._listing(where, ['list', '--no-lock', 'snapshots']) as left:
+            if not set(snapshots).isdisjoint(line.strip() for line in left):
+                raise HistoryError('restic forget failed: the storage refuses to delete')
 
     def prune(self, where: Location, is_full: bool) -> None:
         """Delete what no snapshot needs. :param is_full: leave no unused data to save time."""
@@ -166,38 +212,91 @@ class Restic:
         self.init(where)
         self.copy(source, where, snapshots)
 
-    def _run(self, where: Location, words: Sequence[str], *, folder: Folder | None = None,
-             chunks: Iterable[bytes] | None = None, more: Mapping[str, str] | None = None,
-             is_idle: bool = True, timeout_s: float | None = None, unlocks: bool = True) -> str:
-        """Returns the standard output."""
+    def tag(self, where: Location, snapshots: Sequence[str], tags: Mapping[str, str]) -> None:
+        """Add tags. The snapshots get other ids, and ``copy`` takes them for new ones."""
+        self._run(where, ['tag', '--add', _joined(tags), *snapshots])
+
+    def check(self, where: Location, share: int, shares: int) -> Damage | None:
+        """Check the structure, and read a share of the data. The first share is 1."""
+        # A lock would keep all hosts from sending points for hours.
+        with self._ended(where, ['check', '--no-lock', '--read-data-subset',
+                                 '%d/%d' % (share, shares)]) as ended:
+            first, is_damaged, packs, unreadable = '', False, list[str](), list[str]()
+            for line in ended.errors:
+                first = first or line.strip()
+                is_damaged = is_damaged or 'repository contains errors' in line
+                if line.startswith('restic repair packs '):
+                    packs = line.split()[3:3 + _MOST_PACKS]
+                if len(unreadable) < _MOST_SNAPSHOTS:
+                    unreadable += re.findall('failed to load snapshot ([0-9a-f]{8})', line)
+            if not is_damaged:
+                ended.checked()
+                return None
+        return Damage(_cause(re.sub(r'(?<=pack [0-9a-f]{8})[0-9a-f]{56}', '', first), where),
+                      tuple(packs), tuple(unreadable))
+
+    def repair(self, where: Location, packs: Sequence[str]) -> None:
+        """Drop lost data from the index, so that ``copy`` sends it again. Changes no snapshot.
+
+        :param packs: are replaced by what is readable in them. restic keeps each in ``scratch``.
+        """
+        if packs:
+            self._run(where, ['repair', 'packs', *packs], folder=lambda: contextlib.nullcontext(
+                tempfile.mkdtemp(prefix='damaged-', dir=where.scratch)))
+        self._run(where, ['repair', 'index'])
+
+    def broken(self, where: Location, tags: Mapping[str, str]) -> list[str]:
+        """The short ids of the snapshots with these tags whose data the index lacks."""
+        found, last = list[str](), ''
+        with self._ended(where, ['repair', 'snapshots', '--dry-run', '--quiet=false', '--tag',
+                                 _joined(tags)]) as ended:
+            for line in ended.checked():
+                if begun := re.match('snapshot ([0-9a-f]{8}) of ', line):
+                    last = begun[1]
+                elif line.startswith(('would save new snapshot', 'would delete empty snapshot')):
+                    found.append(last)
+        return found
+
+    def _run(self, where: Location, words: Sequence[str], **options: Any) -> None:
+        """:param options: as for ``_ended``."""
+        with self._ended(where, words, **options) as ended:
+            if ended.status == _LOCKED:
+                # This removes only the locks of processes that have ended.
+                with self._ended(where, ['unlock'], timeout_s=_LIST_S) as unlocked:
+                    unlocked.checked()
+            if ended.status != _LOCKED or 'chunks' in options:
+                ended.checked()
+                return
+        with self._ended(where, words, **options) as ended:
+            ended.checked()
+
+    @contextlib.contextmanager
+    def _ended(self, where: Location, words: Sequence[str], *, folder: Folder | None = None,
+               chunks: Iterable[bytes] | None = None, more: Mapping[str, str] | None = None,
+               is_idle: bool = True, timeout_s: float | None = None) -> Iterator[_Ended]:
         if problem := self.problem():
             raise HistoryError(problem)
         try:
             os.makedirs(where.scratch, mode=0o700, exist_ok=True)
             # Files in memory, because the disk may be full, and a child may keep a pipe open.
+            # Their pages count for the scope of restic, which writes them.
             with _in_memory() as output, _in_memory() as errors:
                 with (folder or (lambda: contextlib.nullcontext('/')))() as entered:
                     process = subprocess.Popen(
                         [*self._prefix(is_idle), self._program, '--quiet', *words], cwd=entered,
                         stdin=subprocess.DEVNULL if chunks is None else subprocess.PIPE,
                         stdout=output, stderr=errors, env={**_environment(where), **(more or {})})
-                status = _wait(process, chunks, timeout_s)
-                output.seek(0)
-                errors.seek(max(0, errors.seek(0, os.SEEK_END) - _LAST_BYTES))
-                shown, said = output.read().decode(), errors.read().decode('utf-8', 'replace')
+                status, failure = _wait(process, chunks, timeout_s), None
+                if status:
+                    errors.seek(max(0, errors.seek(0, os.SEEK_END) - _LAST_BYTES))
+                    failure = (NoRepository if status == _MISSING else HistoryError)(
+                        'restic %s %s: %s' % (
+                            words[0], 'got no answer' if status < 0 else 'failed',
+                            _cause(errors.read().decode('utf-8', 'replace'), where) or 'no output'))
+                with _as_text(output) as shown, _as_text(errors) as said:
+                    yield _Ended(status, shown, said, failure)
         except OSError as exc:
             raise HistoryError('restic cannot run: %s' % exc) from exc
-        if status == _LOCKED and unlocks:
-            # This removes only the locks of processes that have ended.
-            self._run(where, ['unlock'], timeout_s=_LIST_S, unlocks=False)
-            if chunks is None:
-                return self._run(where, words, folder=folder, more=more, timeout_s=timeout_s,
-                                 unlocks=False)
-        if status:
-            cause = _cause(said, where) or 'no output'
-            raise (NoRepository if status == _MISSING else HistoryError)(
-                'restic %s %s: %s' % (words[0], 'got no answer' if status < 0 else 'failed', cause))
-        return shown
 
     def _prefix(self, is_idle: bool) -> list[str]:
         # Under cgroup v1, systemd would take these controllers over, and remove Docker's groups.
@@ -211,6 +310,26 @@ class Restic:
 
 def _in_memory() -> IO[bytes]:
     return open(os.memfd_create('restic'), 'w+b')
+
+
+def _as_text(file: IO[bytes]) -> IO[str]:
+    file.seek(0)
+    return io.TextIOWrapper(file, 'utf-8', 'replace')
+
+
+def _items(stream: IO[str]) -> Iterator[dict[str, Any]]:
+    """The objects of a JSON array that may be too large for the memory."""
+    decoder, text = json.JSONDecoder(), ''
+    while chunk := stream.read(1 << 16):
+        text, end = text + chunk, 0
+        # The rest of an object follows in the next chunk.
+        with contextlib.suppress(ValueError):
+            while True:
+                item, end = decoder.raw_decode(text, text.index('{', end))
+                yield item
+        text = text[end:]
+    if text.strip() not in (']', '[]'):
+        raise HistoryError('restic snapshots failed: its output is incomplete')
 
 
 def _as_source(source: Location) -> dict[str, str]:

@@ -10,6 +10,7 @@ from collections.abc import Callable, Mapping
 from ...rpc.registry import method
 from ...settings import Settings
 from .access import Access
+from .auditor import Auditor
 from .catalogue import LIST, Listing, Trial
 from .holds import Holds
 from .keeper import Keeper
@@ -20,9 +21,11 @@ from .repository import Repository
 class Shelf:
     """Reads only memory. :param trials: returns the last Trial of each application here."""
 
-    def __init__(self, *, access: Access, holds: Holds, keeper: Keeper, offsite: OffsiteCopier,
-                 settings: Settings, trials: Callable[[], Mapping[str, Trial]]) -> None:
+    def __init__(self, *, access: Access, auditor: Auditor, holds: Holds, keeper: Keeper,
+                 offsite: OffsiteCopier, settings: Settings,
+                 trials: Callable[[], Mapping[str, Trial]]) -> None:
         self._access = access
+        self._auditor = auditor
         self._holds = holds
         self._keeper = keeper
         self._offsite = offsite
@@ -45,6 +48,10 @@ class Shelf:
             offsite_age_s=offsite.age_s(), problem=problem, keeps_none=keeper.keeps_none,
             room=keeper.room, coming=tuple(sorted(keeper.coming())),
             image_sizes={**offsite.repository.image_sizes(), **keeper.repository.image_sizes()},
+            has_offsite=self._access.offsite is not None, unlisted=offsite.repository.unlisted,
+            damaged=self._auditor.damaged(), offsite_doubt=(
+                'is damaged' if self._auditor.is_damaged() else
+                'cannot be read' if offsite.failure else ''),
             trials={each: trial.to_dict() for each, trial in self._trials().items()
                     if name in ('', each)},
             is_pending=not problem and (is_unread or is_storing or not keeper.repository.is_listed))

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Iterator
 
 from ...errors import HistoryError
 from ...lib.files.record import Record
@@ -88,6 +88,16 @@ class Writer:
         finally:
             self.is_compact = False
             self._running.drop(attempt)
+
+    def renew(self, keys: Collection[str]) -> bool:
+        """Make restic copy snapshots again that it has copied before. False if it is busy."""
+        with self.alone() as is_alone:
+            if is_alone and (idents := self.repository.ids(keys)):
+                try:
+                    self._restic.tag(self._access.local(), idents, {'again': self._new_id()})
+                finally:
+                    self.relist()
+            return is_alone
 
     def relist(self) -> None:
         """List the repository after a change. If that fails, ``open`` tries again."""

@@ -19,6 +19,7 @@ from ...cluster.versions import HostVersions
 from ...data.history.access import Access
 from ...data.history.catalogue import Catalogue, History
 from ...data.history.manifest import release_of
+from ...data.history.placement import is_outside, lost_in_a_fire
 from ...data.history.points import MANUAL, REMOVAL, VERSION, Point, deployments
 from ...data.ledger import Ledger
 from ...data.standby.controller import StandbyCopier
@@ -30,7 +31,7 @@ from ...lib.clock import Clock
 from ...lib.moments import meaning_of
 from ...lib.workers import Hurry, Workers
 from ...model import WorkloadRow
-from ...names import application_of, check_workload_name
+from ...names import application_of, check_workload_name, selects
 from ...rpc.registry import method, query
 from ...settings import Settings
 from ...store.interface import Store
@@ -96,9 +97,16 @@ class HistoryApi:
         history = self._recent if recent else self._catalogue.read(name and _checked(name))
         owned = {application_of(row.name) for row in self._store.scan(WorkloadRow) if row.owner}
         return {'observer': self._host, 'now_at': self._clock.wall(), 'silent': history.silent,
+                'at_risk': self._at_risk(history, owned & {_checked(name)} if name else owned),
+                'has_unlisted': bool(history.archivist),
                 'pending': history.is_pending, 'applications': [
                     _application(each, points, history, each in owned)
                     for each, points in sorted(history.by_name().items())]}
+
+    def _at_risk(self, history: History, names: set[str]) -> str:
+        points = history.by_name()
+        return lost_in_a_fire({each: points.get(each, ()) for each in names if selects('', each)},
+                              history, self._clock.wall())
 
     def _read_recent(self) -> None:
         self._recent = self._catalogue.read()
@@ -139,7 +147,8 @@ class HistoryApi:
     @query('history.asked')
     def asked(self, name: str, asked: int) -> Answer:
         """The newest ``point`` that was asked for after a time of ``backup``, or None. ``waiting``:
-        the hosts that have its copy and have not stored it yet.
+        the hosts that have its copy and have not stored it yet. ``missing``: the backup hosts that
+        lack it, and "offsite" if the repository outside lacks it or its images.
         """
         history, copies = self._catalogue.read(_checked(name)), copies_of(self._store, name).hosts
         point = next((each for each in reversed(history.points)
@@ -147,7 +156,9 @@ class HistoryApi:
         places = history.places[point.id] if point else ()
         # A host with a later copy may have missed the requested one. Then it has nothing to store.
         is_open = point is None or history.is_pending
-        return {'point': point and _point(point, history), 'waiting': sorted(
+        missing = sorted(copies.keys() - set(places)) + ['offsite'] * (
+            history.has_offsite and not (point and is_outside(point, history)))
+        return {'point': point and _point(point, history), 'missing': missing, 'waiting': sorted(
             host for host, each in copies.items()
             if each.taken_at >= asked and host not in places and (each.is_asked or is_open))}
 
@@ -174,7 +185,8 @@ class HistoryApi:
 
         ``lost_s``: how long before now, or before the deployment, its data was copied.
         """
-        history, now = self._catalogue.read(_checked(name)), self._clock.wall()
+        now = self._clock.wall()
+        history = self._catalogue.read_for(_checked(name), to, now, self._clock.zone())
         row = self._store.read(WorkloadRow, name) or WorkloadRow(name)
         spec, zone = self._spec_of(name, row), self._clock.zone()
         try:

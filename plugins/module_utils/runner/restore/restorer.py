@@ -73,7 +73,7 @@ class Restorer:
 
     def find(self, name: str, ident: str) -> tuple[Point, History]:
         """A point of an application. :raises HistoryError: no repository has it."""
-        history = self._catalogue.read(name)
+        history = self._catalogue.read_for(name, ident)
         point = next((each for each in history.points if each.id == ident), None)
         if point is None:
             raise HistoryError('%s finds no point %s of %s' % (self._host, ident, name))

@@ -9,13 +9,18 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Callable, Generator
+from collections.abc import Callable, Generator, Sequence
 from dataclasses import replace
 
 from ...cluster.last_pass import LastPass
 from ...data.history.catalogue import FAILED, NOT_STARTED, PASSED, Catalogue, History, Trial
-from ...data.history.points import OFFSITE, Point, new_id
+from ...data.history.fetch import Fetcher, Steps
+from ...data.history.manifest import Manifest
+from ...data.history.placement import is_outside
+from ...data.history.points import OFFSITE, Point, image_key, new_id
 from ...data.history.repository import Repository
+from ...data.history.restic import IMAGE_FILE
+from ...data.history.saved_image import missing_parts
 from ...data.history.space import Space
 from ...errors import EngineUnavailable, HistoryError, RingfleetError, StoreError
 from ...lib.clock import Clock
@@ -38,19 +43,38 @@ def copy_name(name: str) -> str:
     return '%s%s-%s' % (TRIAL, re.sub('[^a-z0-9_-]', '-', name.lower())[:30], new_id(name)[:4])
 
 
+def next_turn(points: Sequence[Point], history: History,
+              turn: int) -> tuple[Point, str, str] | None:
+    """The point to try, the host that does it, and the place to read. Pure.
+
+    :param points: of one application, oldest first. :param turn: as in Trial.
+    """
+    kept = [each for each in reversed(points)
+            if each.has_data and history.places[each.id] != (OFFSITE,)]
+    if not kept:
+        return None
+    hosts = [each for each in history.places[kept[0].id] if each != OFFSITE]
+    host = hosts[turn // 2 % len(hosts)]
+    # The images of the newest one may still be on their way.
+    outside = sorted((each for each in kept if OFFSITE in history.places[each.id]),
+                     key=lambda each: not is_outside(each, history))
+    return (outside[0], host, OFFSITE) if outside and turn % 2 else (kept[0], host, host)
+
+
 class Trials:
-    """The first host that has a point tries it from its own repository.
+    """The hosts that have a point take turns. Every second trial reads the repository outside.
 
     :param free_memory: returns bytes.
     """
 
     def __init__(self, *, catalogue: Catalogue, clock: Clock, free_memory: Callable[[], int],
-                 host: str, last_pass: LastPass, new_id_of: Callable[[], str],
+                 fetcher: Fetcher, host: str, last_pass: LastPass, new_id_of: Callable[[], str],
                  operations: Operations, records: HostFiles, repository: Repository,
                  restorer: Restorer, sandbox: Sandbox, space: Space, store: Store) -> None:
         self._catalogue = catalogue
         self._clock = clock
         self._free_memory = free_memory
+        self._fetcher = fetcher
         self._host = host
         self._last_pass = last_pass
         self._new_id = new_id_of
@@ -88,42 +112,68 @@ class Trials:
             last, is_gone = history.trials.get(name), name not in rows or not rows[name].owner
             if name in own and (is_gone or last != own[name]):
                 self._record.drop(name)
-            newest = next((each for each in reversed(points.get(name, ())) if each.has_data
-                           if history.places[each.id] != (OFFSITE,)), None)
-            if newest and history.places[newest.id][0] == self._host and (
-                    not is_gone and _is_due(last, now)):
-                only_here = replace(history, places={**history.places, newest.id: (self._host,)})
+            number = last.turn if last else 0
+            turn = next_turn(points.get(name, ()), history, number)
+            if turn and turn[1] == self._host and not is_gone and _is_due(last, now):
                 self._operations.start(self._new_id(), copy_name(name),
-                                       self._trial(newest, only_here))
+                                       self._trial(turn[0], history, turn[2]))
                 return
 
     def try_point(self, name: str, point_id: str) -> Operation:
-        """Try a point now."""
-        return (yield from self._trial(*self._restorer.find(name, point_id)))
+        """Try a point now. Only the repository outside can disprove a failure there."""
+        point, history = self._restorer.find(name, point_id)
+        last = history.trials.get(name, Trial())
+        is_again = (last.outcome, last.place) == (FAILED, OFFSITE) and history.has_offsite
+        return (yield from self._trial(point, history, OFFSITE if is_again else ''))
 
-    def _trial(self, point: Point, history: History) -> Operation:
-        copy = copy_name(point.name)
+    def _trial(self, point: Point, history: History, place: str) -> Operation:
+        """:param place: the only one to read, or '' for any."""
+        copy, was_read = copy_name(point.name), True
         folder = self._restorer.copy_folder(copy)
+        history = replace(history, places={**history.places, **{
+            key: (place,) for key in (point.id, *point.images)
+            if place == OFFSITE or place in history.places.get(key, ())}})
         self._remove(copy, folder)
         try:
-            outcome, reason = yield from self._outcome(point, history, copy, folder)
+            if self._space.spare() < point.size + max(
+                    (history.image_sizes.get(key, 0) for key in point.images), default=0):
+                raise HistoryError('%s has no room to restore it' % self._host)
+            was_read = False
+            found = yield from self._restorer.fetch(point, history, folder)
+            yield from self._read_images(found, history, posixpath.dirname(folder) + '/image')
+            was_read = True
+            outcome, reason = yield from self._outcome(point, found, copy, folder)
         except (StoreError, EngineUnavailable):
             # That says nothing about the point.
             raise
         except RingfleetError as exc:
             outcome, reason = FAILED, exc.message
-        self._record.put(point.name, Trial(point.id, self._clock.wall(), outcome, reason).to_dict())
+        turn = history.trials.get(point.name, Trial()).turn + bool(place and outcome != FAILED)
+        self._record.put(point.name, Trial(point.id, self._clock.wall(), outcome, reason, place,
+                                           turn, was_read).to_dict())
         self._remove(copy, folder)
         if outcome == FAILED:
             raise HistoryError('Point %s of %s has failed: %s' % (point.id, point.name, reason))
         return 'Point %s of %s: %s.' % (point.id, point.name,
                                         ': '.join(filter(None, (outcome, reason))))
 
-    def _outcome(self, point: Point, history: History, copy: str,
+    def _read_images(self, found: Manifest, history: History, folder: str) -> Steps:
+        """Docker has them now, but would not have them after a fire."""
+        for name, image in found.spec.images.items():
+            key = image_key(name, image.layers)
+            if key not in history.places and any(key in each for each in history.coming.values()):
+                continue
+            try:
+                yield from self._fetcher.bring(key, image.size, history.places.get(key, ()), folder)
+            except HistoryError as exc:
+                raise HistoryError('its image %s: %s' % (name, exc.message)) from exc
+            with self._files.opened(posixpath.join(folder, IMAGE_FILE)) as stream:
+                if missing := missing_parts(stream):
+                    raise HistoryError('its stored image %s lacks %s' % (name, listed(missing, 1)))
+            self._files.delete(folder)
+
+    def _outcome(self, point: Point, found: Manifest, copy: str,
                  folder: str) -> Generator[str, None, tuple[str, str]]:
-        if self._space.spare() < point.size:
-            return FAILED, '%s has no room to restore it' % self._host
-        found = yield from self._restorer.fetch(point, history, folder)
         lacks = needs(found.spec.request)
         if self._memory_of(point.name) > self._free_memory():
             lacks.append('more memory than is free')
