@@ -56,6 +56,10 @@ applications:
     can_be_restored:
       description: False if it has data and no point has that.
       type: bool
+    doubt:
+      description: Why a person must choose between two branches of its history, or empty.
+      type: str
+      version_added: 1.12.0
     trial:
       description: Its last trial with C(point), C(at), C(outcome) and C(reason), or none.
       type: dict
@@ -63,8 +67,10 @@ applications:
       description:
         - Newest first, with C(id), C(taken_at), C(version), C(next_version), C(has_data),
           C(size) in bytes, C(places) and C(why).
-        - C(why) is V(hourly), V(manual), V(deployment), V(other-data) or V(restore) for points
-          with data, otherwise V(version) or V(removal).
+        - C(why) is V(hourly), V(manual), V(deployment), V(other-data), V(last-copy) or V(restore)
+          for points with data, otherwise V(version) or V(removal).
+        - A version has C(changes), a text, and C(health), which is V(healthy), V(never healthy) or
+          empty. C(is_other_branch) is true if the application does not descend from the point.
       type: list
       elements: dict
 at_risk:

@@ -101,7 +101,7 @@ def restore(module: AnsibleModule, client: Client) -> dict[str, Any]:
     options = {'copy': params['copy'] or '', 'folder': params['into'] or '',
                'is_trial': params['trial']}
     in_place = not any(options.values())
-    found = history.plan(client, name, to=params['to'], in_place=in_place)
+    found = history.plan(client, name, module.check_mode, to=params['to'], in_place=in_place)
     result = history.for_module(client, found, module.check_mode, in_place, **options)
     return dict(result, changed=not params['trial'])
 

@@ -10,8 +10,9 @@ short_description: Run the former version of an application again
 version_added: 1.9.0
 author: The ringfleet.core authors (@ringfleet)
 description:
-  - Uses its exact images, variables and Compose files. Compose files that differ are renamed and
-    kept. Replicas are replaced one after the other.
+  - Uses its exact images, variables, Compose files and mounted configuration. Files that differ
+    are renamed and kept. Replicas are replaced one after the other.
+  - Passes over versions that never became healthy.
   - Run the task on one member only.
 options:
   name:
@@ -22,6 +23,11 @@ options:
     description: Also go back to the last copy of the data before the deployment.
     type: bool
     default: false
+  to:
+    description: Another version, by the id of a point, the name of an image, or a time.
+    type: str
+    default: ""
+    version_added: 1.12.0
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.attributes
@@ -33,7 +39,7 @@ attributes:
     support: full
   idempotent:
     support: none
-    details: A second run undoes the first.
+    details: A second run undoes the first, if the version before it was healthy.
 """
 
 EXAMPLES = r"""
@@ -69,13 +75,14 @@ from ..module_utils.rpc.client import Client, argument_spec, run
 
 def rollback(module: AnsibleModule, client: Client) -> dict[str, Any]:
     """Return the module's result."""
-    found = history.plan(client, module.params['name'], rollback=True,
-                         with_data=module.params['with_data'])
+    found = history.plan(client, module.params['name'], module.check_mode, rollback=True,
+                         with_data=module.params['with_data'], to=module.params['to'])
     return dict(history.for_module(client, found, module.check_mode, True), changed=True)
 
 
 def main() -> None:
     module = AnsibleModule(argument_spec(name={'type': 'str', 'required': True},
+                                         to={'type': 'str', 'default': ''},
                                          with_data={'type': 'bool', 'default': False}),
                            supports_check_mode=True)
     run(module, lambda client: rollback(module, client))

@@ -10,6 +10,7 @@ import json
 import zlib
 
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.archive import Content
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.databases import SQLITE
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.disk import Room
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.source_digest import IGNORED
@@ -206,6 +207,10 @@ class FakeHostFiles:
     def roots(archive):
         packed = json.loads(zlib.decompress(archive))
         return sorted(path for path in packed if not is_below(path, set(packed) - {path}))
+
+    @staticmethod
+    def contents(archive):
+        return {path: Content(text.encode()) for files in json.loads(zlib.decompress(archive)).values() for path, text in files.items()}
 
     def sync_folders(self, *paths):
         """Files in memory need no disk."""

@@ -24,6 +24,7 @@ def history(client: Client, arguments: Namespace) -> Answer:
     found, now = answer['applications'], answer['now_at']
     notes = ['The points on %s are unknown: %s.' % each
              for each in sorted(answer['silent'].items())]
+    notes += [each['doubt'] for each in found if each['doubt']]
     is_well = not notes and all(not each['trial'] or each['trial']['outcome'] != 'failed'
                                 for each in found)
     if not found:
@@ -75,12 +76,13 @@ def restore(client: Client, arguments: Namespace) -> Answer:
     if in_place and not arguments.to:
         raise HistoryError('Say to which point %s should go back' % arguments.name,
                            'Add for example --to "2 hours ago", or --to latest.')
-    found = operations.plan(client, arguments.name, to=' '.join(arguments.to), in_place=in_place)
+    found = operations.plan(client, arguments.name, arguments.dry_run, arguments.say,
+                            to=' '.join(arguments.to), in_place=in_place)
     if found.get('to_means'):
         arguments.say(found['to_means'])
     if in_place:
         return _in_place(client, arguments, found)
-    arguments.say(_described(found))
+    arguments.say('\n'.join([_described(found), *operations.alternatives(found)]))
     ended = operations.restore(client, found, arguments.say, copy=arguments.copy, folder=folder,
                                is_trial=arguments.is_trial, check=arguments.dry_run)
     return dict(found, **ended), ended['message'] or 'Nothing was changed.', (
@@ -88,11 +90,14 @@ def restore(client: Client, arguments: Namespace) -> Answer:
 
 
 def rollback(client: Client, arguments: Namespace) -> Answer:
-    """Run the former version of an application again, with its images, variables and Compose
-    files. Asks before.
+    """Run the last healthy version of an application before the present one, with its images,
+    variables and files. Asks before.
     """
-    return _in_place(client, arguments, operations.plan(
-        client, arguments.name, rollback=True, with_data=arguments.with_data))
+    found = operations.plan(client, arguments.name, arguments.dry_run, arguments.say, rollback=True,
+                            with_data=arguments.with_data, to=' '.join(arguments.to))
+    if found['to_means']:
+        arguments.say(found['to_means'])
+    return _in_place(client, arguments, found)
 
 
 def _described(found: operations.Answer) -> str:

@@ -70,11 +70,13 @@ COMMANDS = {
     'history': (history.history, [_option('name', nargs='?', default='', metavar='APPLICATION')]),
     'backup': (history.backup, [_NAME]),
     'restore': (history.restore, [
-        _NAME, _YES, _DRY_RUN, _option('--to', nargs='+', default=[], metavar='WHEN', help='a point, "latest", or a time such as "2 hours ago" (UTC)'),
+        _NAME, _YES, _DRY_RUN, _option('--to', nargs='+', default=[], metavar='WHEN', help='a point, "latest", "copy", or a time such as "2 hours ago" (UTC)'),
         _option('--as', dest='copy', default='', metavar='NAME', help='start it on this host beside the application, cut off from everything'),
         _option('--into', default='', metavar='FOLDER', help='only write its files into a new folder of this host'),
         _option('--try', dest='is_trial', action='store_true', help='start it cut off, wait until it is healthy, and remove it')]),
-    'rollback': (history.rollback, [_NAME, _YES, _DRY_RUN, _option('--with-data', action='store_true', help='also go back to the data before the deployment')]),
+    'rollback': (history.rollback, [
+        _NAME, _YES, _DRY_RUN, _option('--with-data', action='store_true', help='also go back to the data before the deployment'),
+        _option('--to', nargs='+', default=[], metavar='VERSION', help='a point, an image or a time; default: the last healthy version')]),
     'password': (history.password, [_option('--offsite', action='store_true', help='that of the repository outside the fleet')]),
     'notify': (notify.notify, [_option('--test', action='store_true', help='send a message to each URL from every host')]),
     'data': (data.data, []),

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Stores the specification of each workload in the ring, encrypted: what another host needs to create it, and the identities of its images.
 
-Any member can then create the workload without asking the host that ran it. The key is a hash of the creation request alone.
+Any member can then create the workload without asking the host that ran it. The key is a hash of the creation request and the images.
 """
 from __future__ import annotations
 
@@ -44,7 +44,13 @@ def spec_of(workloads, key, workload, containers, is_pinned=False):
     :param containers: the inspected containers of the workload. :param is_pinned: whether it cannot move.
     """
     request = workloads.request(workload, containers, is_pinned)
-    return Spec(request, spec_hash(key, request), workloads.images(containers), host_names(request, containers))
+    return new_spec(key, request, workloads.images(containers), host_names(request, containers))
+
+
+def new_spec(key, request, images, names=None):
+    """A Spec with its digest. Another image under the same name must not overwrite what copies and points refer to. :param names: Spec.host_names."""
+    layers = {name: list(each.layers) for name, each in images.items()}
+    return Spec(request, spec_hash(key, [request, layers]), images, names or {})
 
 
 def keep(store, key, name, spec):

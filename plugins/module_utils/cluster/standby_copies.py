@@ -49,6 +49,8 @@ class StandbyCopy(FromDict):
     is_asked: bool = False
     stretched_s: int = 0
     host_names: dict = field(default_factory=dict)
+    # As data.history.points.Point.position.
+    position: dict = field(default_factory=dict)
     idle: tuple | None = None
 
     @property
@@ -69,6 +71,10 @@ class StandbyCopies(FromDict):
     size: int = 0
     deployment: str = ''
     forced_at: int = 0
+    # The step of the timeline at which the present version began. The last copy before it becomes a restore point.
+    active_since: int = 0
+    # The generation of a copy that becomes one because no other may follow.
+    ended: int = 0
 
     @classmethod
     def from_dict(cls, data):
@@ -166,6 +172,13 @@ def all_copies(store):
     """{workload: StandbyCopies} of all workloads that have some."""
     found = {row.key[len(_KEY):]: value_in(row, StandbyCopies) for row in store.scan(FleetRow) if row.key.startswith(_KEY)}
     return {name: each for name, each in found.items() if each.hosts}
+
+
+def end_copies(store, name):
+    """Let the newest copy of a workload become a restore point."""
+    copies = copies_of(store, name)
+    if copies.hosts and copies.ended != copies.newest.generation:
+        change_copies(store, name, lambda found: replace(found, ended=copies.newest.generation))
 
 
 def change_copies(store, name, change):

@@ -33,6 +33,7 @@ from ..store.interface import Store
 from ..workloads.aside import all_paths
 from ..workloads.host_files import HostFiles
 from ..workloads.workloads import Workloads
+from .history.timelines import Timelines
 from .ledger import Ledger
 from .old.proven_deletion import delete_at
 from .standby.controller import StandbyCopier
@@ -45,14 +46,18 @@ _AGAIN_S = 600.0
 class DataApi:
     """The API methods ``data.*``.
 
-    :param jobs: as lib.workers.Workers.
+    :param jobs: as lib.workers.Workers. :param is_in_doubt: whether an application has begun with
+        new data, although restore points have older data.
     """
 
     def __init__(self, jobs: Any, *, clock: Clock, engine: Engine, host: str, hurry: Hurry,
                  inspect_again: Callable[[str], None], last_pass: LastPass, ledger: Ledger,
                  log: Logger, lookups: Lookups, members: Membership, received: ReceivedCopies,
                  records: HostFiles, settings: Settings, standby: StandbyCopier, store: Store,
-                 workloads: Workloads) -> None:
+                 workloads: Workloads, timelines: Timelines,
+                 is_in_doubt: Callable[[str], bool]) -> None:
+        self._timelines = timelines
+        self._is_in_doubt = is_in_doubt
         self._clock = clock
         self._engine = engine
         self._host = host
@@ -140,11 +145,13 @@ class DataApi:
         if check:
             verdict = self._ledger.check_content(name, instance, containers if here else None)
             return {'host': self._host, 'name': name,
-                    'needed': bool(forks or verdict.unused or not verdict.is_right)}
+                    'needed': bool(forks or verdict.unused or not verdict.is_right) or (
+                        self._is_in_doubt(name))}
         if forks and here and self._ledger.check_content(name, instance, containers).is_right:
             self._ledger.dismiss(name, forks)
         else:
             self._ledger.accept(name, instance, containers)
+            self._timelines.accepted(name)
             self._standby.outdate(name)
         self._inspect_again(instance)
         self._last_pass.look_again()

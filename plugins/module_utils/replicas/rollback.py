@@ -7,15 +7,15 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ..cluster.spec_store import Spec, keep, kept
+from ..cluster.spec_store import Spec, keep, kept, new_spec
+from ..data.history import points
 from ..errors import HistoryError
 from ..lib.clock import Clock
 from ..lib.workers import Hurry
 from ..runner.restore.operations import Operation
-from ..store.encryption import spec_hash
 from ..store.interface import Store
 from . import versions
-from .replica_set import HEALTHY, UNHEALTHY, ReplicaSet
+from .replica_set import HEALTHY, STARTING, UNHEALTHY, ReplicaSet
 from .sets import Sets
 
 # For the next replica.
@@ -38,6 +38,20 @@ class Rollback:
         return kept(self._store, self._key, name, found.version) if (
             found.replicas and found.version) else None
 
+    def deployed(self, host: str, name: str) -> dict[str, tuple[str, str]]:
+        """{application: (its version, Point.health)} of the sets whose last deployment a host has.
+
+        :param name: an application whose set is read first, or ''.
+        """
+        found, sets = {}, {name: self._sets.read(name)} if name else dict(self._sets.known)
+        for each, known in sets.items():
+            states = {there: replica.state for there, replica in known.replicas.items()
+                      if known.version and replica.version == known.version}
+            if states.get(host) in (STARTING, HEALTHY, UNHEALTHY):
+                is_healthy = HEALTHY in states.values()
+                found[each] = known.version, points.HEALTHY if is_healthy else points.NEVER_HEALTHY
+        return found
+
     def roll_out(self, name: str, spec: Spec) -> Operation | None:
         """The Operation; None without replicas. Other hosts get the images from this one."""
         return self._steps(name, spec) if self._sets.read(name).replicas else None
@@ -46,8 +60,9 @@ class Rollback:
         versions.check(spec)
         # No host refuses it for a file that a person has edited. That file stays.
         request = {**spec.request, 'revision': self._sets.read(name).revision, 'needed': []}
-        digest = spec_hash(self._key, request)
-        keep(self._store, self._key, name, Spec(request, digest, spec.images))
+        spec = new_spec(self._key, request, spec.images)
+        digest = spec.digest
+        keep(self._store, self._key, name, spec)
 
         def rolled_back(now: ReplicaSet) -> ReplicaSet:
             if now.held:

@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import Any
 
 from ..cluster.last_pass import LastPass
-from ..cluster.spec_store import Spec, keep
+from ..cluster.spec_store import Spec, keep, new_spec
 from ..engine.create_request import name_of
 from ..engine.interface import Engine
 from ..engine.labels import is_exclusive
@@ -17,7 +17,6 @@ from ..lib.workers import ForEach
 from ..moves.migration.planner import pinned
 from ..names import UP, application_of
 from ..network.surroundings.controller import Surroundings
-from ..store.encryption import spec_hash
 from ..store.interface import Store
 from ..workloads.data import data_in
 from ..workloads.pinned import is_pinned
@@ -75,7 +74,7 @@ class VersionStore:
         request = dict(spec.request, containers=wanted or spec.request['containers'],
                        revision=revision,
                        needed=needed_files(containers))
-        stored = Spec(request, spec_hash(self._key, request), spec.images)
+        stored = new_spec(self._key, request, spec.images)
         keep(self._store, self._key, application_of(workload.name), stored)
         self._workloads.files.share(request)
         return stored

@@ -5,8 +5,10 @@
 
 from __future__ import annotations
 
+import re
 import time
 from collections.abc import Callable
+from functools import partial
 from typing import Any
 
 from ..errors import EngineError, HistoryError, StoreUnavailable, WatcherUnavailable
@@ -20,11 +22,15 @@ _CALL_S = 60.0
 _LISTED_S = 120.0
 # An old point is searched among all snapshots outside.
 _RECALL_S = 900.0
+# Until a backup host begins to store a copy, and until it has stored a large one.
+_NOTICED_S, _STORED_S = 30.0, 3600.0
+# The value of "to" for the newest standby copy.
+COPY = 'copy'
 # For a host that restarts its watcher, or reboots.
 _SILENT_S = 300.0
 _WHY = {'hourly': 'hourly', 'manual': 'asked for', 'deployment': 'before a deployment',
         'other-data': 'before other data', 'restore': 'before a restore', 'version': 'deployed',
-        'removal': 'removed'}
+        'removal': 'removed', 'last-copy': 'last copy'}
 
 
 def patient(client: Client, timeout_s: float = _CALL_S) -> Client:
@@ -40,17 +46,33 @@ def info(client: Client, name: str) -> Answer:
                        every_s=1.0, name=name) if found['pending'] else found
 
 
-def plan(client: Client, name: str, **options: object) -> Answer:
-    """``history.plan``, after the same wait, and after the fleet has recorded a deployment.
+def plan(client: Client, name: str, check: bool = False, say: Say = bool,
+         **options: object) -> Answer:
+    """``history.plan``, after the fleet has recorded the application as it is now.
 
+    :param check: do not let the standby copy that ``to`` names become a point.
     :raises HistoryError: also if that takes too long.
     """
-    if options.get('in_place', True) and patient(client).poll(
-            lambda now: not now['is_new'], 'history.deployment', timeout_s=_LISTED_S, every_s=1.0,
-            name=name)['is_new']:
+    client, to = patient(client), str(options.get('to', '')).strip().lower()
+    is_new = client.poll(
+        lambda now: not (now['is_new'] and options.get('in_place', True)), 'history.deployment',
+        timeout_s=_LISTED_S, every_s=1.0, name=name)['is_new']
+    if is_new and options.get('in_place', True):
         raise HistoryError('The fleet has not recorded the last deployment of %s' % name,
                            '"ringfleet status" on its host shows why.')
-    info(client, name)
+    if to == COPY and not check:
+        options['to'] = client.call('history.keep_copy', name=name)['point']
+    wait = partial(client.poll, every_s=1.0, name=name,
+                   with_data=bool(options.get('with_data') or not options.get('rollback')))
+    if wait(lambda now: not (now['is_due'] or now['pending']), 'history.awaited',
+            timeout_s=_NOTICED_S)['pending']:
+        say('Waiting until the hosts have stored and listed the newest points of %s.' % name)
+        # A point that is named needs no newer one.
+        is_named = re.fullmatch('[0-9a-f]{4,8}', to)
+        if wait(lambda now: not now['pending'], 'history.awaited',
+                timeout_s=_LISTED_S if is_named else _STORED_S)['pending'] and not is_named:
+            raise HistoryError('The hosts are still storing or listing points of %s' % name,
+                               'Try again, or choose a point of "ringfleet history" with --to.')
     found: Answer = patient(client, _RECALL_S).call('history.plan', name=name, **options)
     return found
 
@@ -138,9 +160,27 @@ def _is_down(client: Client, host: str) -> bool:
 
 def why(point: Answer) -> str:
     """Why a point was made, in words."""
+    text = str(_WHY.get(point['why'], point['why']))
     if point['why'] == 'deployment' and point.get('next_version'):
-        return 'before the deployment of %s' % point['next_version']
-    return str(_WHY.get(point['why'], point['why']))
+        text = 'before the deployment of %s' % point['next_version']
+    notes = [point.get('health', ''), 'another branch' if point.get('is_other_branch') else '']
+    return ': '.join(filter(None, (', '.join(filter(None, (text, *notes))), point.get('changes'))))
+
+
+def alternatives(found: Answer) -> list[str]:
+    """What a plan has not chosen, in sentences."""
+    def ago(at: int) -> str:
+        return '%s ago' % age(max(0, found['now_at'] - at) // 1000)
+
+    lines = ['Passing over %s (point %s, %s), which never became healthy.' % (
+        each['version'], each['id'], ago(each['taken_at'])) for each in found['passed_over']]
+    if found['copy_at']:
+        lines.append('A standby copy is newer (%s). "--to copy" takes it.' % ago(found['copy_at']))
+    if found['other']:
+        lines.append('Point %s (%s) has other data, which this point never had.' % (
+            found['other']['id'], ago(found['other']['taken_at'])))
+    return lines + ['The points on %s are unknown: %s.' % each
+                    for each in sorted(found['silent'].items())]
 
 
 def effects(found: Answer) -> list[str]:
@@ -148,19 +188,24 @@ def effects(found: Answer) -> list[str]:
     name, point = found['name'], found['point']
     lines = ['%s on %s will run %s, as in point %s.' % (
         name, found['host'], point['version'], point['id'])]
+    if found['is_other_version'] and found['health']:
+        lines.append('That version was %s.' % found['health'])
     if found['exists'] and found['is_other_version']:
-        lines.append('That replaces the present version (%s). Compose files that differ are '
-                     'renamed and kept.' % (found['present'] or 'unknown'))
+        lines.append('It replaces the present version (%s). Files that it replaces are renamed and '
+                     'kept.' % (found['present'] or 'unknown'))
+    if found['changes']:
+        lines.append('What differs: %s.' % found['changes'])
     if point['has_data']:
         lines.append('It gets the data (%s) that was copied %s %s.' % (
             size_text(point['size']), age(found['lost_s']),
             'before the deployment' if found['deployed_at'] else 'ago'))
-        lines += ['It stops for a moment. Its present data is put aside, and becomes a point.'] * (
-            found['exists'])
+        if found['has_data']:
+            lines.append('It stops for a moment. Its present data is put aside, and becomes a '
+                         'point.' if found['exists'] else
+                         'Its present data is put aside, and becomes a point if it is complete.')
     elif found['exists']:
         lines.append('Its data, if it has any, stays as it is now.')
-    return lines + ['The points on %s are unknown: %s.' % each
-                    for each in sorted(found['silent'].items())]
+    return lines + alternatives(found)
 
 
 def for_module(client: Client, found: Answer, check: bool, in_place: bool,
@@ -172,6 +217,8 @@ def for_module(client: Client, found: Answer, check: bool, in_place: bool,
     result = {'point': point, 'host': found['host'], 'msg': ended['message'] or (
         ' '.join(effects(found)) if in_place else 'Point %s would be restored.' % point['id'])}
     result['msg'] = ' '.join(filter(None, (found.get('to_means'), result['msg'])))
+    if ended['message'] or not in_place:
+        result['msg'] = ' '.join((result['msg'], *alternatives(found)))
     after = '%s\n%s' % (point['version'], 'data of %s\n' % point['taken_at'] * point['has_data'])
     diff = {'before': found['present'] and found['present'] + '\n', 'after': after}
     return dict(result, diff=diff) if in_place else result

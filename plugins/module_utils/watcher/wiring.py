@@ -75,9 +75,12 @@ from ..data.history.holds import Holds
 from ..data.history.keeper import Keeper
 from ..data.history.offsite import OffsiteCopier
 from ..data.history.replenisher import Replenisher
+from ..data.history.points import Point
+from ..data.history.recorder import VersionRecorder
 from ..data.history.shelf import Shelf
-from ..data.history.sightings import Sightings
 from ..data.history.space import Space
+from ..data.history.timelines import Timelines
+from ..data.history.version_reader import VersionReader
 from ..data.ledger import Ledger
 from ..data.observer import Observer
 from ..data.old.moved_data import MovedData
@@ -190,11 +193,14 @@ from ..runner.reconcile.recreate_missing import MissingWorkloads
 from ..runner.reconcile.takeover import Takeovers
 from ..runner.restore.api import TASK as RESTORE_TASK
 from ..runner.restore.api import HistoryApi
+from ..runner.restore.doubts import Doubts
 from ..runner.restore.first_start import FirstStart
 from ..runner.restore.former_data import FormerData
+from ..runner.restore.former_files import FormerFiles
 from ..runner.restore.journal import Entry, Journal
 from ..runner.restore.operations import Operations
 from ..runner.restore.places import Places
+from ..runner.restore.present import Present
 from ..runner.restore.restorer import Restorer
 from ..runner.restore.sandbox import Sandbox
 from ..runner.restore.switch import Switch
@@ -211,6 +217,7 @@ from ..store.interface import Store
 from ..store.partitioner import token_of
 from ..store.recent_rows import RecentRows
 from ..version import VERSION
+from ..workloads.workload import Workload
 from ..workloads.workloads import Workloads
 from . import gauges, summary
 from .compose.api import ComposeApi
@@ -273,6 +280,7 @@ class Watcher:
     holds: Holds
     keeper: Keeper
     offsite: OffsiteCopier
+    rollback: Rollback
     shelf: Shelf
     trials: Trials
     restorer: Restorer
@@ -474,8 +482,18 @@ class Watcher:
         # Held while an application is paused for a standby copy.
         self.pausing = self.new_lock()
         self._copying = self.new_pool('standby', 4)
+        self.version_reader = VersionReader(self.engine, self.records)
+        self.timelines = Timelines(
+            idle=lambda name: row.stopped if (row := self._view().rows.get(name)) else (),
+            lock=self.new_lock(), clock=self.clock, host=self.host, new_id=self.new_id,
+            host_versions=self.host_versions, records=self.records, store=self.store)
+        self.recorder = VersionRecorder(
+            replicated=lambda name: self.rollback.deployed(self.host, name), lock=self.new_lock(),
+            reader=self.version_reader, clock=self.clock, engine=self.engine, host=self.host,
+            key=self.key, last_pass=self.last_pass, settings=self.settings, store=self.store,
+            timelines=self.timelines)
         self.standby = StandbyCopier(
-            self._copying,
+            self._copying, self.recorder,
             changed_copies=ChangedCopies(
                 engine=self.engine, host=self.host, received=self.received),
             quiescer=Quiescer(
@@ -512,14 +530,13 @@ class Watcher:
             is_wanted=lambda ident: self.keeper.is_wanted(ident), new_lock=self.new_lock,
             spare=self.space.spare, engine=self.engine, host=self.host, key=self.key, log=self.log,
             records=self.records, store=self.store, transfer=self.transfer)
-        self.sightings = Sightings(self.host, self.last_pass, self.clock)
         self.keeper = Keeper(
             outside.restic, history=self.catalogue.read, new_id_of=self.new_id, access=self.access,
             is_read=lambda: bool(self.operations.open() or self.fetcher.sending()),
             last_pass=self.last_pass, new_pool=self.new_pool,
             clock=self.clock, engine=self.engine, holds=self.holds, host=self.host, key=self.key,
             log=self.log, received=self.received, records=self.records, settings=self.settings,
-            sightings=self.sightings, space=self.space, store=self.store)
+            timelines=self.timelines, space=self.space, store=self.store)
         self.offsite = OffsiteCopier(
             outside.restic, self.keeper.writer, access=self.access, catalogue=self.catalogue,
             clock=self.clock, host=self.host, log=self.log, new_pool=self.new_pool,
@@ -682,7 +699,8 @@ class Watcher:
         adoption = Adoption(self.store, self.events, self.host)
         self.inspector = Inspector(
             self.store, self.workloads, self.clock, self.key, self.new_pool('inspections', 2),
-            look_again, self.surroundings, self.ledger, self.host, self.host_versions)
+            look_again, self.surroundings, self.ledger, self.recorder, self.host,
+            self.host_versions)
         self.takeovers = Takeovers(
             self.store, self.workloads, self.clock, adoption, self.inspector, self.start_gate,
             self.stops, self.new_pool('takeovers', 4), self.host, look_again, self.log)
@@ -729,7 +747,7 @@ class Watcher:
         listeners = (
             self.leases.event, self.unhealthy.event, self.load.event, self.ledger.observer.event,
             lambda event: self.replicas.event(event), self.migrations.event, self.standby.event,
-            self.duplicates.event)
+            self.duplicates.event, self.recorder.event)
         self.passes = Passes(
             self.waiting_starts, listeners, are_replicas_starting=self._are_replicas_starting,
             clock=self.clock, config=self.config, engine_events=self.engine_events,
@@ -903,7 +921,7 @@ class Watcher:
         sandbox = Sandbox(
             first_start=first_start, places=places, engine=self.engine, records=self.records,
             workloads=self.workloads)
-        rollback = Rollback(
+        rollback = self.rollback = Rollback(
             clock=self.clock, hurry=self.hurry, key=self.key, sets=self.sets, store=self.store)
         self.former_data = FormerData(
             is_wanted=self.keeper.is_wanted, spare=self.space.spare, access=self.access,
@@ -918,7 +936,8 @@ class Watcher:
                 host=self.host, journal=self.journal, key=self.key, last_pass=self.last_pass,
                 ledger=self.ledger, log=self.log, records=self.records, starter=self.starter,
                 stops=self.stops, store=self.store, workloads=self.workloads),
-            roll_out=rollback.roll_out, places=places, sandbox=sandbox, catalogue=self.catalogue,
+            former_files=FormerFiles(self.version_reader, self.records), timelines=self.timelines,
+            roll_out=rollback.roll_out, sandbox=sandbox, catalogue=self.catalogue,
             engine=self.engine, fetcher=self.fetcher, host=self.host, journal=self.journal,
             key=self.key, operations=self.operations, records=self.records, store=self.store)
         self.trials = Trials(
@@ -927,14 +946,18 @@ class Watcher:
             repository=self.keeper.repository, sandbox=sandbox, catalogue=self.catalogue,
             clock=self.clock, host=self.host, last_pass=self.last_pass, operations=self.operations,
             records=self.records, restorer=self.restorer, space=self.space, store=self.store)
+        self.doubts = Doubts(self.catalogue, self.clock, self.timelines)
         self.history = HistoryApi(
             self.new_pool('history of the page', 1), of_replicas=rollback.present,
+            present=Present(
+                inspect=self._inspect_now, reader=self.version_reader, clock=self.clock,
+                journal=self.journal, key=self.key, ledger=self.ledger, recorder=self.recorder,
+                store=self.store, timelines=self.timelines, workloads=self.workloads),
             access=self.access, catalogue=self.catalogue, clock=self.clock, host=self.host,
             host_versions=self.host_versions, hurry=self.hurry, key=self.key, ledger=self.ledger,
             lookups=self.lookups, members=self.members, new_id=self.new_id,
             operations=self.operations, restorer=self.restorer, settings=self.settings,
-            standby=self.standby, store=self.store, transfer=self.transfer, trials=self.trials,
-            workloads=self.workloads)
+            standby=self.standby, store=self.store, transfer=self.transfer, trials=self.trials)
 
     def _build_commands(self) -> None:
         self.project_files = ProjectFiles(
@@ -1045,7 +1068,8 @@ class Watcher:
         aside(30.0, 'disks', self.disks.check)
         every(lambda: 0.2 if self.operations.open() else 10.0, RESTORE_TASK, self._run_restores)
         if settings.history_percent and settings.docker_url:
-            every(3.0, 'versions', self.sightings.run)
+            aside(1.0, 'versions', only(self.recorder.run))
+            aside(10.0, 'branches', only(self.doubts.run))
             aside(self.keeper.period_s, 'restore points', only(self.keeper.run))
             aside(10.0, 'offsite', only(self.offsite.run))
             aside(20.0, 'offsite checks', only(self.auditor.run))
@@ -1117,6 +1141,7 @@ class Watcher:
                 engine=self.engine, host=self.host, hurry=self.hurry, last_pass=self.last_pass,
                 ledger=self.ledger, log=self.log, lookups=self.lookups, members=self.members,
                 received=self.received, records=self.records, settings=self.settings,
+                timelines=self.timelines, is_in_doubt=self.doubts.is_in_doubt,
                 standby=self.standby, store=self.store, workloads=self.workloads))
         register(
             ReplicaApi(
@@ -1192,6 +1217,7 @@ class Watcher:
             self.dead_docker.problems, self.power.problems, self.renewed.problems,
             lambda: ['cannot switch %s off, so check its ringfleet_fence: %s' % each
                      for each in self.fence_agents.results() if each[1]],
+            self.recorder.problems, self.doubts.problems,
             self.drills.problems, self.keeper.problems, self.offsite.problems, self.trials.problems,
             self.auditor.problems, self.replenisher.problems, self.notifier.problems,
             partial(summary.unchecked, self.last_pass, self.loop, self.engine_watch),
@@ -1314,9 +1340,18 @@ class Watcher:
         self.operations.run()
 
     def _restored(self, entry: Entry) -> None:
-        self.standby.outdate(entry.name)
-        self.former_data.hold(entry)
+        # An older watcher may have begun the restore.
+        if entry.restored:
+            self.timelines.restored(Point.from_dict(dict(entry.restored)), entry.id)
+        if entry.with_data:
+            self.standby.outdate(entry.name)
+            self.former_data.hold(entry)
         self.hurry('restore points')
+
+    def _inspect_now(self, workload: Workload) -> None:
+        self.inspector.inspect(workload)
+        # The row follows.
+        self.inspector.forget_writers([workload.id])
 
     def _announce_restore(self, name: str, result: str) -> None:
         try:

@@ -258,7 +258,7 @@ def test_a_removed_application_keeps_its_points():
     fleet["h1"].engine.remove_running(CONTAINER)
     fleet.run(700)
     (found,) = fleet["h2"].call("history.info")["applications"]
-    assert (found["is_removed"], len(points(fleet))) == (True, 1)
+    assert (found["is_removed"], {each["why"] for each in points(fleet)}) == (True, {"hourly", "last-copy"})
 
 
 def test_a_short_period_is_stretched_if_its_pauses_are_long():

@@ -141,7 +141,7 @@ def test_if_the_restored_one_is_unhealthy_the_former_one_runs_again(has_data):
         write(fleet["h1"], image)
         fleet.run(70)
     before = fleet["h1"].engine.inspect(CONTAINER)
-    message = restore(fleet, "failed", rollback=True, with_data=True)
+    message = restore(fleet, "failed", rollback=True, with_data=True, to="broken:1")
     assert "the health check of container shop-db-1 does not pass. It has its former version and data." in message
     fleet.run(60)
     after = fleet["h1"].engine.inspect(CONTAINER)

@@ -30,7 +30,7 @@ from ...workloads.host_files import FOLDER, MISSING, HostFiles
 from ..standby.received import arrived_at, folder_of
 from ..transfer.ssh import SshTransfer
 from .manifest import described
-from .points import BEFORE_DEPLOYMENT, BEFORE_OTHER_DATA, MANUAL, PERIODIC, Point, new_id
+from .points import BEFORE_DEPLOYMENT, BEFORE_OTHER_DATA, LAST_COPY, MANUAL, PERIODIC, Point, new_id
 
 _RECORD = 'history-holds'
 # While no point can be stored, each deployment would otherwise keep one more copy.
@@ -52,7 +52,28 @@ class Hold:
 
 def point_id(name: str, copy: StandbyCopy, why: str) -> str:
     """The id of the point of a standby copy. It stays while the data does not change."""
-    return new_id(name, copy.instance, copy.generation or copy.taken_at, why)
+    return new_id(name, copy.instance + copy.position.get('branch', ''),
+                  copy.generation or copy.taken_at, why)
+
+
+def point_of(name: str, copy: StandbyCopy, why: str) -> Point:
+    """The point of a standby copy, without what follows from its specification."""
+    return Point.from_dict({
+        **copy.position, 'id': point_id(name, copy, why), 'name': name, 'why': why,
+        'taken_at': copy.taken_at, 'size': copy.size,
+        'generation': copy.generation if copy.position else 0})
+
+
+def reason_to_keep(copies: StandbyCopies, copy: StandbyCopy) -> str:
+    """Point.why if a copy is the last one of its version or its data, otherwise ''."""
+    if copy.generation and copy.generation == copies.ended:
+        return LAST_COPY
+    if copy.is_superseded:
+        return BEFORE_OTHER_DATA
+    is_older = 0 < copy.position.get('step', 0) < copies.active_since
+    if is_older or copy.deployment and copies.deployment not in ('', copy.deployment):
+        return BEFORE_DEPLOYMENT
+    return ''
 
 
 class Holds:
@@ -104,12 +125,9 @@ class Holds:
             return
         if copy.is_asked:
             self.take(name, copy, MANUAL)
-        if copy.generation < max(each.generation for each in copies.hosts.values()):
-            return
-        if copy.is_superseded:
-            self.take(name, copy, BEFORE_OTHER_DATA)
-        elif copy.deployment and copies.deployment not in ('', copy.deployment):
-            self.take(name, copy, BEFORE_DEPLOYMENT)
+        is_newest = copy.generation >= max(each.generation for each in copies.hosts.values())
+        if is_newest and (why := reason_to_keep(copies, copy)):
+            self.take(name, copy, why)
 
     def take(self, name: str, copy: StandbyCopy, why: str,
              is_due: Callable[[Point], bool] = bool) -> None:
@@ -122,8 +140,8 @@ class Holds:
         folder = folder_of(self._engine, name, copy.slot)
         # The time of a superseded copy is set back, for older versions.
         at = arrived_at(self._files, folder) if copy.is_superseded else 0
-        point = described(Point(ident, name, why, at or copy.taken_at, size=copy.size), self._key,
-                          self._spec(name, copy))
+        point = described(replace(point_of(name, copy, why), taken_at=at or copy.taken_at),
+                          self._key, self._spec(name, copy))
         if is_due(point):
             row = self._store.read(WorkloadRow, name) or WorkloadRow(name)
             self._add_if_complete(

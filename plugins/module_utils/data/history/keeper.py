@@ -13,10 +13,9 @@ from functools import partial
 from logging import Logger
 
 from ...cluster.last_pass import LastPass
-from ...cluster.spec_store import Spec, kept
+from ...cluster.spec_store import Spec, kept, kept_if_any
 from ...cluster.standby_copies import all_copies
 from ...engine import images
-from ...engine.history_label import UNCLEAR, policy_in_force, rule_of
 from ...engine.interface import Engine
 from ...errors import HistoryError, RingfleetError, StoreError
 from ...lib.backoff import Backoff
@@ -25,7 +24,6 @@ from ...lib.notes import Notes
 from ...lib.timestamps import time_of
 from ...lib.workers import Workers
 from ...model import RUNNING
-from ...names import LABEL_MOVE
 from ...settings import Settings
 from ...store.interface import Store
 from ...workloads.host_files import FOLDER, HostFiles
@@ -33,11 +31,11 @@ from ..standby.received import ReceivedCopies
 from . import manifest, retention
 from .access import Access
 from .catalogue import History
-from .holds import Hold, Holds, point_id
-from .points import MANUAL, PERIODIC, REMOVAL, VERSION, Point, image_key, is_due, new_id, tags_of
+from .holds import Hold, Holds, point_id, reason_to_keep
+from .points import MANUAL, PERIODIC, REMOVAL, Point, image_key, is_due, tags_of
 from .restic import Folder, Restic
-from .sightings import Sighting, Sightings
 from .space import Space
+from .timelines import Step, Timelines
 from .writer import MORE_ROOM, Writer
 
 # The keys of problems that concern no single application. No application has such a name.
@@ -58,7 +56,7 @@ class Keeper:
                  is_read: Callable[[], bool], key: bytes, last_pass: LastPass, log: Logger,
                  new_id_of: Callable[[], str], new_pool: Callable[[str, int], Workers],
                  received: ReceivedCopies, records: HostFiles,
-                 settings: Settings, sightings: Sightings, space: Space, store: Store) -> None:
+                 settings: Settings, timelines: Timelines, space: Space, store: Store) -> None:
         self._restic = restic
         self._access = access
         self._clock = clock
@@ -73,7 +71,7 @@ class Keeper:
         self._received = received
         self._files = records
         self._settings = settings
-        self._sightings = sightings
+        self._timelines = timelines
         self._space = space
         self._store = store
         self.writer = Writer(restic, access=access, new_id=new_id_of, records=records, space=space)
@@ -120,10 +118,15 @@ class Keeper:
         """Whether the last attempt to store a point of an application has failed."""
         return bool(self._problems.get(name))
 
+    def stores_version(self, name: str) -> bool:
+        """Whether a version of an application is about to be stored."""
+        return not self._problems.get(name + ' version') and any(
+            each.point.name == name for each in self._timelines.waiting())
+
     def problems(self) -> list[str]:
         """Sentences for "ringfleet status"."""
         found = sorted(self._problems.all().values())
-        if self._lacks and (self.newest.all() or self._sightings.waiting()):
+        if self._lacks and (self.newest.all() or self._timelines.waiting()):
             found.append('it keeps no restore points: %s. Run the playbook ringfleet.core.upgrade, '
                          'or install restic' % self._lacks)
         if self._shrunk_at is not None and self._clock.monotonic() < self._shrunk_at + _SHOWN_S:
@@ -152,10 +155,12 @@ class Keeper:
         with self.writer.alone() as is_alone:
             if is_alone and not is_requested:
                 self._attempt(_FULL, 'its restore points cannot be pruned', self._limit)
-        for sighting in self._sightings.waiting():
-            self._attempt(sighting.workload + ' version',
-                          'the version of %s cannot be recorded' % sighting.name,
-                          partial(self._store_version, sighting))
+        for step in self._timelines.waiting():
+            self._attempt(step.point.name + ' version',
+                          'the version of %s cannot be recorded' % step.point.name,
+                          partial(self._store_version, step))
+        for line in self._timelines.known.values():
+            self._resume_images(line.point)
         if self._holds.all():
             self._jobs.start('points', self._store_holds)
         if self._images:
@@ -164,7 +169,7 @@ class Keeper:
         self._problems.retain({
             _REPOSITORY, _FULL, *self._images, *self.newest.all(),
             *(each.point.name for each in self._holds.all()),
-            *(each.workload + ' version' for each in self._sightings.waiting())})
+            *(each.point.name + ' version' for each in self._timelines.waiting())})
 
     def _store_holds(self) -> None:
         for hold in self._holds.all():
@@ -258,7 +263,7 @@ class Keeper:
             copy, stored = copies.hosts[self._host], self.repository.points(name)
             self._holds.notice(name, copies)
             is_held = any(each.point.name == name for each in self._holds.all())
-            is_outdated = copy.is_superseded or copies.deployment not in ('', copy.deployment)
+            is_outdated = bool(reason_to_keep(copies, copy))
             if self.repository.is_listed and not (is_held or is_outdated or copy.is_asked):
                 self._holds.take(name, copy, PERIODIC, partial(is_due, stored=stored,
                                                                now=self._clock.wall()))
@@ -267,11 +272,12 @@ class Keeper:
             if self._holds.is_off(name, copy) or not should_run or (
                     copy.generation < copies.newest.generation):
                 self.newest.drop(name)
-            elif any(self.repository.has(point_id(name, copy, why)) for why in (PERIODIC, MANUAL)):
+            elif any(self.repository.has(point_id(name, copy, why))
+                     for why in (PERIODIC, MANUAL, reason_to_keep(copies, copy))):
                 self.newest.put(name, copy.taken_at)
             else:
-                self.newest.put(name, max((each.taken_at for each in stored if each.has_data),
-                                          default=self.newest.get(name, copy.taken_at)))
+                times = [each.taken_at for each in stored if each.has_data]
+                self.newest.put(name, times[-1] if times else self.newest.get(name, copy.taken_at))
         self.newest.retain(here)
 
     def _store_hold(self, hold: Hold) -> None:
@@ -288,40 +294,16 @@ class Keeper:
             raise
         self._holds.drop(point)
 
-    def _store_version(self, sighting: Sighting) -> None:
-        name = sighting.name
-        last = next((each for each in reversed(self.repository.points(name))
-                     if not each.has_data), None)
-        point = Point(new_id(name, self._host, sighting.at), name, VERSION, sighting.at, self._host)
-        folder = self._access.folder('version', 'empty')
-        if not sighting.spec_hash:
-            if last is not None and last.why != REMOVAL:
-                self._store_point(replace(point, why=REMOVAL, version=last.version,
-                                          policy=last.policy), None, (), _fixed(folder))
-        else:
-            spec = kept(self._store, self._key, sighting.workload, sighting.spec_hash)
-            point = manifest.described(point, self._key, spec)
-            if policy_in_force(spec.labels):
-                if last is None or last.release != point.release:
-                    point = replace(point, sets_policy=self._sets_policy(point, spec, sighting))
-                    self._store_point(point, spec, sighting.idle, _fixed(folder))
-                self._want_images(spec)
-        self._sightings.done(sighting)
-
-    def _sets_policy(self, version: Point, spec: Spec, sighting: Sighting) -> bool:
-        """Point.sets_policy. Containers from a restore, a move or a failover have LABEL_MOVE."""
-        names = {each['name'] for each in spec.request['containers']}
-        if version.policy in ('', UNCLEAR, sighting.brought_rule) or version.policy != rule_of(
-                each.labels for each in self._engine.containers()
-                if each.name in names and LABEL_MOVE not in each.labels):
-            return False
-        # A restored Compose file has the old label, and the next deployment from it is no change.
-        before = [each for each in self._history().by_name().get(version.name, ())
-                  if each.taken_at < version.taken_at
-                  if not each.has_data or each.release != version.release]
-        # Neither is the correction of a typing error.
-        rules = [each.policy for each in before if each.policy != UNCLEAR]
-        return bool(before) and rules[-1:] != [version.policy]
+    def _store_version(self, step: Step) -> None:
+        point, folder = step.point, _fixed(self._access.folder('version', 'empty'))
+        if point.why == REMOVAL:
+            # Older versions take a point with a release for one that can be restored.
+            self._store_point(replace(point, release='', images=()), None, (), folder)
+        # The specification is gone after the loss of the ring.
+        elif (spec := kept_if_any(self._store, self._key, point.name, point.spec_hash)) and (
+                not self.repository.has(point.id)):
+            self._store_point(point, spec, step.idle, folder)
+        self._timelines.done(step)
 
     def _store_point(self, point: Point, spec: Spec | None, idle: Sequence[str],
                      folder: Folder) -> None:
@@ -350,6 +332,13 @@ class Keeper:
             self._files.delete(posixpath.join(parent, manifest.FOLDER))
         self._log.info('application %s: stored the point %s (%s)', point.name, point.id, point.why)
         if spec is not None:
+            self._want_images(spec)
+
+    def _resume_images(self, point: Point) -> None:
+        """A watcher may have ended between a version and its images."""
+        if self.repository.has(point.id) and not all(
+                key in self._images or self.repository.has(key) for key in point.images) and (
+                spec := kept_if_any(self._store, self._key, point.name, point.spec_hash)):
             self._want_images(spec)
 
     def _want_images(self, spec: Spec) -> None:

@@ -13,18 +13,16 @@ import base64
 import json
 import posixpath
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
-from ...cluster.spec_store import Spec
-from ...engine.create_request import ports_of
+from ...cluster.spec_store import Spec, new_spec
 from ...engine.history_label import rule_of
 from ...engine.images import ImageIdentity
 from ...errors import FilesError, HistoryError
-from ...names import LABEL_CONFIG_HASH
-from ...store.encryption import spec_hash
 from ...workloads.data import data_in
 from ...workloads.host_files import HostFiles
 from ...workloads.idle import idle_at_start
+from ..version import release_of
 from .points import Point, image_key
 from .start_script import start_script
 
@@ -40,31 +38,14 @@ class Manifest:
     idle: tuple[str, ...] = ()
 
 
-def release_of(key: bytes, spec: Spec) -> str:
-    """Point.release: changes with what a person deploys, not with the host or with any file.
-    Nor when a folder turns out to be data.
-    """
-    def is_chosen(label: str) -> bool:
-        return label == LABEL_CONFIG_HASH or not label.startswith('com.docker.compose.')
-
-    containers = {
-        each['name']: [ports_of(each), sorted(each['config']['HostConfig'].get('Binds') or ()),
-                       sorted(each['config'].get('Env') or ()), each['config'].get('Entrypoint'),
-                       each['config'].get('Cmd'),
-                       sorted(item for item in (each['config'].get('Labels') or {}).items()
-                              if is_chosen(item[0]))]
-        for each in spec.request['containers']}
-    layers = sorted(list(each.layers) for each in spec.images.values())
-    return str(spec_hash(key, {'containers': containers, 'images': layers}))[:16]
-
-
 def described(point: Point, key: bytes, spec: Spec) -> Point:
     """The point with what follows from its specification."""
-    return Point(point.id, point.name, point.why, point.taken_at, point.host, release_of(key, spec),
-                 ', '.join(sorted(each.partition('@')[0] for each in spec.images)),
-                 tuple(sorted(image_key(name, each.layers) for name, each in spec.images.items())),
-                 point.size, rule_of(each.get('Labels') or {} for each in spec.configs),
-                 bool(data_in(spec.request)))
+    return replace(
+        point, release=release_of(key, spec), spec_hash=spec.digest,
+        version=', '.join(sorted(each.partition('@')[0] for each in spec.images)),
+        images=tuple(sorted(image_key(name, each.layers) for name, each in spec.images.items())),
+        policy=rule_of(each.get('Labels') or {} for each in spec.configs),
+        needs_data=bool(data_in(spec.request)))
 
 
 def files_in(folder: str) -> str:
@@ -102,5 +83,5 @@ def read(files: HostFiles, folder: str, key: bytes, name: str) -> Manifest:
         raise HistoryError('A newer version of ringfleet has made this point', 'Upgrade this host.')
     request = dict(found['request'], name=name)
     images = {image: ImageIdentity.from_dict(each) for image, each in found['images'].items()}
-    spec = Spec(request, spec_hash(key, request), images, found.get('host_names', {}))
+    spec = new_spec(key, request, images, found.get('host_names', {}))
     return Manifest(spec, idle_at_start(request, found['idle']))

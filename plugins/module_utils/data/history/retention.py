@@ -13,15 +13,30 @@ Each point has the rule of its time. A rule ends only when a person writes anoth
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from dataclasses import replace
 
 from ...engine.history_label import USUAL, policy_of
 from ...errors import LabelError
 from ...lib.timestamps import day_of
 from ...names import LABEL_HISTORY
-from .points import PERIODIC, REMOVAL, VERSION, Point, deployments, in_order
+from .branches import families, heads, latest, past_of, times_of
+from .points import (
+    NEVER_HEALTHY,
+    PERIODIC,
+    REMOVAL,
+    VERSION,
+    Point,
+    as_deployed,
+    deployments,
+    in_order,
+    is_same_version,
+    order_of,
+)
 
 _DAY_MS = 86400_000
 PROTECTED_MS = 14 * _DAY_MS
+# So many old versions stay although none of them became healthy.
+_MOST_FAILED = 10
 _PERIOD_OF: dict[str, Callable[[int], object]] = {
     'hourly': lambda at: at // 3600_000, 'daily': lambda at: at // _DAY_MS,
     # The epoch began on a Thursday.
@@ -35,38 +50,69 @@ def wanted(points: Iterable[Point], now: int, keeps_unclear: bool = True) -> set
     :param points: from all repositories. :param now: wall-clock milliseconds.
     :param keeps_unclear: False to leave out those that stay only because a rule was unclear.
     """
-    points = in_order(points)
-    if not points:
-        return set()
+    points, found = in_order(points), set[str]()
+    for family in families(points):
+        past = past_of(points, family[-1], is_cut=False)
+        corrected = [each if at == each.taken_at else replace(each, taken_at=at)
+                     for each, at in zip(family, times_of(family))]
+        # A point with a wrong time neither expires early, nor takes the place of another.
+        for timed in [family] if corrected == family else [family, corrected]:
+            found |= _of_family(timed, past, now, keeps_unclear)
+    return found
+
+
+def _of_family(points: Sequence[Point], past: Sequence[Point], now: int,
+               keeps_unclear: bool) -> set[str]:
+    """:param past: they and the points of their ancestors, whose rules also count."""
     since = min(now, points[-1].taken_at) - PROTECTED_MS
     found = last_ones(points) | {each.id for each in points
                                  if each.why not in (PERIODIC, VERSION, REMOVAL)
                                  if each.taken_at >= since}
-    found |= _evidence(points, now)
+    found |= _evidence(past, now)
     periodic = [each for each in points if each.why == PERIODIC]
-    for last in _ruling(points, now):
+    for last in _ruling(past, now):
         policy = _policy(last)
         if not policy and keeps_unclear:
-            found.update(each.id for each in periodic if each.taken_at <= last.taken_at)
+            found.update(each.id for each in periodic if order_of(each) <= order_of(last))
         for period, count in (policy or USUAL).items():
             newest = {_PERIOD_OF[period](each.taken_at): each.id for each in periodic}
             found.update(list(newest.values())[-count:])
-    releases = {each.release for each in points if each.id in found and each.has_data}
-    runs = deployments(points)
-    for run, following in zip(runs, [*runs[1:], None]):
-        is_recent = following is None or following is runs[-1] or following[0].taken_at >= since
-        found.update(each.id for each in run if is_recent or each.release in releases)
-    return found
+    if (last_good := latest(past, points[-1])) is not None:
+        found.add(last_good.id)
+    return found | _versions(points, [each for each in points
+                                      if each.id in found and each.has_data], since)
+
+
+def _versions(points: Sequence[Point], with_data: Sequence[Point], since: int) -> set[str]:
+    """The ids of the recent versions, of those up to the last healthy one before the present one,
+    and of those that points with data need.
+    """
+    runs, found = deployments(points), []
+    healthy = [index for index, run in enumerate(runs[:-1]) if run[-1].health != NEVER_HEALTHY
+               if not is_same_version(run[-1], runs[-1][-1])]
+    first = min(len(runs) - 2, max([len(runs) - _MOST_FAILED, *healthy[-1:]]))
+    needed = {(each.deployment, each.release) for each in with_data}
+    for index, run in enumerate(runs):
+        if index >= first or index in healthy[-1:] or runs[index + 1][0].taken_at >= since or any(
+                (each.deployment, each.release) in needed for each in run):
+            found += [as_deployed(run), run[-1], *(each for each in run if not each.step)]
+    versions = [each for run in runs for each in run]
+    composed = {(each.release, each.composed): each for each in reversed(versions)}
+    found += [composed[key] for each in (*found, *with_data)
+              if each.step and (key := (each.release, each.composed)) in composed]
+    # Each branch needs a point that names its parent.
+    found += [each for each in heads(versions).values() if each.branch]
+    return {each.id for each in found}
 
 
 def last_ones(points: Iterable[Point]) -> set[str]:
     """The ids of the newest point, the newest with data and the newest version of each
-    application. Nothing removes them.
+    application, and of each of its other branches. Nothing removes them.
     """
-    found: dict[tuple[str, str], str] = {}
-    for each in in_order(points):
-        found[each.name, ''] = found[each.name, 'data' if each.has_data else each.why] = each.id
-    return set(found.values())
+    found = set[str]()
+    for family in (family for each in _by_name(points) for family in families(each)):
+        found.update({each.has_data or each.why: each.id for each in family}.values())
+    return found
 
 
 def expired(stored: Collection[Point], everywhere: Iterable[Point], now: int,
@@ -115,7 +161,7 @@ def _last_change(points: Sequence[Point], now: int) -> int:
     """The index of the point with which a person last changed the rule, or 0."""
     # A point from a clock that was ahead would otherwise end the rules that came after it.
     return max((index for index, each in enumerate(points)
-                if each.sets_policy and each.taken_at <= now), default=0)
+                if each.sets_policy and (each.step or each.taken_at <= now)), default=0)
 
 
 def _ruling(points: Sequence[Point], now: int) -> Iterable[Point]:

@@ -42,7 +42,7 @@ class Shelf:
             'it cannot read the repository outside the fleet: %s' % offsite.failure
             if is_unread and offsite.failure else '')
         is_storing = any(name == each.point.name and not keeper.has_failed(name)
-                         for each in self._holds.all())
+                         for each in self._holds.all()) or keeper.stores_version(name)
         return Listing(
             *_content(keeper.repository, name), *_content(offsite.repository, name),
             offsite_age_s=offsite.age_s(), problem=problem, keeps_none=keeper.keeps_none,

@@ -16,7 +16,7 @@ from ...cluster.host_states import NORMAL
 from ...cluster.last_pass import LastPass
 from ...cluster.membership import Membership
 from ...cluster.spec_store import kept
-from ...cluster.standby_copies import StandbyCopies, StandbyCopy, all_copies, change_copies, copies_of
+from ...cluster.standby_copies import StandbyCopies, StandbyCopy, all_copies, change_copies, copies_of, end_copies
 from ...cluster.versions import HostVersions
 from ...cluster.workload_status import OURS
 from ...engine.interface import Engine
@@ -29,7 +29,6 @@ from ...lib.workers import ForEach, Lock
 from ...model import RUNNING, WorkloadRow
 from ...names import LABEL_STANDBY_BEFORE, UP
 from ...settings import Settings
-from ...store.encryption import spec_hash
 from ...store.interface import Store
 from ...workloads.data import data_in
 from ...workloads.host_files import MISSING, HostFiles
@@ -41,6 +40,7 @@ from .. import texts
 from ..ledger import Ledger
 from ..sender import FOR_A_COPY, LARGEST_PROJECT, Sender
 from ..verdict import Kind
+from ..version import digest_for_failover
 from .changed_copies import ChangedCopies
 from .quiesce import Quiescer
 from .received import copied_data, folder_of, next_slot, project_data
@@ -99,10 +99,10 @@ class _Shipment:
 class StandbyCopier:
     """Copies the data of some workloads at the same time, each to all backups in one pause.
 
-    :param jobs: lib.workers.Workers.
+    :param jobs: lib.workers.Workers. :param recorder: data.history.recorder.VersionRecorder.
     """
 
-    def __init__(self, jobs, *, changed_copies: ChangedCopies, clock: Clock, detector: FailureDetector, engine: Engine, for_each: ForEach, host: str,
+    def __init__(self, jobs, recorder, *, changed_copies: ChangedCopies, clock: Clock, detector: FailureDetector, engine: Engine, for_each: ForEach, host: str,
                  host_versions: HostVersions, key: bytes, last_pass: LastPass, ledger: Ledger, log: Logger, members: Membership, pausing: Lock,
                  quiescer: Quiescer, records: HostFiles, sender: Sender, settings: Settings, store: Store, workloads: Workloads):
         self._clock = clock
@@ -123,6 +123,7 @@ class StandbyCopier:
         self._store = store
         self._workloads = workloads
         self._jobs = jobs
+        self._recorder = recorder
         # {(id of a workload, hash of its specification, its desired state, backup): monotonic second of its next copy}
         self._due = Notes()
         # {(workload, backup): wall-clock millisecond of its last copy}, and {the same: why the last try failed}
@@ -227,7 +228,8 @@ class StandbyCopier:
             notes.retain({(row.name, backup.host) for _workload, row in wanted for backup in backups})
         for workload, row in wanted:
             due = [backup for backup in backups if now >= self._due.get(_key(row, backup), now)]
-            if due:
+            # What a new version has written must not pass for the last data of the former one.
+            if due and (row.name not in view.uninspected or self._recorder.knows(workload)):
                 self._jobs.start('copy ' + row.name, lambda workload=workload, row=row, due=due: self._copy_to(due, backups, workload, row))
 
     def event(self, event):
@@ -286,15 +288,22 @@ class StandbyCopier:
         verdict = self._ledger.settle(row.name, row.instance, self._workloads.inspect(workload.id))
         # A person has deployed other data, or the data is on network storage now. A failover must not return to the copies unasked.
         is_replaced = verdict.kind is Kind.FOREIGN and verdict.is_chosen and not verdict.bypassed
-        deployment = _deployment(self._key, spec) + _OTHER_DATA * is_replaced
+        deployment = digest_for_failover(self._key, spec) + _OTHER_DATA * is_replaced
         if copies.hosts and copies.deployment != deployment and (verdict.is_right or is_replaced):
             change_copies(self._store, row.name, lambda found: replace(found, deployment=deployment))
-        _check(verdict, row.name)
+        self._check(verdict, row.name)
         if against_copies(spec.request):
             raise MoveRefused('; '.join(against_copies(spec.request)))
         if not data_in(spec.request) and not spec.request['shared']:
             raise MoveRefused(_NO_DATA)
         return spec.request
+
+    def _check(self, verdict, name):
+        """Returns a data.verdict.Verdict that is right. :raises MoveRefused: it is not."""
+        if not verdict.is_right:
+            end_copies(self._store, name)
+            raise MoveRefused(texts.with_remedy(verdict, name))
+        return verdict
 
     def _plan(self, shipment, workload, row, request, old_s):
         """Close a _Shipment that is not needed. :param old_s: the age in seconds from which a copy is replaced."""
@@ -333,9 +342,9 @@ class StandbyCopier:
         expected = self._workloads.data.size(data, containers)
         if not copies_of(self._store, row.name).hosts:
             self._ledger.observer.restores.accept(row.name)
-        _check(self._ledger.check_content(row.name, row.instance, containers, expected), row.name)
+        verdict = self._check(self._ledger.check_content(row.name, row.instance, containers, expected), row.name)
         project = self._project(request)
-        deployment = _deployment(self._key, kept(self._store, self._key, row.name, row.spec_hash))
+        deployment = digest_for_failover(self._key, kept(self._store, self._key, row.name, row.spec_hash))
         change_copies(self._store, row.name, lambda copies: replace(copies, size=expected + self._size(project), deployment=deployment))
         self._to_all(shipments, lambda each: self._copy_project(each.backup, row, project))
         with self._quiescer.commands(containers), self._quiescer.snapshots(row.name) as take_snapshots:
@@ -343,8 +352,9 @@ class StandbyCopier:
             if not any(each.is_open for each in shipments):
                 return
             with self._pausing:
-                now = self._store.read(WorkloadRow, row.name)
-                if self._ending or (now.owner, now.instance, now.spec_hash, now.move) != (row.owner, row.instance, row.spec_hash, ''):
+                position, now = self._recorder.position(row.name, verdict.identity), self._store.read(WorkloadRow, row.name)
+                is_deployed = {each.id for each in self._workloads.find(workload.id).containers} != {each.id for each in workload.containers}
+                if self._ending or is_deployed or (now.owner, now.instance, now.spec_hash, now.move) != (row.owner, row.instance, row.spec_hash, ''):
                     raise MoveRefused('it was changed or is moving')
                 paused_at = self._clock.monotonic()
                 if abs(offset_ms(self._clock) - offset) >= STEP_MS:
@@ -376,11 +386,11 @@ class StandbyCopier:
         # The data may have grown during the copy.
         size = self._workloads.data.size(data, containers)
         # It may also have been emptied. Until it is recorded, the new copy does not replace the last one.
-        verdict = _check(self._ledger.check_content(row.name, row.instance, containers, size), row.name)
+        verdict = self._check(self._ledger.check_content(row.name, row.instance, containers, size), row.name)
         generation = self._ledger.advance(row.name)
         if not generation:
             raise MoveRefused('another host has taken it over')
-        copy = StandbyCopy(0, 0, row.instance, row.spec_hash, taken_at, size, pause_ms, verdict.identity, verdict.history, deployment=deployment,
+        copy = StandbyCopy(0, 0, row.instance, row.spec_hash, taken_at, size, pause_ms, verdict.identity, verdict.history, deployment=deployment, position=position,
                            generation=generation, stretched_s=stretched_s(standby_s(workload.labels), pause_ms), host_names=host_names(request, containers),
                            idle=idle_at_copy(containers, row.stopped))
         for each in done:
@@ -443,7 +453,8 @@ class StandbyCopier:
             if (now.owner, now.instance, copies.hosts.get(host)) != (self._host, row.instance, last):
                 raise MoveRefused('another host has taken it over')
             number = 1 + max((each.number for each in copies.hosts.values()), default=0)
-            return StandbyCopies({**copies.hosts, host: replace(copy, number=number)}, standby_max_age_s(workload.labels), copies.size, copy.deployment)
+            return replace(copies, hosts={**copies.hosts, host: replace(copy, number=number)}, max_age_s=standby_max_age_s(workload.labels),
+                           deployment=copy.deployment, forced_at=0)
 
         change_copies(self._store, row.name, change)
         self.taken.put((row.name, host), copy.taken_at)
@@ -473,21 +484,6 @@ class StandbyCopier:
             if workload.name in known and view.statuses.get(workload.name) == OURS and not standby_s(workload.labels):
                 change_copies(self._store, workload.name, lambda _copies: StandbyCopies())
         self.changed.check(known)
-
-
-def _check(verdict, name):
-    """Returns a data.verdict.Verdict that is right. :raises MoveRefused: it is not."""
-    if not verdict.is_right:
-        raise MoveRefused(texts.with_remedy(verdict, name))
-    return verdict
-
-
-def _deployment(key, spec):
-    """StandbyCopy.deployment of a Spec. Files do not count: a log in the folder of a project would keep it from failing over."""
-    containers = {each['name']: [sorted(each['config'].get('Env') or ()), each['config'].get('Entrypoint'), each['config'].get('Cmd')]
-                  for each in spec.request['containers']}
-    return spec_hash(key, {'containers': containers, 'images': sorted(list(each.layers) for each in spec.images.values()),
-                           'data': sorted(map(str, data_in(spec.request)))})
 
 
 def stretched_s(period_s, pause_ms):

@@ -12,8 +12,16 @@ import os
 import tarfile
 import zlib
 from collections.abc import Iterable
+from typing import NamedTuple
 
 from .moved_note import LONGEST, digest
+
+
+class Content(NamedTuple):
+    """The bytes of a packed file, or the target of a link."""
+
+    data: bytes = b''
+    link: str = ''
 
 
 def pack(paths: Iterable[str]) -> bytes:
@@ -42,9 +50,9 @@ def roots(archive: bytes) -> list[str]:
     return found
 
 
-def digests(archive: bytes) -> dict[str, str]:
-    """{path: digest of its content} of the files and links in an archive. Folders are left out,
-    because other files may be in them.
+def contents(archive: bytes) -> dict[str, Content]:
+    """The files and links in an archive by their paths. Folders are left out, because other files
+    may be in them.
     """
     found = {}
     with opened(archive) as members:
@@ -52,9 +60,15 @@ def digests(archive: bytes) -> dict[str, str]:
             if member.isdir():
                 continue
             stream = members.extractfile(member) if member.isreg() or member.islnk() else None
-            content = stream.read() if stream is not None else os.fsencode(member.linkname)
-            found['/' + member.name] = hashlib.sha256(content).hexdigest()
+            found['/' + member.name] = (
+                Content(link=member.linkname) if stream is None else Content(stream.read()))
     return found
+
+
+def digests(archive: bytes) -> dict[str, str]:
+    """{path: digest of its content} of the same."""
+    return {path: hashlib.sha256(each.data + os.fsencode(each.link)).hexdigest()
+            for path, each in contents(archive).items()}
 
 
 def digest_of(path: str) -> str:

@@ -29,6 +29,7 @@ class DataFiles:
     """What workloads.host_files.HostFiles does for old data."""
 
     changed_here_since = staticmethod(changed_here_since)
+    contents = staticmethod(archives.contents)
     created_ns = staticmethod(created_ns)
     delete = staticmethod(delete)
     exists = staticmethod(os.path.lexists)

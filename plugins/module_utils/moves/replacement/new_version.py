@@ -7,9 +7,8 @@ workload is on another one.
 
 from __future__ import annotations
 
-from ...cluster.spec_store import Spec, keep
+from ...cluster.spec_store import Spec, keep, new_spec
 from ...errors import MoveRefused
-from ...store.encryption import spec_hash
 from ...store.interface import Store
 from ...workloads.data import VOLUME, data_in
 from ...workloads.workload import Workload
@@ -37,6 +36,6 @@ def store_version(workloads: Workloads, store: Store, key: bytes, workload: Work
     # In place of a folder there may be a placeholder, which is a file.
     known = {each.path: each for each in written}
     request['data'] = [known.get(each.path, each).to_dict() for each in data_in(request)]
-    spec = Spec(request, spec_hash(key, request), workloads.images(containers), old.host_names)
+    spec = new_spec(key, request, workloads.images(containers), old.host_names)
     keep(store, key, workload.name, spec)
     return spec

@@ -67,12 +67,14 @@ class Inspector:
 
     :param clock: ``monotonic()`` seconds and ``wall()`` milliseconds. :param jobs: as lib.workers.Workers. :param done: called after each inspection.
     :param surroundings: network.surroundings.controller.Surroundings. :param ledger: data.ledger.Ledger. :param host_versions: cluster.versions.HostVersions.
+    :param recorder: data.history.recorder.VersionRecorder, which hears of each inspection.
     """
 
-    def __init__(self, store, workloads, clock, key, jobs, done, surroundings, ledger, host, host_versions):
+    def __init__(self, store, workloads, clock, key, jobs, done, surroundings, ledger, recorder, host, host_versions):
         self._host_versions = host_versions
         self._host = host
         self._ledger = ledger
+        self._recorder = recorder
         self.surroundings = surroundings
         self._store = store
         self._workloads = workloads
@@ -176,15 +178,18 @@ class Inspector:
 
     def inspect(self, workload, stored=''):
         """Inspect a Workload now. Raises as store and engine do, unless the error concerns this workload alone."""
-        began, profile = self._clock.wall(), None
+        began, order, profile, containers = self._clock.wall(), self._clock.monotonic(), None, []
         try:
             containers = self._workloads.inspect(workload.id)
             profile = self.surroundings.profile(workload, containers)
-            return replace(self._inspection(workload, containers, stored, began), profile=profile)
+            found = replace(self._inspection(workload, containers, stored, began), profile=profile)
         except (EngineUnavailable, NoSuchContainer):
             raise
         except _OF_ONE_WORKLOAD as exc:
-            return Inspection((_reason(exc),), profile=profile, unstored=_reason(exc))
+            found = Inspection((_reason(exc),), profile=profile, unstored=_reason(exc))
+        if containers:
+            self._recorder.inspected(workload.name, found.spec_hash, containers, order)
+        return found
 
     def _inspection(self, workload, containers, stored, began):
         other = self._wrong_data(workload, containers)

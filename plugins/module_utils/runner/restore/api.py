@@ -14,13 +14,23 @@ from ...cluster.locks.lock import lock_of
 from ...cluster.lookups import Lookups
 from ...cluster.membership import Membership
 from ...cluster.spec_store import Spec, kept
-from ...cluster.standby_copies import copies_of
+from ...cluster.standby_copies import copies_of, end_copies
 from ...cluster.versions import HostVersions
 from ...data.history.access import Access
+from ...data.history.branches import Branch, branch_of
 from ...data.history.catalogue import Catalogue, History
-from ...data.history.manifest import release_of
 from ...data.history.placement import is_outside, lost_in_a_fire
-from ...data.history.points import MANUAL, REMOVAL, VERSION, Point, deployments
+from ...data.history.points import (
+    MANUAL,
+    PERIODIC,
+    REMOVAL,
+    VERSION,
+    Point,
+    as_deployed,
+    deployments,
+    in_order,
+    is_same_version,
+)
 from ...data.ledger import Ledger
 from ...data.standby.controller import StandbyCopier
 from ...data.transfer.ssh import SshTransfer
@@ -29,15 +39,17 @@ from ...engine.labels import standby_s
 from ...errors import EngineError, HistoryError
 from ...lib.clock import Clock
 from ...lib.moments import meaning_of
+from ...lib.timestamps import time_of
 from ...lib.workers import Hurry, Workers
 from ...model import WorkloadRow
 from ...names import application_of, check_workload_name, selects
+from ...rpc.history import COPY
 from ...rpc.registry import method, query
 from ...settings import Settings
 from ...store.interface import Store
-from ...workloads.workloads import Workloads
 from . import choice
 from .operations import FAILED, Operations
+from .present import Present
 from .restorer import Restorer
 from .trials import Trials, copy_name
 
@@ -59,7 +71,7 @@ class HistoryApi:
                  lookups: Lookups, members: Membership, new_id: Callable[[], str],
                  of_replicas: Callable[[str], Spec | None], operations: Operations,
                  restorer: Restorer, settings: Settings, standby: StandbyCopier, store: Store,
-                 transfer: SshTransfer, trials: Trials, workloads: Workloads) -> None:
+                 transfer: SshTransfer, trials: Trials, present: Present) -> None:
         self._jobs = jobs
         self._access = access
         self._catalogue = catalogue
@@ -80,7 +92,7 @@ class HistoryApi:
         self._store = store
         self._transfer = transfer
         self._trials = trials
-        self._workloads = workloads
+        self._present = present
         self._recent, self._recent_until = History(), 0.0
 
     @query('history.info')
@@ -96,11 +108,13 @@ class HistoryApi:
             self._jobs.start('read', self._read_recent)
         history = self._recent if recent else self._catalogue.read(name and _checked(name))
         owned = {application_of(row.name) for row in self._store.scan(WorkloadRow) if row.owner}
+        heads = self._present.heads()
         return {'observer': self._host, 'now_at': self._clock.wall(), 'silent': history.silent,
                 'at_risk': self._at_risk(history, owned & {_checked(name)} if name else owned),
                 'has_unlisted': bool(history.archivist),
                 'pending': history.is_pending, 'applications': [
-                    _application(each, points, history, each in owned)
+                    _application(points, branch_of(points, heads.get(each), self._clock.wall()),
+                                 history, each in owned)
                     for each, points in sorted(history.by_name().items())]}
 
     def _at_risk(self, history: History, names: set[str]) -> str:
@@ -120,7 +134,7 @@ class HistoryApi:
 
     @method('history.backup')
     def backup(self, name: str, check: bool = False) -> Answer:
-        """Ask for a point now. Returns ``asked``, a time for the method of that name.
+        """Ask for a point now. Returns ``asked``, a time, and ``after``, a generation.
 
         :raises HistoryError: the application cannot have one.
         """
@@ -140,19 +154,23 @@ class HistoryApi:
             return self._ask(row.owner, 'history.backup', name=name, check=check)
         if reason := self._standby.why_no_copy(row):
             raise HistoryError('Application %s cannot get a point: %s' % (name, reason))
+        after = self._ledger.entry(name).number
         asked = self._clock.wall() if check else self._standby.ask(row)
         self._hurry('standby copies')
-        return {'name': name, 'host': row.owner, 'asked': asked}
+        return {'name': name, 'host': row.owner, 'asked': asked, 'after': after}
 
     @query('history.asked')
-    def asked(self, name: str, asked: int) -> Answer:
+    def asked(self, name: str, asked: int, after: int = 0) -> Answer:
         """The newest ``point`` that was asked for after a time of ``backup``, or None. ``waiting``:
         the hosts that have its copy and have not stored it yet. ``missing``: the backup hosts that
         lack it, and "offsite" if the repository outside lacks it or its images.
         """
         history, copies = self._catalogue.read(_checked(name)), copies_of(self._store, name).hosts
+        branches = {each.position.get('branch', '') for each in copies.values()}
+        # Neither the point of a wrong clock nor that of another fleet counts.
         point = next((each for each in reversed(history.points)
-                      if each.why == MANUAL and each.taken_at >= asked), None)
+                      if each.why == MANUAL and each.taken_at >= asked
+                      if each.branch in branches and not 0 < each.generation <= after), None)
         places = history.places[point.id] if point else ()
         # A host with a later copy may have missed the requested one. Then it has nothing to store.
         is_open = point is None or history.is_pending
@@ -164,19 +182,51 @@ class HistoryApi:
 
     @query('history.deployment')
     def deployment(self, name: str) -> Answer:
-        """``is_new``: its host has containers that the fleet has not recorded yet. A plan would
-        then take the former version for the present one.
+        """Let the host of an application record it as it is now. ``is_new``: that must be tried
+        again, or a plan would take the former version for the present one.
         """
         row = self._store.read(WorkloadRow, _checked(name)) or WorkloadRow(name)
         owner = self._members.of(row.owner)
         if row.owner == self._host:
-            return {'is_new': any(each.id != row.instance
-                                  for each in self._workloads.list() if each.name == name)}
-        if owner is not None and owner.state != DOWN and not self._host_versions.has_older(SINCE):
+            is_recorded = self._present.record(row)
+            self._hurry('restore points')
+            return {'is_new': not is_recorded}
+        if owner is None or owner.state == DOWN:
+            end_copies(self._store, name)
+        elif not self._host_versions.has_older(SINCE):
             # The restore itself reports a host that cannot be reached.
             with contextlib.suppress(EngineError):
                 return self._ask(row.owner, 'history.deployment', name=name)
-        return {'is_new': False}
+        spec = None if row.owner else self._of_replicas(name)
+        return {'is_new': spec is not None and not self._present.has_recorded(name, spec)}
+
+    @method('history.keep_copy')
+    def keep_copy(self, name: str) -> Answer:
+        """Let the newest standby copy become a point. Returns its id as ``point``."""
+        end_copies(self._store, _checked(name))
+        return {'point': self._newest_copy(name, self._catalogue.read(name)).id}
+
+    def _newest_copy(self, name: str, history: History) -> Point:
+        found = self._present.newest_copy(name, history.points)
+        if found is None:
+            raise HistoryError('Application %s has no standby copy that could be restored' % name,
+                               '"ringfleet history %s" shows its points.' % name)
+        return found
+
+    @query('history.awaited')
+    def awaited(self, name: str, with_data: bool = True) -> Answer:
+        """``pending``: a host is storing or listing points of an application. ``is_due``: its last
+        copy must become a point, which no host may have begun yet.
+
+        :param with_data: False to wait only for its versions.
+        """
+        history = self._catalogue.read(_checked(name))
+        if not with_data:
+            head = self._present.head(name)
+            return {'pending': history.is_pending and not (head and head.id in history.places),
+                    'is_due': False}
+        copy = self._present.newest_copy(name, history.points)
+        return {'pending': history.is_pending, 'is_due': _is_due(copy, history)}
 
     @query('history.plan')
     def plan(self, name: str, to: str = '', rollback: bool = False, with_data: bool = False,
@@ -184,32 +234,61 @@ class HistoryApi:
         """What a restore or rollback would do. ``present``: the images that run now, or ''.
 
         ``lost_s``: how long before now, or before the deployment, its data was copied.
+        ``changes``: what differs from the present version. ``copy_at``: when a newer standby copy
+        was taken, or 0. ``health``, ``passed_over`` and ``other``: as in choice.Choice.
         """
         now = self._clock.wall()
         history = self._catalogue.read_for(_checked(name), to, now, self._clock.zone())
         row = self._store.read(WorkloadRow, name) or WorkloadRow(name)
-        spec, zone = self._spec_of(name, row), self._clock.zone()
+        spec = self._spec_of(name, row)
+        head, copy = self._present.head(name, spec), self._present.newest_copy(name, history.points)
         try:
-            if rollback and spec is None:
-                raise HistoryError('The present version of application %s is unknown' % name,
-                                   'Choose a point for "ringfleet restore %s --to".' % name)
-            found = choice.for_restore(name, history.points, to, now, zone) if spec is None or (
-                not rollback) else choice.for_rollback(name, history.points,
-                                                       release_of(self._key, spec), with_data)
+            if to.strip().lower() == COPY and not rollback:
+                found = choice.Choice(self._newest_copy(name, history))
+            else:
+                found = self._choose(name, history, head, copy, to, rollback, with_data)
         except HistoryError as exc:
             raise HistoryError(exc.message, ' '.join([exc.remedy, *(
                 'The points on %s are unknown: %s.' % each for each in sorted(
                     history.silent.items()))])) from exc
-        point = found.point
+        point, version = found.point, found.version or found.point
+        is_other = spec is None or head is None or not is_same_version(head, version)
+        offered = copy if not rollback and choice.fits(copy, point, to, now,
+                                                       self._clock.zone()) else None
         return {'name': name, 'point': _point(point, history), 'now_at': now,
-                'to_means': meaning_of(to, now, zone),
+                'to_means': meaning_of(to, now, self._clock.zone()),
                 'version': found.version.id if found.version else '',
                 'host': self._host_for(row, point) if in_place else self._host,
                 'exists': bool(row.owner) or spec is not None, 'silent': history.silent,
-                'present': ', '.join(sorted(spec.images)) if spec else '',
-                'is_other_version': spec is None or release_of(self._key, spec) != point.release,
+                'has_data': bool(row.owner or self._ledger.holder(name)),
+                'present': (head and head.version or '') if spec else '',
+                'is_other_version': is_other, 'health': found.health,
+                'changes': self._present.changes_to(version, head) if is_other else '',
+                'passed_over': [_point(each, history) for each in found.passed_over],
+                'other': found.other and _point(found.other, history),
+                'copy_at': offered.taken_at if offered and offered.why == PERIODIC else 0,
                 'deployed_at': found.deployed_at,
                 'lost_s': max(0, (found.deployed_at or now) - point.taken_at) // 1000}
+
+    def _choose(self, name: str, history: History, head: Point | None, copy: Point | None, to: str,
+                rollback: bool, with_data: bool) -> choice.Choice:
+        now, zone = self._clock.wall(), self._clock.zone()
+        due = [copy] if copy is not None and _is_due(copy, history) else []
+        points = in_order([*history.points, *due])
+        if not rollback:
+            found = choice.for_restore(name, points, head, to, now, zone)
+        elif head is not None:
+            found = choice.for_rollback(points, head, with_data, to, now, zone)
+        else:
+            raise HistoryError('The present version of application %s is unknown' % name,
+                               'Choose a point for "ringfleet restore %s --to".' % name)
+        if found.point in due:
+            raise HistoryError(
+                'The last copy of %s, from %s, has not become a point yet' % (
+                    name, time_of(found.point.taken_at)),
+                'Try again; "ringfleet status" shows what keeps it. Or choose an older point of '
+                '"ringfleet history %s" with --to.' % name)
+        return found
 
     def _spec_of(self, name: str, row: WorkloadRow) -> Spec | None:
         if row.owner and row.spec_hash:
@@ -296,22 +375,33 @@ def _checked(name: str) -> str:
     return str(application_of(check_workload_name(name)))
 
 
+def _is_due(copy: Point | None, history: History) -> bool:
+    return copy is not None and copy.why != PERIODIC and copy.id not in history.places
+
+
 def _point(point: Point, history: History) -> Answer:
     return {'id': point.id, 'taken_at': point.taken_at, 'version': point.version,
             'size': point.size, 'why': point.why, 'has_data': point.has_data,
-            'places': [each.strip('()') for each in history.places[point.id]]}
+            'places': [each.strip('()') for each in history.places.get(point.id, ())]}
 
 
-def _application(name: str, points: Sequence[Point], history: History, exists: bool) -> Answer:
+def _application(points: Sequence[Point], branch: Branch, history: History,
+                 exists: bool) -> Answer:
     """``next_version``: the images that have replaced those of a point before a deployment."""
-    firsts = [run[0] for run in deployments(points)]
-    shown = [each for each in points if each.why != VERSION or each in firsts]
-    trial = history.trials.get(name)
+    name, own = branch.head.name, {each.id for each in branch.past}
+    runs = {(as_deployed(run) if run[0].step else run[0]).id: run for run in deployments(points)}
+    shown: list[Answer] = []
+    following, trial = None, history.trials.get(name)
+    for each in reversed(points):
+        if each.why != VERSION or each.id in runs:
+            last = runs[each.id][-1] if each.id in runs else Point('', name)
+            is_replaced = following is not None and not is_same_version(following, each)
+            shown.append(dict(_point(each, history), health=last.health, changes=last.changes,
+                              next_version=following.version if following and is_replaced else '',
+                              is_other_branch=each.id not in own))
+        following = each if each.id in runs else following
     return {
-        'name': name, 'exists': exists, 'is_removed': points[-1].why == REMOVAL and not exists,
+        'name': name, 'exists': exists, 'is_removed': branch.head.why == REMOVAL and not exists,
         'can_be_restored': any(each.is_complete for each in points),
-        'trial': trial and trial.to_dict(),
-        'points': [dict(_point(each, history), next_version=next((
-            first.version for first in firsts
-            if first.taken_at >= each.taken_at and first.release != each.release), ''))
-            for each in reversed(shown)]}
+        'doubt': '. '.join(filter(None, choice.doubt_of(branch))),
+        'trial': trial and trial.to_dict(), 'points': shown}

@@ -1,81 +1,250 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which restore points does a request mean? Pure."""
+"""Which restore points does a request mean? Pure.
+
+``points`` are those of the application, in order. ``head`` is the last step of its timeline.
+"""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import tzinfo
 
-from ...data.history.points import Point, deployments
+from ...data.history import branches
+from ...data.history.branches import SKEW_MS, Branch
+from ...data.history.points import (
+    NEVER_HEALTHY,
+    RECOVERED,
+    REMOVAL,
+    VERSION,
+    Point,
+    as_deployed,
+    deployments,
+    is_same_version,
+    order_of,
+)
 from ...errors import HistoryError
 from ...lib.moments import moment_of
 from ...lib.timestamps import time_of
 
 _LATEST = ('', 'latest', 'last', 'newest', 'now')
+_ID = re.compile('[0-9a-f]{4,8}')
 _SEE = '"ringfleet history %s" shows what there is.'
 
 
 @dataclass(frozen=True)
 class Choice:
-    """``point`` has the containers, and the data if it has any. ``version`` has their Compose files
-    as they were deployed; the files in a later point may already be those of the next version.
-    ``deployed_at``: wall-clock millisecond of the deployment that a rollback undoes, or 0.
-    """
+    """``point`` has the containers, and the data if it has any."""
 
     point: Point
+    # It has the files, if those of ``point`` may already belong to the next version.
     version: Point | None = None
+    # Wall-clock millisecond of the deployment that a rollback undoes, or 0.
     deployed_at: int = 0
+    # Point.health of its version.
+    health: str = ''
+    # Newer versions that never became healthy.
+    passed_over: tuple[Point, ...] = ()
+    # The newest point with data that ``point`` does not descend from.
+    other: Point | None = None
 
 
-def for_restore(name: str, points: Sequence[Point], to: str, now: int, zone: tzinfo) -> Choice:
-    """The point with an id, or the newest one up to a time.
-
-    :param points: of the application, oldest first. :raises HistoryError: there is none.
-    """
-    usable = [each for each in points if each.is_complete]
-    if not usable:
-        raise HistoryError(
-            'Application %s has no restore point%s' % (name, ' with data' if points else ''),
-            'The label ringfleet.standby gives an application a history.')
+def fits(copy: Point | None, point: Point, to: str, now: int, zone: tzinfo) -> bool:
+    """Whether a standby copy is newer than the point for a request, and would also meet it."""
     text = to.strip().lower()
-    if text in _LATEST:
-        found = usable
-    elif re.fullmatch('[0-9a-f]{4,8}', text):
-        found = [each for each in points if each.release and each.id.startswith(text)]
-        if len(found) != 1:
-            raise HistoryError('Application %s has %s point %s' % (
-                name, 'more than one' if found else 'no', text), _SEE % name)
-    else:
-        moment = moment_of(to, now, zone)
-        found = [each for each in usable if each.taken_at <= moment]
-        if not found:
-            raise HistoryError('Application %s has no point from before %s; its oldest is from %s'
-                               % (name, time_of(moment), time_of(usable[0].taken_at)), _SEE % name)
-    point = found[-1]
-    runs = [run for run in deployments(points) if run[0].release == point.release]
-    earlier = [run for run in runs if run[0].taken_at <= point.taken_at] or runs[:1]
-    return Choice(point, earlier[-1][0] if earlier else None)
+    if copy is None or order_of(copy) <= order_of(point) or _ID.fullmatch(text):
+        return False
+    return text in _LATEST or copy.taken_at <= moment_of(to, now, zone)
 
 
-def for_rollback(name: str, points: Sequence[Point], release: str, with_data: bool) -> Choice:
-    """The version before the one with a ``release``, and its last data if that is wanted.
+def for_restore(name: str, points: Sequence[Point], head: Point | None, to: str, now: int,
+                zone: tzinfo) -> Choice:
+    """The point with an id, or the newest one up to a time on the branch of the application.
 
+    :param head: None if this fleet has never had it.
+    :raises HistoryError: there is none, or a person must choose.
+    """
+    point, other = _by_id(name, points, to), None
+    if point is None:
+        if not any(each.is_complete for each in points):
+            raise HistoryError(
+                'Application %s has no restore point%s' % (name, ' with data' if points else ''),
+                'The label ringfleet.standby gives an application a history.')
+        earlier = points
+        if to.strip().lower() not in _LATEST:
+            earlier = _up_to(name, points, moment_of(to, now, zone), now)
+            own = branches.past_of(earlier, head, is_cut=False) if head else []
+            # A person may have accepted the branch since.
+            origins = {each.branch: each.origin for each in (*points, head) if each}
+            head = replace(own[-1], origin=origins[own[-1].branch]) if own else None
+        point, other = _newest(earlier, head, now)
+    run = _run_of(deployments(branches.past_of(points, point)), point)
+    return Choice(point, _with_files(points, point), health=run[-1].health if run else '',
+                  other=other)
+
+
+def _newest(points: Sequence[Point], head: Point | None, now: int) -> tuple[Point, Point | None]:
+    """Choice.point and Choice.other. One of the points must be complete."""
+    branch = branches.branch_of(points, head, now)
+    point = branches.latest(branch.past, branch.head)
+    if point is None or branch.is_in_doubt and point.branch != branch.head.branch:
+        # This branch has nothing that could be mistaken for the real data.
+        return _newest([each for each in points if each.branch != branch.head.branch], None, now)
+    if branch.is_in_doubt:
+        raise HistoryError(*doubt_of(branch))
+    # Data that a person has accepted may be an empty database.
+    replaced = [each for each in branch.past if each.has_data and not point.restored
+                if (each.branch, each.step) < (point.branch, point.data_since) and point.data_since]
+    return point, replaced[-1] if replaced else branch.other
+
+
+def doubt_of(branch: Branch) -> tuple[str, str]:
+    """Why a person must choose between a Branch and another, and how; empty without doubt."""
+    name, own, other = branch.head.name, branches.latest(branch.past, branch.head), branch.other
+    if other is None or not branch.is_in_doubt:
+        return '', ''
+    present = ' (point %s of %s)' % (own.id, time_of(own.taken_at)) if (
+        own is not None and own.branch == branch.head.branch) else ''
+    former = 'point %s of %s' % (other.id, time_of(other.taken_at))
+    if branch.head.origin == RECOVERED:
+        return ('Application %s was recovered on other hosts%s, perhaps only as a trial. Its former'
+                ' fleet has %s' % (name, present, former),
+                'Choose one: ringfleet restore %s --to POINT' % name)
+    return ('Application %s has begun with new data%s, which lacks that of %s'
+            % (name, present, former),
+            'To get that back: ringfleet restore %s --to %s. To keep the new data: ringfleet '
+            'accept-data %s' % (name, other.id, name))
+
+
+def _by_id(name: str, points: Sequence[Point], to: str) -> Point | None:
+    text = to.strip().lower()
+    if not _ID.fullmatch(text):
+        return None
+    found = [each for each in points if each.why != REMOVAL and each.id.startswith(text)]
+    if len(found) != 1:
+        raise HistoryError('Application %s has %s point %s' % (
+            name, 'more than one' if found else 'no', text), _SEE % name)
+    return found[0]
+
+
+def _up_to(name: str, points: Sequence[Point], moment: int, now: int,
+           needs_data: bool = True) -> list[Point]:
+    found = []
+    for family in branches.families([each for each in points if each.taken_at <= now + SKEW_MS]):
+        found += [each for each, at in zip(family, branches.times_of(family)) if at <= moment]
+    usable = [each for each in points if each.is_complete or not needs_data]
+    if not set(found) & set(usable):
+        raise HistoryError('Application %s has no point from before %s; its oldest is from %s' % (
+            name, time_of(moment), time_of(usable[0].taken_at)), _SEE % name)
+    return sorted(found, key=order_of)
+
+
+def _with_files(points: Sequence[Point], point: Point) -> Point | None:
+    return point if point.digest else branches.with_compose_files(points, point)
+
+
+def _run_of(runs: Sequence[list[Point]], point: Point) -> list[Point]:
+    """The deployment of a point, or []."""
+    found = [run for run in runs if any(
+        (each.deployment, each.release) == (point.deployment, point.release) for each in run)]
+    earlier = [run for run in found if order_of(run[0]) <= order_of(point)]
+    return earlier[-1] if earlier else next(iter(found), [])
+
+
+def for_rollback(points: Sequence[Point], head: Point, with_data: bool, to: str, now: int,
+                 zone: tzinfo) -> Choice:
+    """The last healthy version before the present one, and its last data if that is wanted.
+
+    :param to: a point, an image or a time that names another version, or ''.
     :raises HistoryError: there is none.
     """
-    runs = deployments(points)
-    former = [run for run in runs if run[0].release != release]
-    if not former:
-        raise HistoryError('No former version of application %s is known' % name, _SEE % name)
-    version = former[-1][0]
-    deployed_at = 0 if former[-1] is runs[-1] else runs[-1][0].taken_at
-    if not (with_data and version.needs_data):
-        return Choice(version, version, deployed_at)
-    data = [each for each in points if each.has_data and each.release == version.release]
-    if not data:
-        raise HistoryError('No point has the data of the former version of %s' % name,
-                           'Roll back without its data. The label ringfleet.standby keeps it.')
-    return Choice(data[-1], version, deployed_at)
+    name, named = head.name, _by_id(head.name, points, to)
+    past = [each for each in branches.past_of(points, head) if each.id != head.id]
+    past.append(replace(head, why=VERSION))
+    if named is not None and named.id not in {each.id for each in past}:
+        past = branches.past_of(points, named)
+    runs, passed_over = deployments(past), tuple[Point, ...]()
+    if named is not None and named.has_data and with_data:
+        return for_restore(name, points, head, to, now, zone)
+    if to.strip().lower() not in _LATEST:
+        run = _run_of(runs, named) if named else _named_run(name, runs, to, now, zone)
+    else:
+        run, passed_over = _last_healthy(name, runs, with_data)
+    if not run or as_deployed(run).id not in {each.id for each in points}:
+        raise HistoryError('No repository has that version of %s without its data' % name,
+                           _SEE % name)
+    version, following = as_deployed(run), next(iter(runs[runs.index(run) + 1:]), [])
+    # Files may have been edited before the containers started with them.
+    end = next((each for each in following
+                if not 0 < each.step < following[-1].active_since), None)
+    found = Choice(version, version, end.taken_at if end else 0, run[-1].health, passed_over)
+    if not (with_data and run[-1].needs_data):
+        return found
+    point = _last_data(past, run, end)
+    return replace(found, point=point,
+                   version=point if point.digest and point.digest == version.digest else version)
+
+
+def _named_run(name: str, runs: Sequence[list[Point]], to: str, now: int,
+               zone: tzinfo) -> list[Point]:
+    with_image = [run for run in runs[:-1] if to.strip() in run[-1].version.split(', ')]
+    if with_image:
+        return with_image[-1]
+    firsts = [run[0] for run in runs]
+    return runs[firsts.index(_up_to(name, firsts, moment_of(to, now, zone), now, False)[-1])]
+
+
+def _last_healthy(name: str, runs: Sequence[list[Point]],
+                  with_data: bool) -> tuple[list[Point], tuple[Point, ...]]:
+    """Its deployment, and the versions since then that never became healthy."""
+    present, failed = runs[-1][-1], list[Point]()
+    remedy = '"ringfleet history %s" shows the versions, and --to chooses one.' % name
+    for run, following in zip(reversed(runs[:-1]), reversed(runs)):
+        if following[-1].previous not in (0, run[-1].deployment):
+            raise HistoryError('No repository has the version of %s before %s' % (
+                name, following[-1].version), remedy)
+        if run[-1].health == NEVER_HEALTHY:
+            failed.append(as_deployed(run))
+        elif not is_same_version(run[-1], present):
+            return run, tuple(failed)
+        elif failed and with_data and present.needs_data and (
+                present.data_since == run[-1].data_since):
+            # A rollback without data has left what the failed version has done to it.
+            return run, tuple(failed)
+        elif failed:
+            raise HistoryError('Application %s has its last healthy version already: %s never '
+                               'became healthy' % (name, failed[0].version), remedy)
+    if failed:
+        raise HistoryError('No former version of application %s became healthy' % name, remedy)
+    raise HistoryError('No former version of application %s is known' % name, _SEE % name)
+
+
+def _last_data(past: Sequence[Point], run: Sequence[Point], end: Point | None) -> Point:
+    """The last point with the data of a deployment. :param end: the first step of the next one."""
+    first, last = run[0], run[-1]
+
+    def belongs(point: Point) -> bool:
+        if not (point.has_data and point.release == last.release):
+            return False
+        if not point.step:
+            # The clock cannot tell on which side of a deployment a copy was taken.
+            return not first.previous
+        # Earlier steps may have expired, or have been left out.
+        return point.deployment >= last.deployment and (
+            end is None or point.active_since < end.active_since)
+
+    found = [each for each in past if belongs(each)]
+    if not found:
+        found = [each for each in past
+                 if each.id == last.restored and last.data_since >= last.deployment]
+    if not found:
+        earlier = [each for each in past if each.has_data and order_of(each) < order_of(first)]
+        raise HistoryError(
+            'No point has the data of the former version of %s (%s)' % (last.name, last.version),
+            'Roll back without its data, or go further back: ringfleet restore %s --to %s' % (
+                last.name, earlier[-1].id) if earlier else
+            'Roll back without its data. The label ringfleet.standby keeps it.')
+    return found[-1]

@@ -57,7 +57,7 @@ class FormerData:
                                        if path not in map(files.real, of_host)})
         size = sum(map(files.disk_usage, entry.former.values()))
         point = described(Point(ident, entry.name, BEFORE_RESTORE, entry.stopped_at, self._host,
-                                size=size), self._key,
+                                size=size, **entry.old_position), self._key,
                           kept(self._store, self._key, entry.name, digest))
         folder = self._access.folder('held', ident)
         try:

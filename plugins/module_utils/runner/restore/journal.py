@@ -35,7 +35,7 @@ class Entry(FromDict):
     The former one: ``before`` is its row; ``old``: {id of a container: its name}; ``down``: those
     that did not run; ``policies``: their restart policies; ``stopped_at``: wall-clock millisecond.
     ``former``: {name of a part: where its data is after the restore}. ``aside`` and ``volumes``:
-    as in workloads.aside. ``kept``: the Compose files that were renamed. ``vacated``: the folders
+    as in workloads.aside. ``kept``: the files that were renamed. ``vacated``: the folders
     of anonymous volumes that get no other data.
 
     ``renames``: (path, new path) in their order, of which ``done`` are done.
@@ -68,6 +68,9 @@ class Entry(FromDict):
     # {container: its host name} in the restored data, and before the restore.
     host_names: Mapping[str, str] = field(default_factory=dict)
     old_host_names: Mapping[str, str] = field(default_factory=dict)
+    # The restored Point, and the Point.position and generation of the former data.
+    restored: Mapping[str, Any] = field(default_factory=dict)
+    old_position: Mapping[str, Any] = field(default_factory=dict)
 
 
 class Journal:

@@ -22,9 +22,9 @@ from ...errors import FilesError, HistoryError
 from ...names import LABEL_MOVE, UP, is_one_off
 from ...workloads.data import LAYER, VOLUME, Data, data_in, project_in
 from ...workloads.file_versions import hidden, is_below
-from ...workloads.host_files import FILE, MISSING, HostFiles
+from ...workloads.host_files import FILE, FOLDER, MISSING, HostFiles
 from ...workloads.local_data import LocalData
-from ...workloads.mounts import compose_files, working_dir
+from .former_files import FilePlan, is_inside
 from .journal import Entry, Journal
 
 
@@ -40,7 +40,7 @@ class Places:
         self._transfer = transfer
 
     def prepare(self, entry: Entry, spec: Spec, folder: str, present: Spec | None,
-                is_other_version: bool) -> Entry:
+                plan: FilePlan) -> Entry:
         """Bring the restored data and files beside their places, and plan the renames of files.
 
         :param folder: has the point. :raises HistoryError: the application would lack data.
@@ -55,10 +55,13 @@ class Places:
             # What containers only read may belong to others.
             elif not (each.read_only and self._local.exists(each)):
                 sources[name_of(each)] = (path, self._known_place(each))
-        wanted = self._files_to_write(spec, folder, is_other_version)
+        wanted = self._files_to_write(spec, folder, plan)
         near = {path: self._beside(place, 'new' + suffix) for path, place in (
             *sources.values(), *((path, place) for place, path in wanted.items())) if place}
-        kept = {place: hidden(place, suffix) for place in wanted if files.kind(place) == FILE}
+        leaving = {place for place in wanted if files.kind(place) == FILE or place in plan.exact}
+        leaving.update(path for path in plan.added if not is_below(path, leaving))
+        kept = {place: self._kept_at(place, plan, suffix) for place in sorted(leaving)
+                if files.exists(place)}
         entry = self._journal.put(replace(
             entry, near=tuple(near.values()), kept=tuple(kept.values()),
             sources={part: near.get(path, path) for part, (path, _place) in sources.items()},
@@ -68,6 +71,15 @@ class Places:
         self._local.flush()
         return entry
 
+    def remains(self, spec: Spec) -> dict[str, str]:
+        """{name of a part: its path} of the data that "docker compose down" has left, if that is
+        all of it.
+        """
+        found = {name_of(each): self._local.exists(each) and self._known_place(each)
+                 for each in data_in(spec.request)}
+        return {part: self._files.real(path) for part, path in found.items()} if all(
+            found.values()) else {}
+
     def _check_present(self, data: Data, present: Spec | None) -> None:
         is_anonymous = data.kind == VOLUME and not data.volume
         if not (present is not None and data in data_in(present.request) if is_anonymous
@@ -75,39 +87,27 @@ class Places:
             raise HistoryError('this host does not have %s, which that version uses' % data,
                                'Go back with its data, for example by "rollback --with-data"')
 
-    def use_compose_files(self, spec: Spec, version: str, folder: str) -> None:
-        """Let the point in a folder have the Compose files of the point in ``version``."""
-        for path in self._compose_files(spec, files_in(version)):
-            if self._is_inside(posixpath.dirname(path), files_in(folder)):
-                self._files.rename(files_in(version) + path, files_in(folder) + path)
+    def _kept_at(self, path: str, plan: FilePlan, suffix: str) -> str:
+        """Where a file is put aside: beside it, or beside the mounted folder that it is in."""
+        files = self._files
+        folder = min((each for each in plan.mounted if is_below(path, (each,))), default=path)
+        if folder == path:
+            return hidden(path, suffix)
+        new = self._beside(files.real(folder), suffix)
+        for name in path[len(folder) + 1:].split('/'):
+            files.create_empty(new, FOLDER)
+            files.copy_permissions(new, folder)
+            new, folder = posixpath.join(new, name), posixpath.join(folder, name)
+        return new
 
-    def _compose_files(self, spec: Spec, root: str) -> list[str]:
-        """The paths of those that a point has as plain files. :param root: as files_in."""
-        files, containers = self._files, [{'Config': each} for each in spec.configs]
-        folder = working_dir(containers)
-        named = {*compose_files(containers), *compose_files(containers, 'environment_file')}
-        for name in map(posixpath.basename, files.children(root + folder) if folder else ()):
-            if name.endswith('.env') or name.startswith('.env.'):
-                named.add(posixpath.join(folder, name))
-        return sorted(path for path in named
-                      if self._is_inside(path, root) and files.kind(root + path) == FILE)
-
-    def _is_inside(self, path: str, root: str) -> bool:
-        """A restored link may lead to the real files of this host."""
-        return is_below(self._files.real(root + path), (self._files.real(root),))
-
-    def _files_to_write(self, spec: Spec, folder: str, is_other_version: bool) -> dict[str, str]:
-        """{place: path in the point} of the files that are missing, and of the Compose files of
-        another version. Others stay as they are: a certificate may have been renewed.
+    def _files_to_write(self, spec: Spec, folder: str, plan: FilePlan) -> dict[str, str]:
+        """{place: path in the point} of the files that are missing, and of those that differ from
+        the version. Others stay as they are: a certificate may have been renewed.
         """
         files, root = self._files, files_in(folder)
-        packed = packed_paths(files, spec)
-        wanted = {path: root + path for path in packed
-                  if not files.exists(path) and self._is_inside(posixpath.dirname(path), root)}
-        wanted.update(
-            (files.real(path), root + path) for path in self._compose_files(spec, root)
-            if files.kind(path) == MISSING or is_other_version and (
-                files.digest(files.real(path)) != files.digest(root + path)))
+        wanted = {path: root + path for path in (*packed_paths(files, spec), *plan.wanted)
+                  if is_inside(files, path, root) if not files.exists(path) or (
+                      path in plan.exact and files.digest(path) != files.digest(root + path))}
         wanted.update(
             (each.path, posixpath.join(folder, name_of(each))) for each in project_in(spec.request)
             if files.kind(each.path) != FILE and not files.children(each.path))
@@ -168,10 +168,11 @@ class Places:
                    if path in names and not files.is_mount_point(path)}
         aside = {path: self._local.aside.new_path(path, volumes.get(path), entry.id)
                  for path in leaving}
+        former = {name_of(each): path for each, path in before.items()} if old else entry.former
         return replace(
             entry, aside=aside, volumes=volumes,
             vacated=tuple(sorted(orphans.union(() if entry.with_data else arriving.values()))),
-            former={name_of(each): aside.get(path, path) for each, path in before.items()},
+            former={part: aside.get(path, path) for part, path in former.items()},
             renames=(*entry.renames, *aside.items(),
                      *((path, place) for place, path in arriving.items())))
 

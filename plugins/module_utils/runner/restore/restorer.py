@@ -9,13 +9,16 @@ import contextlib
 import posixpath
 import re
 from collections.abc import Callable, Generator
+from dataclasses import replace
 
-from ...cluster.spec_store import Spec
+from ...cluster.spec_store import Spec, kept_if_any
 from ...data.history import manifest
+from ...data.history.branches import with_compose_files
 from ...data.history.catalogue import Catalogue, History
 from ...data.history.fetch import Fetcher
 from ...data.history.manifest import Manifest
 from ...data.history.points import Point
+from ...data.history.timelines import Timelines
 from ...engine.interface import Engine
 from ...errors import HistoryError, RingfleetError
 from ...lib.texts import listed
@@ -24,15 +27,17 @@ from ...model import WorkloadRow
 from ...store.interface import Store
 from ...workloads.host_files import FILE, FOLDER, HostFiles
 from .cut_off import names_in, needs
+from .former_files import Fetched, FilePlan, FormerFiles
 from .journal import Entry, Journal
 from .operations import Operation, Operations
-from .places import Places
 from .sandbox import Sandbox
 from .switch import Switch
 
 TRIAL = 'ringfleet-trial-'
 # The folder of a copy that is cut off has this and its name. Those of others have an id.
 _COPY = 'as '
+# The generation of the data that a restore replaces, which is newer than each copy of its step.
+_AFTER_ALL_COPIES = 10 ** 12
 
 
 class Restorer:
@@ -45,9 +50,9 @@ class Restorer:
 
     def __init__(self, *, announce: Callable[[str, str], None], catalogue: Catalogue,
                  engine: Engine, fetcher: Fetcher, host: str,
-                 journal: Journal, key: bytes, operations: Operations, places: Places,
+                 journal: Journal, key: bytes, operations: Operations, former_files: FormerFiles,
                  records: HostFiles, roll_out: Callable[[str, Spec], Operation | None],
-                 sandbox: Sandbox, store: Store, switch: Switch) -> None:
+                 sandbox: Sandbox, store: Store, switch: Switch, timelines: Timelines) -> None:
         self._announce = announce
         self._catalogue = catalogue
         self._engine = engine
@@ -56,7 +61,8 @@ class Restorer:
         self._journal = journal
         self._key = key
         self._operations = operations
-        self._places = places
+        self._former_files = former_files
+        self._timelines = timelines
         self._files = records
         self._roll_out = roll_out
         self._sandbox = sandbox
@@ -90,21 +96,45 @@ class Restorer:
         return found
 
     def in_place(self, ident: str, name: str, point_id: str, version_id: str) -> Operation:
-        """Replace an application. :param version_id: the point with its Compose files, or ''."""
+        """Replace an application. :param version_id: the point with its files, or ''."""
         point, history = self.find(name, point_id)
+        version = self.find(name, version_id)[0] if version_id not in ('', point_id) else point
         found = yield from self.fetch(point, history, self.point_folder(ident))
+        restored = replace(point, spec_hash=found.spec.digest, digest=version.digest)
         if (rolling := self._roll_out(name, found.spec)) is not None:
+            self._timelines.restored(restored, ident)
             return (yield from self._announced(name, rolling, point))
-        other = self._fetcher.folder(ident, 'version')
-        if version_id not in ('', point_id):
-            # The point has Compose files too, which are only a little less exact.
-            with contextlib.suppress(HistoryError):
-                yield from self._fetcher.bring(version_id, 0, history.places.get(version_id, ()),
-                                               other)
-                self._places.use_compose_files(found.spec, other, self.point_folder(ident))
+        own = Fetched(found.spec, self.point_folder(ident))
+        files = yield from self._gather_files(own, point, version, history)
         yield 'bringing the files to their disks'
-        entry = Entry(ident, name, point.id, with_data=point.has_data)
-        return (yield from self._announced(name, self._switch.begin(entry, found), point))
+        position = self._timelines.read(name).head.position
+        entry = Entry(ident, name, point.id, with_data=point.has_data, restored=restored.to_dict(),
+                      old_position=position and {**position, 'generation': _AFTER_ALL_COPIES})
+        return (yield from self._announced(name, self._switch.begin(entry, found, files), point))
+
+    def _gather_files(self, own: Fetched, point: Point, version: Point,
+                      history: History) -> Generator[str, None, FilePlan]:
+        fetched = {point.id: own}
+
+        def fetch(other: Point) -> Generator[str, None, Fetched]:
+            if other.id not in fetched:
+                folder = posixpath.join(posixpath.dirname(own.folder), other.id)
+                yield from self._fetcher.bring(other.id, 0, history.places[other.id], folder)
+                fetched[other.id] = Fetched(
+                    manifest.read(self._files, folder, self._key, other.name).spec, folder)
+            return fetched[other.id]
+
+        configured = (yield from fetch(version)) if version.digest else None
+        composed = configured or own
+        # Those have Compose files too, which are only a little less exact.
+        with contextlib.suppress(HistoryError):
+            composed = yield from fetch(with_compose_files(history.points, version) or version)
+        head = self._timelines.read(point.name).point
+        row = self._store.read(WorkloadRow, point.name) or WorkloadRow(point.name)
+        present = kept_if_any(self._store, self._key, point.name, head.spec_hash or row.spec_hash)
+        is_same = (head.release, head.composed) == (version.release, version.composed)
+        return self._former_files.gather(own, configured, composed, present,
+                                         not (row.owner and is_same))
 
     def _announced(self, name: str, steps: Operation, point: Point | None = None) -> Operation:
         try:

@@ -19,8 +19,8 @@ from logging import Logger
 from ...cluster.last_pass import LastPass
 from ...cluster.locks.lock import Lock, released, taken
 from ...cluster.scheduler.placement_labels import priority
-from ...cluster.spec_store import Spec, keep, kept
-from ...data.history.manifest import Manifest, release_of
+from ...cluster.spec_store import Spec, keep, kept, kept_if_any
+from ...data.history.manifest import Manifest
 from ...data.ledger import Ledger
 from ...engine import images
 from ...engine.create_request import name_of
@@ -46,6 +46,7 @@ from ...workloads.workloads import NO_RESTART, Workloads, stop_timeout_s
 from ..starter import Starter
 from ..stops import Stops
 from .first_start import FirstStart
+from .former_files import FilePlan
 from .journal import FINISHING, PLACING, PREPARING, STARTING, STOPPING, UNDOING, Entry, Journal
 from .operations import Operation
 from .places import Places
@@ -59,7 +60,7 @@ _DEPLOYED = ('owner', 'instance', 'spec_hash', 'image', 'desired_state', 'stoppe
 
 
 class Switch:
-    """:param accepted: is called with each Entry that has succeeded with other data.
+    """:param accepted: is called with each Entry that has succeeded.
     :param folder_of: returns the folder with the point of a restore, by its id.
     """
 
@@ -86,11 +87,11 @@ class Switch:
         self._store = store
         self._workloads = workloads
 
-    def begin(self, entry: Entry, manifest: Manifest) -> Operation:
+    def begin(self, entry: Entry, manifest: Manifest, files: FilePlan) -> Operation:
         """Run a new restore."""
         spec, before = manifest.spec, self._row(entry.name)
-        present = kept(self._store, self._key, entry.name, before.spec_hash) if (
-            before.owner and before.spec_hash) else None
+        last = kept_if_any(self._store, self._key, entry.name, before.spec_hash)
+        present = last if before.owner else None
         reasons = self._workloads.conflicts(dict(spec.request, data=[], files=''))
         if reasons:
             raise HistoryError('Application %s cannot be restored: %s' % (entry.name,
@@ -104,9 +105,9 @@ class Switch:
             self._workloads.data.placeholders.remove(entry.name)
             self._workloads.files.create_parents(spec.request)
             entry = self._places.prepare(
-                entry, spec, self._folder_of(entry.id), present,
-                present is None or release_of(self._key, present) != release_of(self._key, spec))
-            self._lock(entry, before, present or spec)
+                replace(entry, former=self._places.remains(last) if last else {}), spec,
+                self._folder_of(entry.id), present, files)
+            self._lock(entry, before, last or spec)
         except RingfleetError as exc:
             self._journal.put(replace(self._journal.of(entry.name), failure=str(exc)))
         return (yield from self.resume(entry.name))
@@ -270,7 +271,7 @@ class Switch:
             if entry.with_data:
                 self._ledger.accept(entry.name, entry.instance,
                                     self._workloads.inspect(entry.instance))
-                self._accepted(entry)
+            self._accepted(entry)
 
     def _keep_layers(self, entry: Entry) -> None:
         """The former containers may have files that are in no volume."""
@@ -370,7 +371,7 @@ class Switch:
 
 def _result(entry: Entry, host: str) -> str:
     lines = ['%s runs on %s as in point %s.' % (entry.name, host, entry.point)]
-    if entry.with_data and entry.old:
+    if entry.with_data and entry.former:
         lines.append('Its former data is put aside there ("ringfleet data"), and becomes a point.')
     if entry.kept:
         lines.append('The replaced files are kept as %s.' % ', '.join(entry.kept))

@@ -77,8 +77,8 @@ def test_tags_have_the_whole_point():
 
 
 def test_the_tags_of_an_older_version_are_a_point():
-    tags = tags_of(point(0))
-    del tags["sets_policy"]
+    tags = {"id": "shop hourly 0", "name": "shop", "why": "hourly", "taken_at": str(NOW), "host": "", "release": "a", "version": "", "images": "",
+            "size": "0", "policy": "24 hourly 7 daily 4 weekly", "needs_data": "False"}
     assert point_in(tags) == point(0)
 
 

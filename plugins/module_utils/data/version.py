@@ -1,0 +1,228 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What is a version? The only place that decides it. Pure.
+
+A version is what a person deploys: the image and options of each container, the Compose files, and
+the configuration that containers mount. It does not include which containers run, or where.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+import posixpath
+import re
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from ..cluster.spec_store import Spec
+from ..engine.create_request import ports_of
+from ..lib.files.archive import Content
+from ..names import LABEL_CONFIG_HASH
+from ..store.encryption import spec_hash
+from ..workloads.data import VOLUME, data_in
+from ..workloads.file_versions import is_below, repository_of
+from ..workloads.mounts import ANONYMOUS, compose_files, working_dir
+
+# The kinds of parts, in the order in which people read them.
+KINDS = CONTAINER, IMAGE, VARIABLE, LABEL, OPTION, FILE, COMPOSE_FILE = (
+    'container', 'image', 'variable', 'label', 'option', 'file', 'Compose file')
+# Docker, the host or the fleet sets these, so they differ between containers of one version.
+# Compose's own hash shows if a person has changed one.
+_NOT_CHOSEN = frozenset((
+    'ArgsEscaped', 'AttachStderr', 'AttachStdin', 'AttachStdout', 'CgroupnsMode', 'Hostname',
+    'LogConfig', 'MacAddress', 'MemorySwap', 'MemorySwappiness', 'NetworkMode', 'OomKillDisable',
+    'RestartPolicy', 'Runtime', 'Volumes'))
+# Programs rewrite certificates, keys and logs.
+_REWRITTEN = re.compile(
+    r'(?i)\.(pem|crt|cer|csr|crl|der|p12|pfx|jks|ocsp|pid|pyc|sw[op]|log([.-][\d.-]+(gz)?)?)$'
+    r'|/acme\.json$|/(letsencrypt|\.acme\.sh|acme-challenge)/')
+_VARIABLES = re.compile(r'.*\.env|\.env\..*')
+_FOR_COMPOSE = re.compile(r'.*(\.|/)(env|ya?ml)|.*/\.env\..*')
+_MOST_LINKS = 8
+
+
+@dataclass(frozen=True, order=True)
+class Part:
+    """``name``: of a variable, label or option; the path of a file. It is never a secret."""
+
+    kind: str
+    name: str
+    container: str = ''
+
+
+@dataclass(frozen=True)
+class Version:
+    """``parts``: their values, which may be secret. ``mounted``: the paths of its configuration.
+    ``data``: the paths of its data.
+    """
+
+    parts: Mapping[Part, str]
+    mounted: tuple[str, ...] = ()
+    data: tuple[str, ...] = ()
+
+    def digest(self, key: bytes) -> str:
+        """Equal for equal versions. :param key: the fleet's sealing key."""
+        return str(spec_hash(key, [[*vars(part).values(), value]
+                                   for part, value in sorted(self.parts.items())]))[:16]
+
+    def paths(self, *kinds: str) -> set[str]:
+        """The paths of its files of these kinds."""
+        return {part.name for part in self.parts if part.kind in kinds}
+
+
+def version_of(spec: Spec, packed: Mapping[str, Content], foreign: Collection[str] = ()) -> Version:
+    """The Version of a specification.
+
+    :param packed: its files by their paths. :param foreign: paths that other containers write to.
+    """
+    data = (*(each.path for each in data_in(spec.request) if each.kind != VOLUME), *foreign)
+    parts = {part: value for each in spec.request['containers']
+             for part, value in _of_container(each, spec)}
+    mounted = {found for path in mounted_by(spec) for found in _way_to(path, packed)}
+    for_compose = _for_compose(spec, packed)
+    for path, content in packed.items():
+        if is_below(path, data) or repository_of(path) or _way_to(path, packed)[0] != path:
+            continue
+        value = hashlib.sha256(content.data + os.fsencode(content.link)).hexdigest()
+        if path in for_compose:
+            parts[Part(COMPOSE_FILE, path)] = value
+        if is_below(path, mounted) and not _is_rewritten(path, content):
+            parts[Part(FILE, path)] = value
+    return Version(parts, tuple(sorted(mounted)), data)
+
+
+def differences(old: Version, new: Version) -> list[Part]:
+    """The Parts that differ. A container that only one of them has is a single Part."""
+    found = {part for part in {*old.parts, *new.parts}
+             if old.parts.get(part) != new.parts.get(part)}
+    whole = {part.name for part in found if part.kind == CONTAINER}
+    # A folder may turn out to be data.
+    data = (*old.data, *new.data)
+    return sorted(part for part in found if part.container not in whole
+                  if part.kind not in (FILE, COMPOSE_FILE) or not is_below(part.name, data))
+
+
+def mounted_by(spec: Spec) -> set[str]:
+    """The paths of its host that the containers of a specification mount."""
+    options = [each['HostConfig'] for each in spec.configs]
+    found = [*(bind.partition(':')[0] for each in options for bind in each.get('Binds') or ()),
+             *(mount.get('Source', '') for each in options for mount in each.get('Mounts') or ()),
+             *((each['DriverOpts'] or {}).get('device', '') for each in spec.request['volumes'])]
+    return {posixpath.normpath(path) for path in found if path.startswith('/')}
+
+
+def release_of(key: bytes, spec: Spec) -> str:
+    """A digest of the version without its files, and without options that a host may drop. It
+    recognises containers that the fleet has created. Stored points have it, so it cannot change.
+    """
+    containers = {
+        each['name']: [ports_of(each), sorted(each['config']['HostConfig'].get('Binds') or ()),
+                       *_program(each['config']), sorted(_labels(each['config']).items())]
+        for each in spec.request['containers']}
+    return str(spec_hash(key, {'containers': containers, 'images': _layers(spec)}))[:16]
+
+
+def digest_for_failover(key: bytes, spec: Spec) -> str:
+    """A digest of that part of the version which decides whether an older standby copy may start.
+    A new file or label must not keep an application down.
+    """
+    containers = {each['name']: _program(each['config']) for each in spec.request['containers']}
+    return str(spec_hash(key, {'containers': containers, 'images': _layers(spec),
+                               'data': sorted(map(str, data_in(spec.request)))}))
+
+
+def _layers(spec: Spec) -> list[list[str]]:
+    return sorted(list(each.layers) for each in spec.images.values())
+
+
+def _program(config: Mapping[str, Any]) -> list[object]:
+    return [sorted(config.get('Env') or ()), config.get('Entrypoint'), config.get('Cmd')]
+
+
+def _labels(config: Mapping[str, Any]) -> dict[str, str]:
+    return {label: value for label, value in (config.get('Labels') or {}).items()
+            if label == LABEL_CONFIG_HASH or not label.startswith('com.docker.compose.')}
+
+
+def _of_container(request: Mapping[str, Any], spec: Spec) -> Iterator[tuple[Part, str]]:
+    name, config = request['name'], dict(request['config'])
+    options, image = config.pop('HostConfig'), config.pop('Image')
+    yield Part(CONTAINER, name), ''
+    for each in (image, *(mount['Source'] for mount in options.get('Mounts') or ()
+                          if mount.get('Type') == 'image')):
+        yield Part(IMAGE, each, name), ' '.join(spec.images[each].layers)
+    for each in config.pop('Env', None) or ():
+        # A line without "=" may be the rest of a secret.
+        yield Part(VARIABLE, each.partition('=')[0] if '=' in each else '', name), each
+    for label, value in _labels(config).items():
+        yield Part(LABEL, label, name), value
+    config.update(Labels=None, Networks=sorted(request.get('networks') or ()),
+                  WorkingDir=config.get('WorkingDir', '').rstrip('/'))
+    for option, value in options.items():
+        config[option] = _unordered(value) if isinstance(value, list) else value
+    for option, value in config.items():
+        if value and option not in _NOT_CHOSEN:
+            yield Part(OPTION, option, name), json.dumps(value, sort_keys=True)
+
+
+def _unordered(values: Iterable[Any]) -> list[str]:
+    """Compose lists mounts in any order, and names anonymous volumes when it recreates."""
+    def is_anonymous(each: Any) -> bool:
+        if not isinstance(each, dict):
+            return bool(ANONYMOUS.match(str(each)))
+        return each.get('Type') == 'volume' and (
+            not each.get('Source') or is_anonymous(each['Source']))
+
+    return sorted(json.dumps(each, sort_keys=True) for each in values if not is_anonymous(each))
+
+
+def _is_rewritten(path: str, content: Content) -> bool:
+    return bool(_REWRITTEN.search(path)) or content.data.lstrip().startswith(b'-----BEGIN ')
+
+
+def _way_to(path: str, packed: Mapping[str, Content]) -> list[str]:
+    """The packed links on the way to a path, and at last the path without them."""
+    links: list[str] = []
+    while len(links) < _MOST_LINKS:
+        names = path.split('/')
+        above = ('/'.join(names[:count]) for count in range(2, len(names) + 1))
+        link = next((each for each in above if each in packed and packed[each].link), '')
+        if not link:
+            break
+        links.append(link)
+        target = posixpath.join(posixpath.dirname(link), packed[link].link)
+        path = posixpath.normpath(target + path[len(link):])
+    return [*links, path]
+
+
+def _for_compose(spec: Spec, packed: Mapping[str, Content]) -> set[str]:
+    """The files that Compose reads. Other files in the folder may be those of another project."""
+    containers = [{'Config': each} for each in spec.configs]
+    if not working_dir(containers):
+        return set()
+    folder = _way_to(posixpath.normpath(working_dir(containers)), packed)[-1]
+    unread = [folder + '/.env', *(path for each in containers
+                                  for key in ('config_files', 'environment_file')
+                                  for path in compose_files([each], key))]
+    candidates, found = list(filter(_FOR_COMPOSE.fullmatch, packed)), set[str]()
+    while unread:
+        way = _way_to(unread.pop(), packed)
+        if way[-1] in packed and way[-1] not in found:
+            unread += _named_in(packed[way[-1]].data, posixpath.dirname(way[0]), candidates)
+            unread += _named_in(packed[way[-1]].data, folder, candidates)
+        found.update(way)
+    return found
+
+
+def _named_in(text: bytes, folder: str, candidates: Collection[str]) -> list[str]:
+    """The files that "env_file", "include" or "extends" may name in a Compose file."""
+    words = re.findall(r'[\w./${}-]+', re.sub(r'(?m)(^|\s)#.*', '', os.fsdecode(text)))
+    paths = {posixpath.normpath(posixpath.join(folder, word)) for word in words}
+    # Such as ".env.${STAGE}".
+    is_open = any('$' in word and _VARIABLES.fullmatch(posixpath.basename(word)) for word in words)
+    return [path for path in candidates
+            if path in paths or is_open and _VARIABLES.fullmatch(posixpath.basename(path))]

@@ -1,0 +1,126 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What an application has now, as the commands that take it back must know it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+
+from ...cluster.spec_store import Spec, kept_if_any
+from ...cluster.standby_copies import copies_of, end_copies
+from ...data.history.holds import point_id, point_of, reason_to_keep
+from ...data.history.manifest import described
+from ...data.history.points import MANUAL, PERIODIC, VERSION, Point
+from ...data.history.recorder import VersionRecorder
+from ...data.history.timelines import Timelines
+from ...data.history.version_reader import VersionReader, changes
+from ...data.ledger import Ledger
+from ...data.verdict import Kind
+from ...engine.history_label import policy_in_force
+from ...errors import NoSuchContainer
+from ...lib.clock import Clock
+from ...model import WorkloadRow
+from ...store.interface import Store
+from ...workloads.workload import Workload
+from ...workloads.workloads import Workloads
+from .journal import Journal
+
+# Names of one kind in a question.
+_MOST_NAMES = 20
+
+
+class Present:
+    """Methods raise as store and engine do. :param inspect: inspects a Workload now."""
+
+    def __init__(self, *, clock: Clock, inspect: Callable[[Workload], object], journal: Journal,
+                 key: bytes, ledger: Ledger, reader: VersionReader, recorder: VersionRecorder,
+                 store: Store, timelines: Timelines, workloads: Workloads) -> None:
+        self._clock = clock
+        self._inspect = inspect
+        self._journal = journal
+        self._key = key
+        self._ledger = ledger
+        self._reader = reader
+        self._recorder = recorder
+        self._store = store
+        self._timelines = timelines
+        self._workloads = workloads
+
+    def record(self, row: WorkloadRow) -> bool:
+        """Record an application of this host as it is now. False if that must be tried again."""
+        name = row.name
+        if row.move or name in self._journal.switching():
+            # The plan refuses it.
+            return True
+        workload = next((each for each in self._workloads.list() if each.name == name), None)
+        if workload is None:
+            end_copies(self._store, name)
+        elif workload.id != row.instance or workload.is_changing:
+            return False
+        else:
+            try:
+                self._look_at(workload)
+            except NoSuchContainer:
+                return False
+        self._recorder.record(name)
+        self._timelines.hurry(name)
+        return True
+
+    def _look_at(self, workload: Workload) -> None:
+        name, containers = workload.name, self._workloads.inspect(workload.id)
+        last = kept_if_any(self._store, self._key, name,
+                           self._recorder.last_inspected(name, containers))
+        if last is None or self._workloads.files_differ(last.request):
+            self._inspect(workload)
+        verdict = self._ledger.check(name, workload.id, containers)
+        if not verdict.is_right and verdict.kind is not Kind.UNKNOWN:
+            end_copies(self._store, name)
+
+    def has_recorded(self, name: str, spec: Spec) -> bool:
+        """Whether the timeline of an application with replicas has the Spec of its set."""
+        line = self._timelines.read(name)
+        return not line.point.branch or line.containers == (spec.digest[:12],)
+
+    def heads(self) -> dict[str, Point]:
+        """The last step of each application that has one."""
+        return {each.point.name: each.head for each in self._timelines.all() if each.point.branch}
+
+    def head(self, name: str, spec: Spec | None = None) -> Point | None:
+        """The last step of an application; None if it has none.
+
+        :param spec: the present one, for an application whose host may have no timelines yet.
+        """
+        line = self._timelines.read(name)
+        if line.point.branch:
+            return line.head
+        if spec is None:
+            return None
+        return described(Point('', name, VERSION, self._clock.wall()), self._key, spec)
+
+    def newest_copy(self, name: str, stored: Sequence[Point]) -> Point | None:
+        """The newest standby copy as a point: one of those that are stored, if it has become one.
+        Otherwise it is PERIODIC, unless its hosts are about to store it.
+        """
+        copies = copies_of(self._store, name)
+        copy = copies.newest
+        if copy is None or copy.is_changed:
+            return None
+        why = reason_to_keep(copies, copy) or PERIODIC
+        idents = {point_id(name, copy, each) for each in (why, PERIODIC, MANUAL)}
+        if found := [each for each in stored if each.id in idents]:
+            return found[-1]
+        spec = kept_if_any(self._store, self._key, name, copy.spec_hash)
+        if spec is None or not policy_in_force(spec.labels):
+            return None
+        return described(point_of(name, copy, why), self._key, spec)
+
+    def changes_to(self, point: Point, head: Point | None) -> str:
+        """What differs between the present version and that of a point, as far as it is known."""
+        if head is None:
+            return ''
+        now, then = (kept_if_any(self._store, self._key, point.name, each.spec_hash)
+                     for each in (head, point))
+        if now is None or then is None:
+            return 'images' if point.images != head.images else ''
+        return changes(self._reader.of(now, False), self._reader.of(then, False), _MOST_NAMES)
