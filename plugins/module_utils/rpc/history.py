@@ -80,12 +80,13 @@ def plan(client: Client, name: str, check: bool = False, say: Say = bool,
 def backup(client: Client, name: str, timeout_s: float, say: Say = bool) -> Answer:
     """Make a point, and return it. :raises HistoryError: no host has stored it in time."""
     client, until = patient(client), time.monotonic() + timeout_s
-    asked = client.call('history.backup', name=name)['asked']
+    asked = client.call('history.backup', name=name)
     say('Copying %s to its backup hosts.' % name)
     began = time.monotonic()
     while True:
         now = client.poll(lambda now: now['point'] and not now['waiting'], 'history.asked',
-                          timeout_s=5.0, every_s=1.0, name=name, asked=asked)
+                          timeout_s=5.0, every_s=1.0, name=name, asked=asked['asked'],
+                          after=asked.get('after', 0))
         if now['point']:
             now['point']['missing'] = now.get('missing', [])
         if now['point'] and not now['waiting']:

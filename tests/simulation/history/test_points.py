@@ -93,7 +93,8 @@ def test_a_backup_that_keeps_failing_causes_no_further_points():
     transfer.copy = lambda row, *args, **options: (real if row.host == "h2" else Mock(side_effect=EngineError("full")))(row, *args, **options)
     fleet["h1"].call("history.backup", name="shop")
     fleet.run(200)
-    assert manual_points(fleet) == [["h2"]]
+    # h3 gets the point from the repository of h2.
+    assert manual_points(fleet) == [["h2", "h3"]]
 
 
 def test_a_request_for_a_point_during_a_copy_gets_its_own_copy_at_once():

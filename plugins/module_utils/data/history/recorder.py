@@ -31,7 +31,7 @@ from . import timeline
 from .manifest import described
 from .points import HEALTHY, NEVER_HEALTHY, REMOVAL, VERSION, Point
 from .probation import LENGTH_S, Probation, starts_of
-from .timeline import Change, Observation, Timeline
+from .timeline import EDITS_MS, Change, Observation, Timeline
 from .timelines import Timelines
 from .version_reader import VersionReader, changes
 
@@ -145,6 +145,7 @@ class VersionRecorder:
         for name, line in timelines.known.items():
             if (name, self._host) in owners:
                 self._removed.pop(name, None)
+                self._repeat_if_due(line)
                 if line.point.step and not line.point.branch and timelines.can_branch():
                     timelines.change(name, lambda same: same)
             elif name in owned:
@@ -156,6 +157,14 @@ class VersionRecorder:
             # The pass that lists its containers may not have ended yet.
             if key[0] not in here and each.began < self._last_pass.last_run_at - LENGTH_S:
                 self._queue.drop(key)
+
+    def _repeat_if_due(self, line: Timeline) -> None:
+        """An inspection may have found new files too soon after the last ones."""
+        name, now = line.point.name, self._clock.wall()
+        last = self._last.get(name)
+        if last is not None and last.spec_hash not in ('', line.point.spec_hash) and (
+                last.at < line.files_at + EDITS_MS <= now) and not self._queued(name):
+            self.inspected(name, last.spec_hash, last.containers, last.began)
 
     def record(self, name: str) -> None:
         """Bring the timeline of an application up to date with its inspections."""

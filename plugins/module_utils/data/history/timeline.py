@@ -33,7 +33,7 @@ SINCE = '1.12.0'
 # Compose and Watchtower replace one container after the other.
 SETTLED_MS = 15_000
 # Edits belong to a start that follows so soon. Files that make no version are stored so often.
-_EDITS_MS = 3600_000
+EDITS_MS = 3600_000
 
 
 @dataclass(frozen=True)
@@ -111,7 +111,7 @@ def change_of(line: Timeline, seen: Observation) -> Change:
         return Change.NONE
     if line.is_edit and _is_open(line, seen) and _is_start(line, seen):
         return Change.AMENDMENT
-    has_files = point.spec_hash != last.spec_hash and not _is_within(line.files_at, seen, _EDITS_MS)
+    has_files = point.spec_hash != last.spec_hash and not _is_within(line.files_at, seen, EDITS_MS)
     has_moved = point.host != last.host and seen.containers != line.containers
     if has_files or has_moved or line.is_restoring or last.why == REMOVAL or (
             point.needs_data != last.needs_data):
@@ -156,7 +156,7 @@ def _is_open(line: Timeline, seen: Observation) -> bool:
     if not last.deployment or line.is_restoring:
         return False
     if line.is_edit:
-        return _is_within(line.began_at, seen, _EDITS_MS)
+        return _is_within(line.began_at, seen, EDITS_MS)
     # A container that is replaced twice was deployed twice.
     is_intact = bool(line.created) and set(line.created) <= set(seen.containers)
     return is_intact and last.health != HEALTHY and (

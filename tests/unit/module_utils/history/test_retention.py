@@ -7,13 +7,19 @@ from __future__ import annotations
 
 import random
 from collections import Counter
+from dataclasses import replace
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.data.history import retention
 from ansible_collections.ringfleet.core.plugins.module_utils.data.history.points import (
     BEFORE_DEPLOYMENT,
+    CONTINUED,
+    FRESH,
+    HEALTHY,
     MANUAL,
+    NEVER_HEALTHY,
     PERIODIC,
+    RECOVERED,
     REMOVAL,
     VERSION,
     Point,
@@ -114,3 +120,27 @@ def test_expired_points_that_pile_up_while_a_host_is_down_make_room_first(why):
     monthly = [point(months * 31 * DAY, policy="12 monthly") for months in range(9)]
     piled = [point(31 * DAY + hours * HOUR, why, policy="12 monthly") for hours in range(1, 9)]
     assert retention.evicted(monthly + piled, {each.id: 1 for each in monthly + piled}, 5) < {each.id for each in piled}
+
+
+def on_branch(branch, points, **fields):
+    return [replace(each, branch=branch, step=number, **fields) for number, each in enumerate(points, 1)]
+
+
+@pytest.mark.parametrize("origin", [FRESH, RECOVERED, CONTINUED])
+def test_neither_an_empty_database_nor_a_trial_displaces_real_points(origin):
+    real = on_branch("a", [point(hours * HOUR, policy="2 hourly") for hours in (9, 8)])
+    other = on_branch("b", [point(hours * HOUR, policy="2 hourly") for hours in (2, 1)], origin=origin, parent="a")
+    assert retention.expired(real + other, (), NOW) == {each.id for each in real if origin == CONTINUED}
+
+
+@pytest.mark.parametrize("wrong", [400 * DAY, -400 * DAY])
+@pytest.mark.parametrize("why", [PERIODIC, MANUAL])
+def test_a_wrong_clock_costs_no_point(wrong, why):
+    points = on_branch("a", [point(age, why if age == wrong else PERIODIC, policy="3 daily") for age in (2 * DAY, DAY, wrong, HOUR, 0)])
+    assert retention.expired(points, (), NOW) == {points[3].id}
+
+
+def test_the_last_healthy_version_stays_however_many_have_failed():
+    points = [replace(each, deployment=each.step, health=HEALTHY if each.step <= 2 else NEVER_HEALTHY)
+              for each in on_branch("a", [point(days * DAY, VERSION, str(days)) for days in (500, 400, 300, 200, 100)])]
+    assert retention.expired(points, (), NOW) == {points[0].id}

@@ -1,0 +1,174 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A rollback undoes the last deployment, however it was made and however soon the command follows."""
+
+from __future__ import annotations
+
+import pytest
+from simulator.fake_engine import LABEL_LIFE
+from simulator.fake_images import image_of
+from simulator.fixtures import ledger
+from simulator.fixtures.command_line import ringfleet
+from simulator.fixtures.exclusive import power_off
+from simulator.fixtures.history import COMPOSE, CONTAINER, ROWS, UPLOADS, deploy, fleet_with_history, new_fleet, points, read, running, write
+from simulator.fixtures.project import ALWAYS, states, up
+
+CONF, ADDED, KEY = "/srv/shop/conf/site.conf", "/srv/shop/conf/more.conf", "/srv/shop/conf/site.key"
+MOUNT, DATA = "/srv/shop/conf:/conf:ro", ["shop_db:/var/lib/db", f"{UPLOADS}:/uploads"]
+
+
+def rollback(fleet, *options, code=0):
+    return ringfleet(fleet["h3"], "rollback", "shop", "--yes", *options, code=code)
+
+
+def versions(fleet):
+    return [(each["version"], each["health"], each["changes"]) for each in reversed(points(fleet, False))]
+
+
+def web(fleet, *images, seconds=20):
+    for image in images:
+        deploy(fleet["h1"], image, has_data=False, Binds=[MOUNT])
+        fleet.run(seconds)
+
+
+@pytest.fixture
+def fleet():
+    made = new_fleet()
+    for path, text in ((CONF, "right"), (KEY, "-----BEGIN PRIVATE KEY----- 1")):
+        made["h1"].host_files.edit(path, text)
+    return made
+
+
+def update(fleet, build, rows, **labels):
+    """As Watchtower does."""
+    host = fleet["h1"]
+    if "shop" in states(host):
+        host.engine.remove_running("shop")
+    host.engine.add_image(dict(image_of(f"build {build}"), RepoTags=["shop:latest"]))
+    host.host_files.write(ROWS, rows)
+    host.engine.run("shop", "shop:latest", {"ringfleet.managed": "true", "ringfleet.standby": "1m", **labels}, None, ALWAYS, Binds=DATA[:1])
+    fleet.run(40)
+
+
+@pytest.mark.parametrize("is_shared", [False, True])
+def test_an_update_under_the_same_tag_is_undone_without_moving_the_tag_of_another(fleet, is_shared):
+    for build in (1, 2, 3):
+        update(fleet, build, f"rows of {build}")
+    engine = fleet["h1"].engine
+    if is_shared:
+        engine.run("other", "shop:latest", {})
+    assert "What differs: image shop:latest (another build)." in rollback(fleet, "--with-data")
+    assert (engine.inspect("shop")["Image"], ledger.rows_of(fleet["h1"])) == (image_of("build 2")["Id"], "rows of 2")
+    assert engine.image("shop:latest")["Id"] == image_of(f"build {2 + is_shared}")["Id"]
+
+
+def test_versions_that_crash_after_a_while_are_passed_over(fleet):
+    update(fleet, 1, "good")
+    for build in (2, 3):
+        update(fleet, build, "half migrated", **{LABEL_LIFE: "8"})
+    assert [each[1] for each in versions(fleet)] == ["healthy", "never healthy", "never healthy"]
+    assert rollback(fleet).count("which never became healthy") == 1
+    assert "has its last healthy version already" in rollback(fleet, code=2)
+    rollback(fleet, "--with-data")
+    assert (fleet["h1"].engine.inspect("shop")["Image"], ledger.rows_of(fleet["h1"])) == (image_of("build 1")["Id"], "good")
+
+
+@pytest.mark.parametrize("image, mount", [("db:2", MOUNT), ("db:1", "/srv/shop/conf:/other:ro")])
+def test_a_rollback_in_the_same_second_gets_the_last_copy(fleet, image, mount):
+    fleet_with_history(fleet=fleet, Binds=[*DATA, MOUNT])
+    write(fleet["h1"], "the orders of this hour")
+    fleet.run(70)
+    deploy(fleet["h1"], image, Binds=[*DATA, mount])
+    write(fleet["h1"], "destroyed")
+    rollback(fleet, "--with-data")
+    assert read(fleet["h1"]) == "the orders of this hour"
+    rollback(fleet, "--with-data", "--to", points(fleet, False)[-2]["id"])
+    assert (read(fleet["h1"]), running(fleet["h1"])) == ("destroyed", {CONTAINER: image})
+
+
+def recreate(host, service, image):
+    name = f"shop-{service}-1"
+    labels = host.engine.inspect(name)["Config"]["Labels"]
+    host.engine.remove_running(name)
+    host.engine.add_image(image_of(image))
+    ident = host.engine.run(name, image, labels, restart=ALWAYS, NetworkMode="shop_default")
+    host.engine.boxes[ident]["NetworkSettings"]["Networks"] = {"shop_default": {"Aliases": [service]}}
+
+
+@pytest.mark.parametrize("first, seconds, wanted", [("web", 4, ["db:1", "web:2"]), ("db", 1, ["db:1", "web:1"]), ("db", 20, ["db:2", "web:1"])])
+def test_services_that_are_replaced_together_are_one_deployment(fleet, first, seconds, wanted):
+    up(fleet["h1"], {"db": ("db:1", "", {}), "web": ("web:1", "", {})})
+    fleet.run(20)
+    recreate(fleet["h1"], first, f"{first}:2")
+    fleet.run(seconds)
+    recreate(fleet["h1"], "web", "web:3")
+    rollback(fleet)
+    assert sorted(running(fleet["h1"]).values()) == wanted
+
+
+@pytest.mark.parametrize("then", ["nothing", "a restart", "a deployment"])
+def test_edited_files_are_taken_back_and_kept_and_a_renewed_key_stays(fleet, then):
+    web(fleet, "web:1", "web:2")
+    files = fleet["h1"].host_files
+    for path, text in ((CONF, "wrong"), (ADDED, "added"), (KEY, "-----BEGIN PRIVATE KEY----- 2"), (COMPOSE, "not deployed")):
+        files.edit(path, text)
+    if then == "a restart":
+        fleet["h1"].engine.restart(CONTAINER, 1)
+    elif then == "a deployment":
+        fleet.run(80)
+        files.edit("/srv/shop/.env", "MODE=new")
+        web(fleet, "web:3")
+    kept = {files.content[path] for path in rollback(fleet).split("kept as ")[1].strip(".\n").split(", ")}
+    assert (running(fleet["h1"]), files.content[CONF], files.content[KEY][-1]) == ({CONTAINER: "web:2"}, "right", "2")
+    assert {path for path in files.content if path.startswith("/srv/shop/conf/")} == {CONF, KEY}
+    assert (files.content[COMPOSE], kept - {"wrong", "added"}, len(kept)) == (
+        ("image: web:2", {"MODE=new", "image: web:3"}, 4) if then == "a deployment" else ("not deployed", set(), 2))
+
+
+def test_an_edit_before_a_deployment_costs_no_rows(fleet):
+    fleet_with_history(fleet=fleet, Binds=[*DATA, MOUNT])
+    fleet["h1"].host_files.edit(CONF, "for the next version")
+    fleet.run(80)
+    write(fleet["h1"], "after the edit")
+    fleet.run(70)
+    deploy(fleet["h1"], "db:2", Binds=[*DATA, MOUNT])
+    write(fleet["h1"], "destroyed")
+    rollback(fleet, "--with-data")
+    assert (read(fleet["h1"]), fleet["h1"].host_files.content[CONF], running(fleet["h1"])) == ("after the edit", "right", {CONTAINER: "db:1"})
+
+
+def test_renewals_restarts_and_moves_make_no_version(fleet):
+    web(fleet, "web:1", "web:1")
+    fleet["h1"].host_files.edit(KEY, "-----BEGIN PRIVATE KEY----- 2")
+    fleet["h1"].engine.restart(CONTAINER, 1)
+    fleet["h1"].boot()
+    fleet.run(20)
+    ledger.move(fleet, "h2")
+    fleet.run(30)
+    assert versions(fleet) == [("web:1", "healthy", "")]
+
+
+def test_what_another_container_writes_is_not_taken_back(fleet):
+    web(fleet, "web:1")
+    fleet["h1"].engine.run("writer", "web:1", {}, Binds=["/srv/shop/conf:/out"])
+    web(fleet, "web:2")
+    fleet["h1"].host_files.write(ADDED, "an upload")
+    rollback(fleet)
+    assert (running(fleet["h1"])[CONTAINER], fleet["h1"].host_files.content[ADDED]) == ("web:1", "an upload")
+
+
+def test_a_person_chooses_the_version(fleet):
+    web(fleet, "web:1", "web:2", "web:3", "web:4")
+    for to, image in (("50 seconds ago", "web:2"), ("web:1", "web:1"), (points(fleet, False)[1]["id"], "web:3")):
+        rollback(fleet, "--to", to)
+        assert running(fleet["h1"]) == {CONTAINER: image}
+
+
+def test_a_version_that_is_lost_is_not_skipped_in_silence(fleet):
+    web(fleet, "web:1", seconds=60)
+    fleet["h1"].restic.lacks = "restic is not installed"
+    web(fleet, "web:2", "web:3")
+    power_off(fleet["h1"])
+    fleet.run_until(lambda: fleet.row("shop").owner != "h1" and not fleet.open_moves())
+    assert "No repository has the version of shop before web:3" in rollback(fleet, code=2)
