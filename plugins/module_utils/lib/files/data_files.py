@@ -70,7 +70,7 @@ class DataFiles:
 
     @staticmethod
     def copy_permissions(path: str, other: str) -> None:
-        """Give a folder the owner and mode of another one. Raises FilesError."""
+        """Give the folder ``other`` the owner and mode of ``path``. Raises FilesError."""
         try:
             found = os.stat(path)
             os.chown(other, found.st_uid, found.st_gid)

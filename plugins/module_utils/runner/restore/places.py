@@ -96,7 +96,7 @@ class Places:
         new = self._beside(files.real(folder), suffix)
         for name in path[len(folder) + 1:].split('/'):
             files.create_empty(new, FOLDER)
-            files.copy_permissions(new, folder)
+            files.copy_permissions(folder, new)
             new, folder = posixpath.join(new, name), posixpath.join(folder, name)
         return new
 
