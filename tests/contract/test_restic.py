@@ -41,7 +41,7 @@ class Real:
     @staticmethod
     def damage(where):
         pack = largest_pack(where)
-        pack.write_bytes(bytes(64) + pack.read_bytes()[64:])
+        pack.write_bytes(b"x" * 64 + pack.read_bytes()[64:])
 
 
 def largest_pack(where):

@@ -8,6 +8,7 @@ from __future__ import annotations
 from unittest.mock import Mock
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.data.history.placement import wanted
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import ExitRefused
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.disk import Room
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
@@ -33,6 +34,12 @@ def places(fleet, point):
     return next((each["places"] for each in points(fleet, None) if each["id"] == point["id"]), [])
 
 
+def on_one_host(fleet):
+    """The keys of such points and images. A newer point of the same hour lets an hourly one expire."""
+    history = fleet["h1"].watcher.catalogue.read()
+    return [key for each in wanted(history, fleet["h1"].clock.wall()) for key in (each.id, *each.images) if len(history.places[key]) < 2]
+
+
 def lose_repository(host):
     host.restic.local.clear()
     host.host_files.delete(host.watcher.access.folder())
@@ -56,7 +63,7 @@ def test_both_backup_hosts_are_replaced_in_turn():
         drain(fleet, name)
         leave(fleet, name)
         fleet.run(600)
-    assert ({len(each["places"]) >= 2 for each in points(fleet, None)}, problems(fleet)) == ({True}, [])
+    assert (on_one_host(fleet), problems(fleet)) == ([], [])
     restore(fleet, asked="h1", to=point["id"])
     assert read(fleet["h1"]) == "first"
 
@@ -77,6 +84,15 @@ def test_the_last_place_leaves_only_after_another_host_has_the_points(abandon):
         fleet.run_until(lambda: not fleet["h1"].call("exit.check", host=last)["waits_for"], 100)
     leave(fleet, last, abandon=abandon)
     assert bool(places(fleet, point)) != abandon
+
+
+def test_an_exit_waits_for_a_host_whose_points_are_unknown():
+    fleet = fleet_with_history()
+    drain(fleet, "h2")
+    fleet["h2"].boot()
+    assert "not listed" in fleet["h1"].call("exit.check", host="h2", disarm=True)["waits_for"]
+    fleet.run(30)
+    assert fleet["h1"].call("exit.check", host="h2", disarm=True)["waits_for"] == ""
 
 
 def test_a_reinstalled_host_gets_points_and_former_images_with_all_their_tags():
@@ -127,7 +143,7 @@ def test_a_damaged_point_is_a_problem_and_holds_up_no_other():
     stored(fleet["h3"]).damaged.update(ident for ident, (tags, _files) in stored(fleet["h3"]).snapshots.items() if tags.get("id") == point["id"])
     lose_repository(fleet["h2"])
     fleet.run(600)
-    assert [each["id"] for each in points(fleet) if len(each["places"]) < 2] == [point["id"]]
+    assert on_one_host(fleet) == [point["id"]]
     assert ["are on too few hosts: they cannot be copied to this host (h3: " in each for each in problems(fleet)] == [True]
 
 

@@ -83,11 +83,15 @@ class Replenisher:
                                    (failed, 'they cannot be copied to this host (%s)' % cause),
                                    (slow, 'this host is still copying them')) if names]
 
-    def lost_with(self, host: str) -> str:
+    def lost_with(self, host: str, must_answer: bool) -> str:
         """What the exit of a living host would cost, or ''. Asks all hosts."""
         if self._host_versions.has_older(SINCE):
             return ''
-        names = placement.only_on(self._catalogue.read(), host, self._clock.wall())
+        history = self._catalogue.read()
+        if must_answer and history.room and host not in history.room and (
+                not history.is_complete and (host in history.silent or history.is_pending)):
+            return 'restore points that are not listed (%s)' % history.silent.get(host, 'not yet')
+        names = placement.only_on(history, host, self._clock.wall())
         return 'the only copy of restore points of %s' % listed(names) if names else ''
 
     @method(_LOOK)

@@ -35,7 +35,7 @@ class ExitApi:
     """The methods of one watcher. :param lost_with: as Replenisher.lost_with."""
 
     def __init__(self, *, clock: Clock, detector: FailureDetector, drains: Drains, events: ClusterEvents, lookups: Lookups, members: Membership,
-                 lost_with: Callable[[str], str], pending_workloads: Pending, settings: Settings, store: Store):
+                 lost_with: Callable[[str, bool], str], pending_workloads: Pending, settings: Settings, store: Store):
         self._clock = clock
         self._detector = detector
         self._drains = drains
@@ -65,7 +65,7 @@ class ExitApi:
                 self._check_dead(row, rows, owned, dead, abandon)
         return {'observer': self._settings.host, 'host': host, 'state': row.state, 'address': row.address,
                 'drained': row.state in (DRAINED, LEFT) or dead, 'abandoned': owned if dead else [],
-                'waits_for': self._lost_with(host) if row.state == DRAINED and not abandon else ''}
+                'waits_for': self._lost_with(host, True) if row.state == DRAINED and not abandon else ''}
 
     @method('exit.leave')
     def exit_leave(self, host: str, dead: bool = False, abandon: bool = False, disarm: bool = False, by: str = 'unknown'):
@@ -76,7 +76,8 @@ class ExitApi:
         answer = self.exit_check(host, dead, abandon, disarm)
         if answer['state'] == LEFT:
             return dict(answer, changed=False)
-        if answer['waits_for']:
+        # Its ring node is gone by now, so its watcher need not answer.
+        if answer['waits_for'] and self._lost_with(host, False):
             raise ExitRefused('Host %s has %s' % (host, answer['waits_for']),
                               'Other hosts copy them; "ringfleet status" shows what hinders that. Run this again, or give them up with ringfleet_abandon.')
         before = self._store.read(HostRow, host)
