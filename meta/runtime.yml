@@ -917,6 +917,7 @@ action_groups:
     - migrate
     - move_info
     - rebalance
+    - recover
     - restore
     - rollback
     - scale

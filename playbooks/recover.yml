@@ -1,5 +1,5 @@
 ---
-# Brings back the applications that have restore points and that no host of the fleet has. See docs/backup.md#after-the-loss-of-all-hosts.
+# Brings back the applications that have restore points and that no host of the fleet has. See docs/recover.md.
 - name: Check the variables and find a member that answers
   hosts: "{{ ringfleet_hosts | default('ringfleet') }}"
   gather_facts: false

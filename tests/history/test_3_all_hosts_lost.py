@@ -18,6 +18,7 @@ def test_new_hosts_have_every_row_of_the_last_point(fleet, shops, offsite):
     fleet[3].run("plain", "-e", "GREETING=hello")
     points = [each.backup() for each in shops]
     password = fleet[1].sh("ringfleet", "password", "--offsite").strip()
+    tag = fleet[1].sh("ringfleet", "password", "--fleet").strip()
 
     def is_outside():
         found = {each["id"]: each for application in fleet[1].call("history.info")["applications"] for each in application["points"]
@@ -32,10 +33,10 @@ def test_new_hosts_have_every_row_of_the_last_point(fleet, shops, offsite):
         run("docker", "rm", "-fv", host.name)
     fleet.hosts = Fleet(hosts.up(3, web_on="none")).hosts
 
-    # restic alone, as the manual says.
-    shop, bare = shops[0], fleet[3]
-    (procedure,) = re.findall(r"```sh\n(export RESTIC_REPOSITORY.*?)```", (ROOT / "docs/backup.md").read_text(), re.DOTALL)
-    values = {"RESTIC_REPOSITORY": offsite[0]["repository"], "RESTIC_PASSWORD": password, **storage.KEYS}
+    # restic alone, as the manual says. This host has containerd's image store.
+    shop, bare = shops[0], fleet[2]
+    (procedure,) = re.findall(r"```sh\n(export RESTIC_REPOSITORY.*?)```", (ROOT / "docs/recover.md").read_text(), re.DOTALL)
+    values = {"RESTIC_REPOSITORY": offsite[0]["repository"], "RESTIC_PASSWORD": password, "FLEET": tag, **storage.KEYS}
     script = re.sub(r"\b([A-Z_]+)=\S+", lambda found: f"{found.group(1)}={values[found.group(1)]}", procedure).replace("shop", shop.name)
     run("docker", "cp", str(restic.program()), f"{bare.name}:/usr/local/bin/restic")
     bare.sh("sh", "-e", text=script)

@@ -124,6 +124,8 @@ def _in_place(client: Client, arguments: Namespace, found: operations.Answer) ->
 def password(client: Client, arguments: Namespace) -> Answer:
     """Print the password with which restic opens the repositories of the fleet."""
     answer = client.call('history.password')
+    if arguments.fleet:
+        return {'fleet': answer['fleet']}, answer['fleet'], True
     if arguments.offsite and not answer['offsite_password']:
         raise HistoryError('This host has no repository outside the fleet',
                            'Set ringfleet_offsite, and run the playbook ringfleet.core.join.')

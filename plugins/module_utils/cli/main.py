@@ -77,7 +77,8 @@ COMMANDS = {
     'rollback': (history.rollback, [
         _NAME, _YES, _DRY_RUN, _option('--with-data', action='store_true', help='also go back to the data before the deployment'),
         _option('--to', nargs='+', default=[], metavar='VERSION', help='a point, an image or a time; default: the last healthy version')]),
-    'password': (history.password, [_option('--offsite', action='store_true', help='that of the repository outside the fleet')]),
+    'password': (history.password, [_option('--offsite', action='store_true', help='that of the repository outside the fleet'),
+                                    _option('--fleet', action='store_true', help='print the tag that the snapshots of this fleet have instead')]),
     'notify': (notify.notify, [_option('--test', action='store_true', help='send a message to each URL from every host')]),
     'data': (data.data, []),
     'delete-data': (data.delete_data, [_COPY, _YES]),

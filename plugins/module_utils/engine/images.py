@@ -5,6 +5,7 @@
 
 Images are compared by their layers (``RootFS.Layers``), because the id of one image differs between Docker's image stores.
 A name such as ``postgres:latest`` may mean another image on each host. An image that arrives takes only a free name; ``for_creation`` decides the rest.
+Only a pull gives an image a name with a digest, and its id may change when it is loaded. An image that has lost such a name gets an alias.
 """
 from __future__ import annotations
 
@@ -77,13 +78,13 @@ def for_creation(engine, name, image, application, arriving=()):
     :param image: ImageIdentity. :param arriving: applications whose containers are about to be created with this name.
     :raises NoSuchImage: the engine does not have it.
     """
-    ref = ref_of(engine, name, image.id, image.layers) if _is_tag(name) else name
+    ref = ref_of(engine, name, image.id, image.layers)
     if not ref:
         raise NoSuchImage('No such image: %s' % name)
     if ref == name:
         return name
     alias = alias_of(name, image.layers)
-    chosen = name if _may_take(engine, name, ref, application, arriving) else alias
+    chosen = name if _is_tag(name) and _may_take(engine, name, ref, application, arriving) else alias
     if chosen != ref:
         engine.tag(ref, chosen)
     if ref == alias != chosen:
@@ -181,6 +182,8 @@ def _keep(engine, ref, name, layers, image_id=''):
     """Make sure that ``ref_of`` finds an image that has arrived."""
     if _is_tag(name) and not ref_of(engine, name, image_id or name, layers):
         engine.tag(ref, name if is_free(engine, name) else alias_of(name, layers))
+    elif name and not _is_tag(name) and not ref_of(engine, name, name, layers):
+        engine.tag(ref, alias_of(name, layers))
 
 
 def _is_tag(name):

@@ -12,7 +12,7 @@ from datetime import timezone, tzinfo
 def host_zone(path: str = '/etc/localtime') -> tzinfo:
     """The zone as it is set now. Without a valid file it is UTC, as for ``date``."""
     # The check of a host also runs on Python 3.8, which lacks this module.
-    from zoneinfo import ZoneInfo  # noqa: PLC0415
+    from zoneinfo import ZoneInfo
     try:
         with open(path, 'rb') as stream:
             return ZoneInfo.from_file(stream)

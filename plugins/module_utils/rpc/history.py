@@ -131,8 +131,13 @@ def restore(client: Client, found: Answer, say: Say = bool, **options: object) -
     client = patient(client)
     begun = client.call('history.restore', name=found['name'], point=found['point']['id'],
                         host=found['host'], version=found['version'], **options)
+    return {'outcome': 'done', 'message': ''} if options.get('check') else end(client, begun, say)
+
+
+def end(client: Client, begun: Answer, say: Say = bool) -> Answer:
+    """Wait for the operation with a ``host`` and an ``id``. Returns and raises as ``restore``."""
     said, heard = '', time.monotonic()
-    while not options.get('check'):
+    while True:
         try:
             now: Answer = client.call('history.operation', host=begun['host'], ident=begun['id'])
         except (EngineError, StoreUnavailable, WatcherUnavailable) as exc:
@@ -148,7 +153,6 @@ def restore(client: Client, found: Answer, say: Say = bool, **options: object) -
                 say('  %s' % now['message'])
             said, heard = now['message'], time.monotonic()
         time.sleep(0.5)
-    return {'outcome': 'done', 'message': ''}
 
 
 def _is_down(client: Client, host: str) -> bool:

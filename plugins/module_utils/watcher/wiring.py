@@ -193,6 +193,7 @@ from ..runner.reconcile.recreate_missing import MissingWorkloads
 from ..runner.reconcile.takeover import Takeovers
 from ..runner.restore.api import TASK as RESTORE_TASK
 from ..runner.restore.api import HistoryApi
+from ..runner.restore.arrival import Arrivals
 from ..runner.restore.doubts import Doubts
 from ..runner.restore.first_start import FirstStart
 from ..runner.restore.former_data import FormerData
@@ -947,8 +948,15 @@ class Watcher:
             clock=self.clock, host=self.host, last_pass=self.last_pass, operations=self.operations,
             records=self.records, restorer=self.restorer, space=self.space, store=self.store)
         self.doubts = Doubts(self.catalogue, self.clock, self.timelines)
+        self.arrivals = Arrivals(
+            fetcher=self.fetcher, host=self.host, host_versions=self.host_versions,
+            hurry=self.hurry, key=self.key, ledger=self.ledger, members=self.members,
+            new_admission=self.new_admission, new_id=self.new_id, operations=self.operations,
+            records=self.records, restorer=self.restorer, scheduler=self.scheduler,
+            store=self.store, transfer=self.transfer)
         self.history = HistoryApi(
             self.new_pool('history of the page', 1), of_replicas=rollback.present,
+            best_host=self.arrivals.best_host,
             present=Present(
                 inspect=self._inspect_now, reader=self.version_reader, clock=self.clock,
                 journal=self.journal, key=self.key, ledger=self.ledger, recorder=self.recorder,
@@ -1185,7 +1193,7 @@ class Watcher:
                 arming=self.arming, clock=self.clock, config=self.config, lookups=self.lookups,
                 pending_workloads=self.pending_workloads, settings=self.settings))
         for each in (self.garbage, self.renewed, self.compose, self.drills, self.page, self.logs,
-                     self.history, self.notify_api):
+                     self.history, self.arrivals, self.notify_api):
             register(each)
         self.api.add('history.password', self.history.password)
         self.api.add('load.host', self._announced)
@@ -1194,7 +1202,7 @@ class Watcher:
         for part in (
                 self.adopt_release, self.peer_pull, self.deletion, self.preparation,
                 self.project_files, self.participant, self.shelf, self.fetcher, self.history,
-                self.notify_api, self.migrations, self.replenisher, self.offsite):
+                self.arrivals, self.notify_api, self.migrations, self.replenisher, self.offsite):
             self.peer_api.register(part)
         self.peer_api.add(
             UNCOPIED, lambda name: self.lookups.changed_files(self.lookups.row_of(name)),

@@ -16,7 +16,7 @@ from ..engine.compose_label import manifest_digest, uses_manifest
 from ..engine.create_request import differences, labels_of, name_of, request_of, shared_with, unsupported_options, with_ids, with_image
 from ..engine.devices.names import in_words
 from ..engine.devices.shared import missing, needed
-from ..engine.images import for_creation, full_name, identity_of
+from ..engine.images import for_creation, full_name, identity_of, is_free
 from ..engine.interface import architecture_of
 from ..engine.layer import copied_in, paths_of
 from ..engine.used_images import UsedImages
@@ -263,7 +263,7 @@ class Workloads:
         :param image: the ImageIdentity that it must get, or None. :param host_name: the one that it keeps, or ''. :raises EngineError: as ``create``.
         """
         if not ident:
-            wanted = with_image(self._with_image_id(request), alias or request['config']['Image'])
+            wanted = with_image(self._with_image_id(request, alias), alias or request['config']['Image'])
             ident = self._engine.create(with_ids(with_host_name(wanted, host_name), idents), move, NO_RESTART)
         idents[request['name']] = ident
         differ = self._differences(request, ident, idents, image)
@@ -271,14 +271,16 @@ class Workloads:
             raise EngineError('The new copy of container %s differs from the original in %s' % (request['name'], ', '.join(differ)))
         return ident
 
-    def _with_image_id(self, request):
+    def _with_image_id(self, request, alias):
         """The request with the id that the name of its image has on this host, so that "docker compose up" does not recreate the container."""
         config = request['config']
         if LABEL_IMAGE not in config['Labels']:
             return request
-        ident = self.used_images.id_of(config['Image'])
+        # An image that was loaded has lost its digest. Compose pulls the same image again.
+        name = alias if alias not in ('', config['Image']) and is_free(self._engine, config['Image']) else config['Image']
+        ident = self.used_images.id_of(name)
         if uses_manifest(config['Labels']):
-            ident = manifest_digest(self._engine.image_with_manifests(config['Image']), architecture_of(self._engine))
+            ident = manifest_digest(self._engine.image_with_manifests(name), architecture_of(self._engine))
         return dict(request, config=dict(config, Labels=dict(config['Labels'], **{LABEL_IMAGE: ident})))
 
     def _differences(self, request, ident, idents, image=None):

@@ -99,6 +99,10 @@ class Fetcher:
         """Give Docker the images that it lacks. :param folder: for their files, for a moment."""
         for name, image in wanted.items():
             key = image_key(name, image.layers)
+            if '@' in name and images.is_free(self._engine, name):
+                # Only a pull brings this name, by which Compose looks for the image.
+                yield 'pulling %s' % name
+                images.fetch(self._engine, name, name, image.layers)
             if images.is_here(self._engine, name, image.id, image.layers):
                 continue
             try:

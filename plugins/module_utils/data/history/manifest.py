@@ -67,7 +67,7 @@ def write(files: HostFiles, folder: str, spec: Spec, idle: Sequence[str]) -> Non
         'format': _FORMAT, 'request': spec.request, 'idle': list(idle),
         'host_names': spec.host_names,
         'images': {name: each.to_dict() for name, each in spec.images.items()}}, indent=1))
-    files.write_private(inside + '/start.sh', start_script(spec, packed_paths(files, spec)))
+    files.write_private(inside + '/start.sh', start_script(spec, packed_paths(files, spec), idle))
     if spec.request['files']:
         files.extract(base64.b64decode(spec.request['files']), files_in(folder))
 

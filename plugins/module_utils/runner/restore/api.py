@@ -64,6 +64,7 @@ class HistoryApi:
     """Other hosts may call these methods too, except for ``history.password``.
 
     :param of_replicas: returns the Spec of an application with replicas, otherwise None.
+    :param best_host: as Arrivals.best_host.
     """
 
     def __init__(self, jobs: Workers, *, access: Access, catalogue: Catalogue, clock: Clock,
@@ -71,8 +72,10 @@ class HistoryApi:
                  lookups: Lookups, members: Membership, new_id: Callable[[], str],
                  of_replicas: Callable[[str], Spec | None], operations: Operations,
                  restorer: Restorer, settings: Settings, standby: StandbyCopier, store: Store,
-                 transfer: SshTransfer, trials: Trials, present: Present) -> None:
+                 transfer: SshTransfer, trials: Trials, present: Present,
+                 best_host: Callable[[str], str]) -> None:
         self._jobs = jobs
+        self._best_host = best_host
         self._access = access
         self._catalogue = catalogue
         self._clock = clock
@@ -256,7 +259,7 @@ class HistoryApi:
         offered = copy if not rollback and choice.fits(copy, point, to, now,
                                                        self._clock.zone()) else None
         return {'name': name, 'point': _point(point, history), 'now_at': now,
-                'to_means': meaning_of(to, now, self._clock.zone()),
+                'to_means': meaning_of(to, now, self._clock.zone()), 'former_host': point.host,
                 'version': found.version.id if found.version else '',
                 'host': self._host_for(row, point) if in_place else self._host,
                 'exists': bool(row.owner) or spec is not None, 'silent': history.silent,
@@ -311,7 +314,8 @@ class HistoryApi:
         if not row.owner and point.needs_data and not point.has_data:
             raise HistoryError('Point %s has no data, so %s would start empty' % (point.id, name),
                                'Deploy it as usual. --into writes its Compose files.')
-        found = host or next((each for each in (row.previous, point.host, self._host, *states)
+        found = host or next((each for each in (row.previous, point.host, self._best_host(name),
+                                                self._host, *states)
                               if states.get(each) == NORMAL), '')
         if not found:
             raise HistoryError('No host can run application %s' % name)
