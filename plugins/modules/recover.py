@@ -80,14 +80,13 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.errors import HistoryError
-from ..module_utils.rpc import history
 from ..module_utils.rpc.client import Client, argument_spec, run
-from ..module_utils.rpc.recovery import BAD, RESTORED, UNHEALTHY, Recovery
+from ..module_utils.rpc.recovery import BAD, RESTORED, UNHEALTHY, Recovery, survey
 
 
 def recover(module: AnsibleModule, client: Client) -> dict[str, Any]:
     """Return the module's result."""
-    found = history.info(client, '')
+    found = survey(client)
     unknown = ['The points on %s are unknown: %s.' % each
                for each in sorted(found['silent'].items())]
     if not found['applications']:

@@ -20,6 +20,7 @@ RESTORED, PRESENT, LEFT_OUT = 'restored', 'present', 'left out'
 UNHEALTHY, IN_DOUBT, FAILED = BAD = 'unhealthy', 'in doubt', 'failed'
 # Docker waits up to a minute before it restarts a container that has failed.
 _SETTLE_S = 180.0
+_RECORDED_S = 60.0
 
 
 @dataclass(frozen=True)
@@ -34,6 +35,22 @@ class Result:
 
     def __str__(self) -> str:
         return '%s (%s): %s' % (self.name, self.outcome, self.reason)
+
+
+def survey(client: Client) -> Answer:
+    """``history.info`` of all applications, after the fleet has recorded those that it has.
+    Before that, an empty database that was just deployed raises no doubt.
+    """
+    found = history.info(client, '')
+    is_new = {each['name']: history.patient(client).poll(
+        lambda now: not now['is_new'], 'history.deployment', timeout_s=_RECORDED_S, every_s=1.0,
+        name=each['name'])['is_new'] for each in found['applications'] if each['exists']}
+    found = history.info(client, '') if is_new else found
+    for each in found['applications']:
+        if each['exists'] and is_new.get(each['name'], True) and not each.get('doubt'):
+            each['doubt'] = ('Its last deployment is not recorded yet, so it may lack its former '
+                             'data. Run "recover" again.')
+    return found
 
 
 def exception_of(found: Answer, named: Collection[str]) -> Result | None:

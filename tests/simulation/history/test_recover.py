@@ -98,7 +98,7 @@ def test_an_application_that_was_just_deployed_empty_is_named(monkeypatch):
     fleet = after_a_fire(monkeypatch, lost)
     write(fleet["h1"], "empty")
     deploy(fleet["h1"])
-    fleet.run(2)
+    fleet.run_until(lambda: fleet.row("shop") and fleet.row("shop").owner)
     found = recovered()["shop"]
     assert (found.outcome, "--to" in found.reason, read(fleet["h1"])) == ("in doubt", True, "empty"), found
 
