@@ -38,12 +38,12 @@ class Spec:
         return merged_labels({each['name']: each['config'].get('Labels') or {} for each in self.request['containers']})[0]
 
 
-def spec_of(workloads, key, workload, containers, is_pinned=False):
+def spec_of(workloads, key, workload, containers, is_pinned=False, notes=None):
     """The Spec of a workload on this host. Raises as workloads.workloads.Workloads does.
 
-    :param containers: the inspected containers of the workload. :param is_pinned: whether it cannot move.
+    :param containers: the inspected containers of the workload. :param is_pinned: whether it cannot move. :param notes: more keys for its request.
     """
-    request = workloads.request(workload, containers, is_pinned)
+    request = {**workloads.request(workload, containers, is_pinned), **(notes or {})}
     return new_spec(key, request, workloads.images(containers), host_names(request, containers))
 
 

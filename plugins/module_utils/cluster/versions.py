@@ -31,7 +31,8 @@ class HostVersions:
             heartbeat = self._heartbeats.heartbeat_of(row.host)
             if heartbeat is None or _numbers(heartbeat.version) < _numbers(version):
                 return False
-        return True
+        # A watcher that has just started may not have read the hosts yet.
+        return bool(self._members.hosts())
 
     def has_older(self, version: str) -> bool:
         """Whether a host that is up is known to run an older version.

@@ -189,6 +189,7 @@ from ..runner.reconcile.controller import Reconciler
 from ..runner.reconcile.duplicates import Duplicates
 from ..runner.reconcile.garbage_collector import GarbageCollector
 from ..runner.reconcile.inspector import Inspector
+from ..runner.reconcile.missing_services import MissingServices
 from ..runner.reconcile.recreate_missing import MissingWorkloads
 from ..runner.reconcile.takeover import Takeovers
 from ..runner.restore.api import TASK as RESTORE_TASK
@@ -701,7 +702,7 @@ class Watcher:
         self.inspector = Inspector(
             self.store, self.workloads, self.clock, self.key, self.new_pool('inspections', 2),
             look_again, self.surroundings, self.ledger, self.recorder, self.host,
-            self.host_versions)
+            self.host_versions, MissingServices(self.records))
         self.takeovers = Takeovers(
             self.store, self.workloads, self.clock, adoption, self.inspector, self.start_gate,
             self.stops, self.new_pool('takeovers', 4), self.host, look_again, self.log)

@@ -21,18 +21,18 @@ def fleet():
     return made
 
 
-@pytest.mark.parametrize('more', [{'Privileged': True}, {'ExtraHosts': [LARGE]}], ids=['pinned', 'too large'])
-def test_the_previous_version_is_not_recreated_if_the_new_one_could_not_be_stored(fleet, more):
+@pytest.mark.parametrize('more, is_stored', [({'Privileged': True}, True), ({'ExtraHosts': [LARGE]}, False)], ids=['pinned', 'too large'])
+def test_the_previous_version_is_not_recreated_if_the_new_one_is_pinned_or_could_not_be_stored(fleet, more, is_stored):
     made = deploy(fleet, 'h1', **more)
     fleet.run(5)
-    assert (fleet.row('web').instance, fleet.row('web').spec_hash) == (made, '')
+    assert (fleet.row('web').instance, bool(fleet.row('web').spec_hash)) == (made, is_stored)
     fleet['h1'].up = False
     fleet['h1'].engine.boxes.clear()
     fleet['h1'].boot()
     fleet['h1'].up = True
     fleet.run(60)
     assert states(fleet) == []
-    assert 'missing: web (its spec was never stored' in fleet['h1'].watcher.loop.message
+    assert 'missing: web (%s' % ('it depends on its host' if is_stored else 'its spec was never stored') in fleet['h1'].watcher.loop.message
 
 
 def test_the_previous_version_is_failed_over_if_the_new_one_was_not_stored_yet(fleet):

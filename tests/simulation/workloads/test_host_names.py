@@ -135,12 +135,12 @@ def test_a_rollback_after_compose_down_has_the_name_of_its_data():
 
 
 @pytest.mark.parametrize("is_pinned", [False, True])
-def test_a_former_version_gets_the_set_name_of_an_application_without_a_specification(is_pinned):
+def test_a_former_version_gets_the_set_name_of_an_application_that_may_be_pinned(is_pinned):
     fleet = fleet_with_history()
     name, version = host_name(fleet), points(fleet, False)[0]
-    deploy(fleet["h1"], "db:2", AutoRemove=is_pinned)
+    deploy(fleet["h1"], "db:2", Privileged=is_pinned)
     fleet["h1"].engine.boxes[container(fleet)["Id"]]["Config"]["Hostname"] = name
     fleet.run(90)
-    assert bool(fleet.row("shop").spec_hash) != is_pinned
+    assert ("shop" in fleet["h1"].watcher.last_pass.view.pinned) == is_pinned
     restore(fleet, to=version["id"])
     assert host_name(fleet) == name

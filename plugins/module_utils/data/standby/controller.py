@@ -481,7 +481,9 @@ class StandbyCopier:
                 self._log.warning('application %s: the copy of its data on this host is gone', name)
                 change_copies(self._store, name, lambda found, gone=copies.hosts[me]: found.without(me) if found.hosts.get(me) == gone else found)
         for workload in view.managed:
-            if workload.name in known and view.statuses.get(workload.name) == OURS and not standby_s(workload.labels):
+            # The label may have been on a service that is missing.
+            is_clear = workload.name not in view.unstored and workload.name not in view.uninspected
+            if workload.name in known and view.statuses.get(workload.name) == OURS and is_clear and not standby_s(workload.labels):
                 change_copies(self._store, workload.name, lambda _copies: StandbyCopies())
         self.changed.check(known)
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
+from fnmatch import fnmatchcase
 
 from ...cluster.host_states import DOWN as DOWN_HOST
 from ...cluster.host_states import LEAVING
@@ -50,6 +51,8 @@ from .request import failover_plan, open_move_of, plan_from, replacement_of
 RECEIVE = 'workload.receive'
 _CLAIM_TRIES = 3
 _ADOPTION_MS = 15_000
+# Argument: its missing services. Only the inspector can tell, so the planner takes this reason from the report.
+LACKS_DATA = 'the service %s, which has data, is missing'
 
 
 def pinned(workloads, workload, containers):
@@ -134,6 +137,8 @@ class Planner:
             # A move would start the workload, although its user paused it for a reason, such as a snapshot.
             raise MoveRefused('Application %s is paused' % name, 'Unpause its containers on %s first.' % self._host)
         reasons = pinned(self._workloads, workload, containers) + self._surroundings.blocking_reasons(workload, containers)
+        report = self._report(name)
+        reasons += tuple(each for each in (report.pinned if report else ()) if fnmatchcase(each, LACKS_DATA % '*'))
         verdict = self._ledger.check_content(name, workload.id, containers) if not reasons else None
         if verdict is not None:
             reasons = list(_inner_disks(self._workloads, self._records, containers)) if verdict.may_move else [texts.against_move(verdict, name)]

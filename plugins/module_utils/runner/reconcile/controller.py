@@ -35,6 +35,8 @@ _CREATED_S = 5.0
 _REFUSED_S = 10.0
 # Whether a workload is a stray copy takes four reads of the ring, so the answer counts for so long.
 _STRAY_S = 5.0
+_MISSING = ('Application %s lacks its service %s: Docker has no container for it, for example after a prune%s. Run "ringfleet compose up -d", or take '
+            'the service out of the Compose file')
 
 
 class Reconciler:
@@ -87,6 +89,7 @@ class Reconciler:
         # A workload without a label is known by its name only, and a rename event has the new name: let all of them through.
         if event.action in STATE or not (known or event.action in ('rename', 'prune')):
             return
+        self._inspector.services.event(event, by_hand)
         if not can_wait:
             self._last_pass.dirty = True
         if event.action in ('start', 'update', 'rename'):
@@ -142,6 +145,7 @@ class Reconciler:
         self._confirm_released(rows, summaries)
         missing = tuple(name for name in missing_in(rows, summaries, self._host) if name not in switching)
         self._inspector.retain(managed)
+        self._inspector.services.retain({name for name, row in rows.items() if row.owner == self._host}.union(self._arriving))
         inspected = inspected_in(self._last_pass.view, self._inspector, managed, statuses, rows)
         self._last_pass.view = Snapshot(rows, statuses, tuple(managed), with_unknown(problems, summaries), missing, arriving=tuple(self._arriving), **inspected)
 
@@ -195,7 +199,9 @@ class Reconciler:
         row = rows[local.name]
         # During a move the copy has a temporary restart policy, which must not get into the stored creation request.
         found = self._inspector.of(summary, row.spec_hash) if not row.move else None
-        if found is not None and (found.replaced or found.rebuilt):
+        if found is not None and found.missing:
+            problems.setdefault(local.name, _MISSING % (local.name, ', '.join(found.missing), ', and its data is not copied' if found.unstored else ''))
+        elif found is not None and (found.replaced or found.rebuilt):
             problems.setdefault(local.name, found.replaced or found.rebuilt)
         elif found is not None and found.unstored and not found.waits_for_upgrade and standby_s(summary.labels):
             problems.setdefault(local.name, 'Application %s gets no copies and no restore points of its present version: %s' % (local.name, found.unstored))

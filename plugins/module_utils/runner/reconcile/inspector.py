@@ -19,12 +19,13 @@ from ...engine.labels import is_exclusive
 from ...errors import EngineError, EngineUnavailable, FilesError, NetworkError, NoSuchContainer, NoSuchImage, SpecTooLarge, StoreError
 from ...lib.notes import Notes
 from ...model import WorkloadRow
-from ...moves.migration.planner import pinned
-from ...names import is_replica
+from ...moves.migration.planner import LACKS_DATA, pinned
+from ...names import LABEL_PROJECT, is_replica
 from ...store.encryption import canonical
 from ...workloads.data import bound_to_host, data_in
 from ...workloads.pinned import SINCE, unmarked
 from ...workloads.workloads import ONE_OFF
+from . import missing_services
 
 _FILES_S = 60.0
 # No event of a workload tells that an obstacle has gone, such as a backup container or a missing file.
@@ -45,7 +46,7 @@ class Inspection:
     wall-clock milliseconds. ``replaced``: what is wrong if other data is in the place of its data, or ''.
     ``rebuilt``: what is wrong if an image was built again and the engine has removed the one that it uses, or ''. ``names``: as in its creation request.
     ``profile``: its network.surroundings.survey.Profile. ``unstored``: why its creation request cannot be stored, or ''. ``waits_for_upgrade``: it is
-    stored when all hosts know requests of workloads that cannot move.
+    stored when all hosts know requests of workloads that cannot move. ``missing``: its services that should run and have no container.
     """
     pinned: tuple = ()
     spec_hash: str = ''
@@ -60,6 +61,7 @@ class Inspection:
     profile: object = None
     unstored: str = ''
     waits_for_upgrade: bool = False
+    missing: tuple = ()
 
 
 class Inspector:
@@ -68,9 +70,11 @@ class Inspector:
     :param clock: ``monotonic()`` seconds and ``wall()`` milliseconds. :param jobs: as lib.workers.Workers. :param done: called after each inspection.
     :param surroundings: network.surroundings.controller.Surroundings. :param ledger: data.ledger.Ledger. :param host_versions: cluster.versions.HostVersions.
     :param recorder: data.history.recorder.VersionRecorder, which hears of each inspection.
+    :param services: runner.reconcile.missing_services.MissingServices.
     """
 
-    def __init__(self, store, workloads, clock, key, jobs, done, surroundings, ledger, recorder, host, host_versions):
+    def __init__(self, store, workloads, clock, key, jobs, done, surroundings, ledger, recorder, host, host_versions, services):
+        self.services = services
         self._host_versions = host_versions
         self._host = host
         self._ledger = ledger
@@ -188,14 +192,19 @@ class Inspector:
         except _OF_ONE_WORKLOAD as exc:
             found = Inspection((_reason(exc),), profile=profile, unstored=_reason(exc))
         if containers:
-            self._recorder.inspected(workload.name, found.spec_hash, containers, order)
+            self._recorder.inspected(workload.name, '' if found.unstored else found.spec_hash, containers, order)
         return found
 
     def _inspection(self, workload, containers, stored, began):
         other = self._wrong_data(workload, containers)
         # A one-off container dies with its host. The planner of a move looks for it.
         reasons = tuple(each for each in pinned(self._workloads, workload, containers) if not fnmatchcase(each, ONE_OFF % '*'))
-        found = Inspection(reasons, at=began, replaced=other)
+        before, missing = self._missing(workload, containers)
+        found = Inspection(reasons, at=began, replaced=other, missing=missing)
+        if missing and {str(each) for each in data_in(before.request) if not each.read_only}.difference(map(str, self._workloads.mounts(containers).data)):
+            # With a new request, its copies, moves and failovers would go without that data.
+            reason = LACKS_DATA % ', '.join(missing)
+            return replace(found, pinned=(*reasons, reason), spec_hash=before.digest, has_data=True, unstored=reason)
         if not reasons:
             return replace(self._with_spec(found, workload, containers, stored), rebuilt=self._rebuilt(workload.name, containers))
         mounts = self._workloads.mounts(containers)
@@ -212,9 +221,19 @@ class Inspector:
         except _OF_ONE_WORKLOAD as exc:
             return replace(found, unstored=_reason(exc))
 
+    def _missing(self, workload, containers):
+        """(the Spec that the row of a project names or None, its missing services)."""
+        if LABEL_PROJECT not in workload.labels or is_replica(workload.name) or self._host_versions.has_older(SINCE):
+            return None, ()
+        self.services.note(workload.name, containers)
+        row = self._store.read(WorkloadRow, workload.name)
+        before = kept_if_any(self._store, self._key, row.name, row.spec_hash) if row is not None and row.owner == self._host else None
+        return before, tuple(self.services.of(row, before, containers)) if before is not None else ()
+
     def _with_spec(self, found, workload, containers, stored):
         """Store the creation request, and complete an Inspection with it."""
-        spec = spec_of(self._workloads, self._key, workload, containers, bool(found.pinned))
+        notes = {missing_services.KEY: list(found.missing)} if found.missing else {}
+        spec = spec_of(self._workloads, self._key, workload, containers, bool(found.pinned), notes)
         if found.pinned and stored not in ('', spec.digest) and (before := kept_if_any(self._store, self._key, workload.name, stored)) is not None:
             # An obstacle that comes and goes, such as a backup container, does not outdate the copies. The report of this host has it.
             if canonical(before.request) == canonical(unmarked(spec.request)) and before.images == spec.images:

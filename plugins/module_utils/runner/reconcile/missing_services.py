@@ -1,0 +1,80 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Tells a service that a project has lost, for example to a prune, from one that was removed.
+
+The stored specification is the memory: it still has the service, or names it under ``missing``.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Sequence
+
+from ...cluster.spec_store import Spec
+from ...engine.create_request import labels_of
+from ...engine.interface import Event, Inspected
+from ...errors import FilesError
+from ...lib.notes import Notes
+from ...model import WorkloadRow
+from ...names import LABEL_PROJECT, LABEL_SERVICE, is_one_off
+from ...workloads.host_files import FILE, LIMIT, HostFiles
+from ...workloads.mounts import compose_files
+from ...workloads.start_order import jobs_of
+
+KEY = 'missing'
+
+
+class MissingServices:
+    """Any thread may call."""
+
+    def __init__(self, files: HostFiles) -> None:
+        self._files = files
+        # {(project, service) that a person has stopped, or that has done its work: True}
+        self._ended = Notes()
+
+    def event(self, event: Event, by_hand: bool) -> None:
+        """Take note of an event. :param by_hand: a person has stopped its container."""
+        key = event.labels.get(LABEL_PROJECT), event.labels.get(LABEL_SERVICE)
+        if is_one_off(event.labels):
+            return
+        if event.action == 'start':
+            self._ended.drop(key)
+        elif event.action in ('stop', 'destroy') and by_hand or event.labels.get('exitCode') == '0':
+            self._ended.put(key, True)
+
+    def retain(self, projects: Collection[str]) -> None:
+        """Forget all other projects."""
+        self._ended.retain({key for key in self._ended.all() if key[0] in projects})
+
+    def note(self, name: str, containers: Sequence[Inspected]) -> None:
+        """Take note of the containers of a project. They may have ended before this watcher ran."""
+        for each in containers:
+            if each['State']['Status'] == 'exited' and not each['State'].get('ExitCode'):
+                self._ended.put((name, labels_of(each).get(LABEL_SERVICE)), True)
+
+    def of(self, row: WorkloadRow, before: Spec, containers: Sequence[Inspected]) -> list[str]:
+        """The services that should run and have no container. :param before: that of the row."""
+        wanted = {each['config']['Labels'].get(LABEL_SERVICE, '')
+                  for each in before.request['containers'] if each['name'] not in row.stopped}
+        absent = wanted.union(before.request.get(KEY, ())).difference(
+            (labels_of(each).get(LABEL_SERVICE, '') for each in containers),
+            jobs_of({'Config': each} for each in before.configs))
+        return sorted(each for each in absent if not self._ended.get((row.name, each))
+                      if self._may_be_declared(each, containers))
+
+    def _may_be_declared(self, service: str, containers: Sequence[Inspected]) -> bool:
+        """False if the Compose files certainly lack a service. The watcher has no YAML parser."""
+        paths = compose_files(containers)
+        key = re.compile(r"""(?:^|[{,])\s*["']?(?:include|%s)["']?\s*:(?![\w/])"""
+                         % re.escape(service), re.MULTILINE)
+        for path in map(self._files.real, paths):
+            if self._files.kind(path) != FILE:
+                return True
+            try:
+                with self._files.opened(path) as stream:
+                    if key.search(stream.read(LIMIT).decode(errors='replace')):
+                        return True
+            except (FilesError, OSError):
+                return True
+        return not paths
