@@ -26,7 +26,7 @@ def test_new_hosts_have_every_row_of_the_last_point(fleet, shops, offsite):
         return len(found) == 3 and all("offsite" in each["places"] for each in found.values())
 
     fleet.until(is_outside, "the points outside", 300)
-    fleet.until(lambda: not any(each.sh("pgrep", "-x", "restic", check=False) for each in fleet.hosts), "their images outside", 300)
+    fleet.until(lambda: "the images of" not in fleet[1].call("history.info")["at_risk"], "their images outside", 300)
     for host in fleet.hosts:
         host.relay.close()
         hosts.kill(host.name)

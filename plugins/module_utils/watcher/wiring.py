@@ -558,7 +558,7 @@ class Watcher:
         self.replenisher = Replenisher(
             self.keeper.writer, catalogue=self.catalogue, clock=self.clock, fetcher=self.fetcher,
             host=self.host, host_versions=self.host_versions, last_pass=self.last_pass,
-            log=self.log, transfer=self.transfer)
+            log=self.log, timelines=self.timelines, transfer=self.transfer)
         self.journal = Journal(self.records)
 
     def _build_starts(self) -> None:
@@ -944,7 +944,7 @@ class Watcher:
             key=self.key, operations=self.operations, records=self.records, store=self.store)
         self.trials = Trials(
             free_memory=lambda: self.load.host().memory_free, new_id_of=self.new_id,
-            fetcher=self.fetcher,
+            fetcher=self.fetcher, timelines=self.timelines,
             repository=self.keeper.repository, sandbox=sandbox, catalogue=self.catalogue,
             clock=self.clock, host=self.host, last_pass=self.last_pass, operations=self.operations,
             records=self.records, restorer=self.restorer, space=self.space, store=self.store)

@@ -109,7 +109,8 @@ def test_the_trial_of_a_recovery_is_another_branch():
     skip(real, 3600)
     for host in real.hosts.values():
         host.boot()
-    real.run(30)
+    real.run(240)
+    assert [each["places"] for each in points(real) if each["id"] == tried["id"]] == [["offsite"]]
     assert (tried["id"] in restore(real), read(real["h1"])) == (True, "first")
 
 

@@ -17,6 +17,9 @@ DAY_S = 86400
 def fleet():
     made = fleet_with_history(fleet=new_fleet(offsite=True))
     made.run(50)
+    # As every hour.
+    made["h1"].watcher.offsite.relist()
+    made.run(25)
     return made
 
 

@@ -168,8 +168,8 @@ class Auditor:
 
     def _may_delete(self) -> bool:
         offsite = self._access.offsite
-        return not (offsite is None or offsite.is_append_only
-                    or self._host_versions.has_older(SINCE))
+        return offsite is not None and not (
+            offsite.is_append_only or self._host_versions.has_older(SINCE))
 
     def _check(self) -> None:
         audit, where, tags = self._audit, self._repository.where(), self._repository.tags

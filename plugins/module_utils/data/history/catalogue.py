@@ -22,6 +22,7 @@ from ...lib.workers import ForEach
 from ...model import HostRow
 from ...names import WITNESS
 from ..transfer.ssh import SshTransfer
+from .branches import past_of
 from .points import OFFSITE, Point, in_order
 
 LIST, RECALL = 'history.list', 'history.recall'
@@ -104,6 +105,11 @@ class History:
         for each in self.points:
             found.setdefault(each.name, []).append(each)
         return found
+
+    def pasts(self, heads: Mapping[str, Point]) -> dict[str, list[Point]]:
+        """The same without other branches, such as a trial of a recovery on other hosts."""
+        return {name: past_of(points, heads[name]) if name in heads else points
+                for name, points in self.by_name().items()}
 
 
 def merged(listings: Mapping[str, Listing]) -> History:

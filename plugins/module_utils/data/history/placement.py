@@ -43,11 +43,11 @@ def wanted(history: History, now: int, keeps_unclear: bool = True) -> list[Point
     return [each for each in reversed(history.points) if each.id in idents]
 
 
-def gaps(history: History, owners: Mapping[str, str], parting: Collection[str],
-         now: int) -> list[Gap]:
+def gaps(history: History, owners: Mapping[str, str], heads: Mapping[str, Point],
+         parting: Collection[str], now: int) -> list[Gap]:
     """The places that are missing, the most valuable first.
 
-    :param owners: {application of the fleet: its host}.
+    :param owners: {application of the fleet: its host}. :param heads: as Timelines.heads.
     :param parting: the hosts that are drained. Most return, so they count as places, but not as
         the only ones.
     """
@@ -67,8 +67,10 @@ def gaps(history: History, owners: Mapping[str, str], parting: Collection[str],
                           key == point.id and not point.has_data) for host in ranked[:count]]
 
     # After a fire, only the applications that a person brings back take room.
+    own = {each.id for name, past in history.pasts(heads).items() if name in owners
+           for each in past}
     points = [each for each in wanted(history, now)
-              if each.name in owners or history.places[each.id] != (OFFSITE,)]
+              if each.id in own or history.places[each.id] != (OFFSITE,)]
     holders: dict[str, set[str]] = {}
     for point in points:
         for key in point.images:

@@ -25,6 +25,7 @@ from .catalogue import Catalogue, History
 from .fetch import Fetcher, Steps
 from .placement import Gap
 from .points import OFFSITE
+from .timelines import Timelines
 from .writer import MORE_ROOM, Writer
 
 SINCE = '1.12.0'
@@ -45,7 +46,7 @@ class Replenisher:
 
     def __init__(self, writer: Writer, *, catalogue: Catalogue, clock: Clock, fetcher: Fetcher,
                  host: str, host_versions: HostVersions, last_pass: LastPass, log: Logger,
-                 transfer: SshTransfer) -> None:
+                 timelines: Timelines, transfer: SshTransfer) -> None:
         self._writer = writer
         self._catalogue = catalogue
         self._clock = clock
@@ -54,6 +55,7 @@ class Replenisher:
         self._host_versions = host_versions
         self._last_pass = last_pass
         self._log = log
+        self._timelines = timelines
         self._transfer = transfer
         self._seen: object = None
         self._look_at = 0.0
@@ -116,11 +118,12 @@ class Replenisher:
             return None
         if self._seen is None:
             self._fetcher.drop_parcel()
+        heads = self._timelines.heads()
         is_changed, self._seen, self._look_at = seen != self._seen, seen, now + _IDLE_S
         history, parting = self._catalogue.read(), {r.host for r in rows if r.state in PARTING}
         gaps = placement.gaps(history, {
             application_of(name): row.owner for name, row in self._last_pass.view.rows.items()
-            if row.owner}, parting, self._clock.wall())
+            if row.owner}, heads, parting, self._clock.wall())
         self._gaps = {each.key: (each, self._gaps.get(each.key, (each, now))[1])
                       for each in gaps if each.host == self._host}
         self._failures.retain(self._gaps)
@@ -134,8 +137,8 @@ class Replenisher:
                     self._transfer.call(row, _LOOK)
         wait_s = _SETTLED_S if history.is_complete else _SILENT_S
         due = [gap for gap, since in self._gaps.values() if gap.fits and self._tries.ready(gap.key)
-               if gap.is_version or now - since >= wait_s
-               or parting.issuperset(history.places[gap.key])]
+               if gap.is_version or now - since >= wait_s or parting.issuperset(
+                   history.places[gap.key])]
         return self._copy(self._batch(due, history), history) if due else None
 
     def _batch(self, due: Sequence[Gap], history: History) -> list[Gap]:

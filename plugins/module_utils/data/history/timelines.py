@@ -69,6 +69,10 @@ class Timelines:
         found: Timeline = value_at(self._store, _KEY + name, Timeline)
         return found
 
+    def heads(self) -> dict[str, Point]:
+        """The last step of each application that has one."""
+        return {each.point.name: each.head for each in self.all() if each.point.branch}
+
     def all(self) -> list[Timeline]:
         """All Timelines in the ring."""
         return [value_in(row, Timeline) for row in self._store.scan(FleetRow)

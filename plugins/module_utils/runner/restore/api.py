@@ -113,15 +113,16 @@ class HistoryApi:
         owned = {application_of(row.name) for row in self._store.scan(WorkloadRow) if row.owner}
         heads = self._present.heads()
         return {'observer': self._host, 'now_at': self._clock.wall(), 'silent': history.silent,
-                'at_risk': self._at_risk(history, owned & {_checked(name)} if name else owned),
+                'at_risk': self._at_risk(history, heads,
+                                         owned & {_checked(name)} if name else owned),
                 'has_unlisted': bool(history.archivist),
                 'pending': history.is_pending, 'applications': [
                     _application(points, branch_of(points, heads.get(each), self._clock.wall()),
                                  history, each in owned)
                     for each, points in sorted(history.by_name().items())]}
 
-    def _at_risk(self, history: History, names: set[str]) -> str:
-        points = history.by_name()
+    def _at_risk(self, history: History, heads: dict[str, Point], names: set[str]) -> str:
+        points = history.pasts(heads)
         return lost_in_a_fire({each: points.get(each, ()) for each in names if selects('', each)},
                               history, self._clock.wall())
 

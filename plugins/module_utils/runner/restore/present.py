@@ -84,7 +84,7 @@ class Present:
 
     def heads(self) -> dict[str, Point]:
         """The last step of each application that has one."""
-        return {each.point.name: each.head for each in self._timelines.all() if each.point.branch}
+        return self._timelines.heads()
 
     def head(self, name: str, spec: Spec | None = None) -> Point | None:
         """The last step of an application; None if it has none.

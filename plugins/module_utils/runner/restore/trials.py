@@ -22,6 +22,7 @@ from ...data.history.repository import Repository
 from ...data.history.restic import IMAGE_FILE
 from ...data.history.saved_image import missing_parts
 from ...data.history.space import Space
+from ...data.history.timelines import Timelines
 from ...errors import EngineUnavailable, HistoryError, RingfleetError, StoreError
 from ...lib.clock import Clock
 from ...lib.files.record import Record
@@ -70,7 +71,8 @@ class Trials:
     def __init__(self, *, catalogue: Catalogue, clock: Clock, free_memory: Callable[[], int],
                  fetcher: Fetcher, host: str, last_pass: LastPass, new_id_of: Callable[[], str],
                  operations: Operations, records: HostFiles, repository: Repository,
-                 restorer: Restorer, sandbox: Sandbox, space: Space, store: Store) -> None:
+                 restorer: Restorer, sandbox: Sandbox, space: Space, store: Store,
+                 timelines: Timelines) -> None:
         self._catalogue = catalogue
         self._clock = clock
         self._free_memory = free_memory
@@ -85,6 +87,7 @@ class Trials:
         self._sandbox = sandbox
         self._space = space
         self._store = store
+        self._timelines = timelines
         self._record = Record(records, 'trials')
 
     def results(self) -> dict[str, Trial]:
@@ -107,7 +110,7 @@ class Trials:
         if not names or self._operations.open() or self._last_pass.last_run_at is None:
             return
         history = self._catalogue.read()
-        points = history.by_name()
+        points = history.pasts(self._timelines.heads())
         for name in sorted(names):
             last, is_gone = history.trials.get(name), name not in rows or not rows[name].owner
             if name in own and (is_gone or last != own[name]):
