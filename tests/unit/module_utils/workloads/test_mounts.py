@@ -109,7 +109,7 @@ def test_sockets_and_files_of_the_system_belong_to_each_host(tmp_path):
 def test_a_home_folder_keeps_a_workload_on_its_host_under_any_name(path, real):
     files = host_with({path + '/notes': 1})
     files.real = {path: real}.get
-    assert sort(files, container(bind(path))) == Mounts(reasons=('bind mount %s holds more than this project' % path,))
+    assert sort(files, container(bind(path))) == Mounts(reasons=('bind mount %s holds more than this project' % path,), wide=(path,))
 
 
 def test_of_a_large_project_folder_only_the_small_files_are_configuration():
