@@ -198,7 +198,8 @@ class StandbyCopier:
     def unprotected(self):
         """A sentence about each workload that has had no backup host for a while."""
         now = self._clock.monotonic()
-        return ['application %s gets no copies and no restore points: %s' % (name, _NO_BACKUP) for name, since in self._alone.items() if now - since >= _ALONE_S]
+        return ['application %s gets no copies and no restore points: %s' % (name, _NO_BACKUP)
+                for name, since in self._alone.items() if now - since >= _ALONE_S]
 
     def forget(self, name):
         """Forget when the copies of a workload were filled, because it will not return."""
@@ -390,9 +391,9 @@ class StandbyCopier:
         generation = self._ledger.advance(row.name)
         if not generation:
             raise MoveRefused('another host has taken it over')
-        copy = StandbyCopy(0, 0, row.instance, row.spec_hash, taken_at, size, pause_ms, verdict.identity, verdict.history, deployment=deployment, position=position,
+        copy = StandbyCopy(0, 0, row.instance, row.spec_hash, taken_at, size, pause_ms, verdict.identity, verdict.history, deployment=deployment,
                            generation=generation, stretched_s=stretched_s(standby_s(workload.labels), pause_ms), host_names=host_names(request, containers),
-                           idle=idle_at_copy(containers, row.stopped))
+                           idle=idle_at_copy(containers, row.stopped), position=position)
         for each in done:
             each.attempt(lambda each: self._record(workload, row, each.backup.host, each.last,
                                                    replace(copy, slot=next_slot(each.last), is_asked=each.is_asked)))

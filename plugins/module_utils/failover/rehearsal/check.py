@@ -85,7 +85,9 @@ class Check:
         copy = copies.hosts.get(self._host) if copies else None
         try:
             spec = kept(self._specs, self._key, row.name, copy.spec_hash if copy else row.spec_hash)
-            if is_pinned(spec.request) or copy is None and bound_to_host(spec.request, row.exclusive):
+            if is_pinned(spec.request):
+                return None
+            if copy is None and bound_to_host(spec.request, row.exclusive):
                 return None
             # A move removes them before it looks at the names.
             unstarted = admission.workloads.data.placeholders.unstarted(row.name)
