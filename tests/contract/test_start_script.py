@@ -37,6 +37,7 @@ services:
     network_mode: none
   web:
     image: NAME:1
+    volumes: ["./compose.yaml:/conf:ro"]
     depends_on: {db: {condition: service_healthy}}
     network_mode: none
 volumes: {NAME: {external: true}}
@@ -92,6 +93,7 @@ def shell(script, folder):
 def test_everything_returns(name, tmp_path, has_compose):
     home, container = tmp_path / name, f"{name}-db-1"
     (home / "my files").mkdir(parents=True)
+    home.chmod(0o700)
     (home / "compose.yaml").write_text(PROJECT.replace("NAME", name))
     up = (str(compose.plugin()), "-f", f"{home}/compose.yaml", "up", "-d")
     run(*up if has_compose else ("docker", "run", "-d", "--name", container, "-v", f"{name}:/named", "-v", "/anonymous", "-v", f"{home}/my files:/folder",
@@ -105,6 +107,7 @@ def test_everything_returns(name, tmp_path, has_compose):
     fetch, start = re.search(r"^(restic restore .*)\n(.*)$", (ROOT / "docs/recover.md").read_text(), re.MULTILINE).groups()
     done = shell(f"{fetch}; {start}", tmp_path)
     assert done.returncode == 0, done.stderr
+    assert home.stat().st_mode & 0o777 == 0o700
     ident = run("docker", "inspect", "-f", "{{.Id}}", container).strip()
     if has_compose:
         run(*up)
@@ -114,3 +117,8 @@ def test_everything_returns(name, tmp_path, has_compose):
     run("rm", "-r", str(home))
     done = shell(start, tmp_path)
     assert (done.returncode, done.stderr) == (1, f"Volume {name} exists already.\nThe application is not back. Nothing was changed.\n")
+    if has_compose:
+        remove(name)
+        home.mkdir()
+        (home / "compose.yaml").write_text("other")
+        assert f"{home}/compose.yaml has other content" in shell(start, tmp_path).stderr

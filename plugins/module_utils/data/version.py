@@ -14,18 +14,18 @@ import json
 import os
 import posixpath
 import re
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
 from ..cluster.spec_store import Spec
 from ..engine.create_request import ports_of
 from ..lib.files.archive import Content
-from ..names import LABEL_CONFIG_HASH
+from ..names import LABEL_CONFIG_HASH, application_of
 from ..store.encryption import spec_hash
 from ..workloads.data import VOLUME, data_in
 from ..workloads.file_versions import is_below, repository_of
-from ..workloads.mounts import ANONYMOUS, compose_files, working_dir
+from ..workloads.mounts import ANONYMOUS, compose_files, is_wide, working_dir
 
 # The kinds of parts, in the order in which people read them.
 KINDS = CONTAINER, IMAGE, VARIABLE, LABEL, OPTION, FILE, COMPOSE_FILE = (
@@ -39,7 +39,9 @@ _NOT_CHOSEN = frozenset((
 # Programs rewrite certificates, keys and logs.
 _REWRITTEN = re.compile(
     r'(?i)\.(pem|crt|cer|csr|crl|der|p12|pfx|jks|ocsp|pid|pyc|sw[op]|log([.-][\d.-]+(gz)?)?)$'
-    r'|/acme\.json$|/(letsencrypt|\.acme\.sh|acme-challenge)/')
+    r'|/(acme\.json|authorized_keys2?)$|/(letsencrypt|\.acme\.sh|acme-challenge|\.ssh|\.gnupg)/')
+# Such as /etc/passwd and ~/.ssh. Going back must not let a former user of the host in again.
+_OF_THE_HOST = re.compile(r'/(s?bin|boot|etc|lib(64)?|usr|var)/(?!www/)|/(root|home/[^/]+)/\.')
 _VARIABLES = re.compile(r'.*\.env|\.env\..*')
 _FOR_COMPOSE = re.compile(r'.*(\.|/)(env|ya?ml)|.*/\.env\..*')
 _MOST_LINKS = 8
@@ -83,14 +85,14 @@ def version_of(spec: Spec, packed: Mapping[str, Content], foreign: Collection[st
     parts = {part: value for each in spec.request['containers']
              for part, value in _of_container(each, spec)}
     mounted = {found for path in mounted_by(spec) for found in _way_to(path, packed)}
-    for_compose = _for_compose(spec, packed)
+    for_compose, is_own = _for_compose(spec, packed), _own_files(spec)
     for path, content in packed.items():
         if is_below(path, data) or repository_of(path) or _way_to(path, packed)[0] != path:
             continue
         value = hashlib.sha256(content.data + os.fsencode(content.link)).hexdigest()
         if path in for_compose:
             parts[Part(COMPOSE_FILE, path)] = value
-        if is_below(path, mounted) and not _is_rewritten(path, content):
+        if is_below(path, mounted) and is_own(path) and not _is_rewritten(path, content):
             parts[Part(FILE, path)] = value
     return Version(parts, tuple(sorted(mounted)), data)
 
@@ -178,6 +180,18 @@ def _unordered(values: Iterable[Any]) -> list[str]:
             not each.get('Source') or is_anonymous(each['Source']))
 
     return sorted(json.dumps(each, sort_keys=True) for each in values if not is_anonymous(each))
+
+
+def _own_files(spec: Spec) -> Callable[[str], bool]:
+    """Tells an application's files from those of its host. Among these, only its project folder
+    counts, and folders with its name or that of an image, such as /etc/nginx.
+    """
+    folder = working_dir([{'Config': each} for each in spec.configs])
+    names = {application_of(spec.request.get('name', '')),
+             *(re.split('[:@]', posixpath.basename(each))[0] for each in spec.images)}
+    folders = [folder] if folder and not is_wide(folder) else []
+    return lambda path: not _OF_THE_HOST.match(path) or is_below(path, folders) or bool(
+        names.intersection(path.split('/')[2:-1]) - {'docker', 'ssh'})
 
 
 def _is_rewritten(path: str, content: Content) -> bool:

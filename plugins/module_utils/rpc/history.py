@@ -11,7 +11,7 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any
 
-from ..errors import EngineError, HistoryError, StoreUnavailable, WatcherUnavailable
+from ..errors import EngineError, HistoryError, ProtocolError, StoreUnavailable, WatcherUnavailable
 from ..notation import age, size_text
 from .client import Client
 
@@ -62,8 +62,28 @@ def plan(client: Client, name: str, check: bool = False, say: Say = bool,
                            '"ringfleet status" on its host shows why.')
     if to == COPY and not check:
         options['to'] = client.call('history.keep_copy', name=name)['point']
-    wait = partial(client.poll, every_s=1.0, name=name,
-                   with_data=bool(options.get('with_data') or not options.get('rollback')))
+    if _has_timelines(client, name):
+        _await_points(client, name, to, say,
+                      bool(options.get('with_data') or not options.get('rollback')))
+    elif options.get('rollback') and to:
+        raise HistoryError('This host cannot roll back to a chosen version', 'Upgrade it first.')
+    else:
+        info(client, name)
+    found: Answer = patient(client, _RECALL_S).call('history.plan', name=name, **options)
+    return found
+
+
+def _has_timelines(client: Client, name: str) -> bool:
+    """A module may talk to a watcher before 1.12, for example for a backup before the upgrade."""
+    try:
+        client.call('history.awaited', name=name, with_data=False)
+    except ProtocolError:
+        return False
+    return True
+
+
+def _await_points(client: Client, name: str, to: str, say: Say, with_data: bool) -> None:
+    wait = partial(client.poll, every_s=1.0, name=name, with_data=with_data)
     if wait(lambda now: not (now['is_due'] or now['pending']), 'history.awaited',
             timeout_s=_NOTICED_S)['pending']:
         say('Waiting until the hosts have stored and listed the newest points of %s.' % name)
@@ -73,8 +93,6 @@ def plan(client: Client, name: str, check: bool = False, say: Say = bool,
                 timeout_s=_LISTED_S if is_named else _STORED_S)['pending'] and not is_named:
             raise HistoryError('The hosts are still storing or listing points of %s' % name,
                                'Try again, or choose a point of "ringfleet history" with --to.')
-    found: Answer = patient(client, _RECALL_S).call('history.plan', name=name, **options)
-    return found
 
 
 def backup(client: Client, name: str, timeout_s: float, say: Say = bool) -> Answer:
@@ -82,11 +100,11 @@ def backup(client: Client, name: str, timeout_s: float, say: Say = bool) -> Answ
     client, until = patient(client), time.monotonic() + timeout_s
     asked = client.call('history.backup', name=name)
     say('Copying %s to its backup hosts.' % name)
+    more = {'after': asked.get('after', 0)} if _has_timelines(client, name) else {}
     began = time.monotonic()
     while True:
         now = client.poll(lambda now: now['point'] and not now['waiting'], 'history.asked',
-                          timeout_s=5.0, every_s=1.0, name=name, asked=asked['asked'],
-                          after=asked.get('after', 0))
+                          timeout_s=5.0, every_s=1.0, name=name, asked=asked['asked'], **more)
         if now['point']:
             now['point']['missing'] = now.get('missing', [])
         if now['point'] and not now['waiting']:
@@ -106,13 +124,21 @@ def whereabouts(name: str, point: Answer) -> str:
     """Where a point of ``backup`` is, and where not."""
     hosts = [each for each in point['missing'] if each != 'offsite']
     lines = ['Point %s of %s is on %s.' % (point['id'], name, ', '.join(point['places']))]
-    lines += ['It is not on %s.' % ', '.join(hosts)] * bool(hosts)
+    if hosts:
+        lines.append('It is not on %s.' % ', '.join(hosts))
     if 'offsite' in point['missing']:
         lines.append('%s not outside the fleet yet; "ringfleet history %s" shows what is.' % (
             'Its images are' if 'offsite' in point['places'] else 'It is', name))
     elif 'offsite' not in point['places']:
         lines.append('The fleet has no repository outside.')
-    return ' '.join(lines)
+    if point.get('offsite_doubt'):
+        lines.append('The repository outside %s.' % point['offsite_doubt'])
+    return ' '.join([*lines, *_lacks(point)])
+
+
+def _lacks(point: Answer) -> list[str]:
+    return ['The point lacks %s, which may hold more than this application. Mount its data from a '
+            'folder of its own.' % point['unsaved']] if point.get('unsaved') else []
 
 
 def _problems(client: Client, name: str) -> list[str]:
@@ -173,15 +199,16 @@ def why(point: Answer) -> str:
 
 
 def alternatives(found: Answer) -> list[str]:
-    """What a plan has not chosen, in sentences."""
+    """What a plan leaves out, in sentences."""
     def ago(at: int) -> str:
         return '%s ago' % age(max(0, found['now_at'] - at) // 1000)
 
     lines = ['Passing over %s (point %s, %s), which never became healthy.' % (
-        each['version'], each['id'], ago(each['taken_at'])) for each in found['passed_over']]
-    if found['copy_at']:
+        each['version'], each['id'], ago(each['taken_at'])) for each in found.get('passed_over', ())]
+    lines += _lacks(found['point'])
+    if found.get('copy_at'):
         lines.append('A standby copy is newer (%s). "--to copy" takes it.' % ago(found['copy_at']))
-    if found['other']:
+    if found.get('other'):
         lines.append('Point %s (%s) has other data, which this point never had.' % (
             found['other']['id'], ago(found['other']['taken_at'])))
     return lines + ['The points on %s are unknown: %s.' % each
@@ -193,18 +220,18 @@ def effects(found: Answer) -> list[str]:
     name, point = found['name'], found['point']
     lines = ['%s on %s will run %s, as in point %s.' % (
         name, found['host'], point['version'], point['id'])]
-    if found['is_other_version'] and found['health']:
+    if found['is_other_version'] and found.get('health'):
         lines.append('That version was %s.' % found['health'])
     if found['exists'] and found['is_other_version']:
         lines.append('It replaces the present version (%s). Files that it replaces are renamed and '
                      'kept.' % (found['present'] or 'unknown'))
-    if found['changes']:
+    if found.get('changes'):
         lines.append('What differs: %s.' % found['changes'])
     if point['has_data']:
         lines.append('It gets the data (%s) that was copied %s %s.' % (
             size_text(point['size']), age(found['lost_s']),
             'before the deployment' if found['deployed_at'] else 'ago'))
-        if found['has_data']:
+        if found.get('has_data', found['exists']):
             lines.append('It stops for a moment. Its present data is put aside, and becomes a '
                          'point.' if found['exists'] else
                          'Its present data is put aside, and becomes a point if it is complete.')

@@ -28,6 +28,12 @@ _OF_THE_HOST = (
     '/etc/ringfleet', '/etc/shadow', '/etc/ssh', '/etc/systemd', '/opt/ringfleet', '/usr/bin',
     '/usr/lib', '/usr/libexec', '/usr/sbin', '/var/lib/containerd', '/var/lib/ringfleet',
     '/var/log/journal')
+# In Docker's folder, in which some people also keep their projects.
+_OF_DOCKER = ('btrfs', 'buildkit', 'containerd', 'containers', 'fuse-overlayfs', 'image', 'network',
+              'overlay2', 'plugins', 'ringfleet', 'rootfs', 'runtimes', 'swarm', 'tmp', 'vfs',
+              'volumes', 'zfs')
+# A container that may write to one of these as a whole probably keeps data there.
+_FOR_DATA = ('/home', '/media', '/mnt', '/opt', '/root', '/srv')
 Request = Mapping[str, Any]
 
 
@@ -39,6 +45,11 @@ def is_pinned(request: Request) -> bool:
 def left_out(request: Request) -> Sequence[str]:
     """The mounted paths that belong to the host, such as / and Docker's socket."""
     return tuple(request.get(_KEY, {}).get('left_out', ()))
+
+
+def unsaved(request: Request) -> Sequence[str]:
+    """Those of them that may have data of the application, which no point has."""
+    return tuple(request.get(_KEY, {}).get('unsaved', ()))
 
 
 def against_copies(request: Request) -> Sequence[str]:
@@ -57,21 +68,28 @@ def mark(mounts: Mounts, containers: Sequence[Inspected], reasons: Iterable[str]
     paths = {path for each in containers for path in mounted_paths(each)
              if path in mounts.wide or path not in mounts.of_the_host and not any(
                  overlap(path, other) for other in known)}
-    return {_KEY: {'left_out': sorted(paths), 'against_copies': list(reasons)}}
+    with_data = sorted(path for path in paths & _writable(containers) if is_below(path, _FOR_DATA))
+    return {_KEY: {'left_out': sorted(paths), 'unsaved': with_data,
+                   'against_copies': list(reasons)}}
+
+
+def _writable(containers: Sequence[Inspected]) -> set[str]:
+    return {mount.get('Source') for each in containers for mount in each.get('Mounts') or ()
+            if mount.get('RW')}
 
 
 def own_mounts(mounts: Mounts, containers: Sequence[Inspected], docker_root: str,
                real: Callable[[str], str]) -> Mounts:
     """The Mounts without the parts of the host. :param real: resolves symbolic links."""
-    root = real(docker_root)
-    written = {mount.get('Source') for each in containers for mount in each.get('Mounts') or ()
-               if mount.get('RW')}
+    root, written = real(docker_root), _writable(containers)
 
     def is_own(path: str) -> bool:
         found = real(path)
         if found.startswith(root + '/volumes/'):
             return True
-        if overlap(found, root) or is_below(path, _OF_THE_HOST) or is_below(found, _OF_THE_HOST):
+        if any(overlap(found, '%s/%s' % (root, each)) for each in _OF_DOCKER):
+            return False
+        if is_below(path, _OF_THE_HOST) or is_below(found, _OF_THE_HOST):
             return False
         return path in written or not is_below(found, ('/var/log',))
 

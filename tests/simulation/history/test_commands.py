@@ -175,3 +175,11 @@ def test_the_module_maintenance(fleet):
     for state in ("away", "back"):
         assert changes(maintenance.ensure, state=state, duration=1800) == [True, True, True, False]
         assert bool(fleet["h3"].watcher.members.own().maintenance_until) == (state == "away")
+
+
+def test_modules_work_with_a_watcher_before_timelines(fleet):
+    methods = fleet["h3"].watcher.api._methods
+    del methods["history.awaited"], methods["history.asked"].params["after"]
+    assert task(restore.restore, True)["point"]["id"] != task(backup.backup)["point"]["id"]
+    with pytest.raises(HistoryError, match="Upgrade it first"):
+        task(rollback.rollback, to="db:1")

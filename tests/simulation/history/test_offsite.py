@@ -21,6 +21,7 @@ from simulator.fixtures.history import (
     restore,
     running,
     skip,
+    stored,
     write,
 )
 
@@ -95,3 +96,14 @@ def test_one_that_has_vanished_is_not_created_again():
     fleet["h1"].boot()
     fleet.run(40)
     assert (fleet.repositories, any("gets no restore points: it is gone" in each for each in problems(fleet))) == ({}, True)
+
+
+def test_a_damaged_point_on_a_host_does_not_keep_the_next_one_inside():
+    fleet = with_offsite()
+    send = fleet["h2"].replace_task("offsite", lambda: None)
+    damaged = backup(fleet)["id"]
+    stored(fleet["h2"]).damaged.update(stored(fleet["h2"]).snapshots)
+    write(fleet["h1"], "second")
+    sound = backup(fleet)["id"]
+    send()
+    assert {tags.get("id") for tags, _files in fleet.repositories[OUTSIDE].snapshots.values()} & {damaged, sound} == {sound}

@@ -9,6 +9,7 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import RingfleetError
+from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.exclusive import power_off
 from simulator.fixtures.history import CONTAINER, UPLOADS, backup, deploy, fleet_with_history, new_fleet, points, read, restore, running, write
 from simulator.fixtures.project import states
@@ -111,3 +112,16 @@ def test_a_container_that_docker_would_delete_is_not_stopped_for_a_restore():
     fleet = fleet_with_history(AutoRemove=True)
     assert "--rm" in restore(fleet, "failed", to="latest")
     assert running(fleet["h1"]) == {CONTAINER: "db:1"}
+
+
+def test_a_folder_that_may_have_its_data_is_copied_or_named():
+    fleet, own = new_fleet(offsite=True), "/var/lib/docker/shop/rows"
+    for path in ("/home/git/rows", own):
+        fleet["h1"].host_files.write(path, "first")
+    fleet_with_history(fleet=fleet, Binds=[*DATA, "/home/git:/git", "/var/lib/docker/shop:/more"])
+    fleet["h1"].host_files.write(own, "saved")
+    fleet.run(20)
+    assert "lacks /home/git," in ringfleet(fleet["h3"], "backup", "shop")
+    fleet["h1"].host_files.write(own, "damaged")
+    assert "lacks /home/git," in ringfleet(fleet["h3"], "restore", "shop", "--to", "latest", "--yes")
+    assert (fleet["h1"].host_files.content[own], "all of /home/git of shop" in ringfleet(fleet["h3"], "history")) == ("saved", True)

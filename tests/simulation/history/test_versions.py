@@ -172,3 +172,14 @@ def test_a_version_that_is_lost_is_not_skipped_in_silence(fleet):
     power_off(fleet["h1"])
     fleet.run_until(lambda: fleet.row("shop").owner != "h1" and not fleet.open_moves())
     assert "No repository has the version of shop before web:3" in rollback(fleet, code=2)
+
+
+def test_files_of_the_host_are_not_taken_back(fleet):
+    paths = ["/etc/web/site.conf", "/etc/passwd", "/root/.ssh/config", "/home/ada/.aws/credentials", "/srv/shop/authorized_keys"]
+    for image in ("web:1", "web:2"):
+        for path in paths:
+            fleet["h1"].host_files.edit(path, image)
+        deploy(fleet["h1"], image, has_data=False, Binds=[f"{path}:{path}:ro" for path in paths])
+        fleet.run(20)
+    rollback(fleet)
+    assert [path for path in paths if fleet["h1"].host_files.content[path] == "web:1"] == paths[:1]

@@ -72,10 +72,12 @@ class Fetcher:
             raise HistoryError('%s has room for %s, and the point needs %s' % (
                 self._host, size_text(max(0, free)), size_text(size)), 'Free some room there.')
 
-    def bring(self, key: str, size: int, places: Sequence[str], folder: str) -> Steps:
+    def bring(self, key: str, size: int, places: Sequence[str], folder: str,
+              use: Callable[[], object] = bool) -> Steps:
         """Write a point or image into an empty folder. If a repository fails, try the next one.
 
-        :param size: in bytes. :raises HistoryError: none could deliver it; the folder is empty.
+        :param size: in bytes. :param use: is called at the end, and raises if that is useless.
+        :raises HistoryError: none could deliver it; the folder is empty.
         """
         failures = []
         for place in sorted(places, key=lambda each: (each != self._host, each == OFFSITE)):
@@ -86,6 +88,7 @@ class Fetcher:
                     self._read(place, key, folder)
                 else:
                     yield from self._receive(place, key, size, folder)
+                use()
                 return
             except RingfleetError as exc:
                 failures.append('%s: %s' % (place.strip('()'), exc.message))
@@ -107,16 +110,19 @@ class Fetcher:
                 continue
             try:
                 self.check_room(2 * image.size)
-                yield from self.bring(key, image.size, history.places.get(key, ()), folder)
+                yield from self.bring(key, image.size, history.places.get(key, ()), folder,
+                                      partial(self._load, name, image, folder))
             except HistoryError as exc:
                 yield 'pulling %s' % name
                 if images.fetch(self._engine, name, image.digest, image.layers):
                     continue
                 raise HistoryError('No registry has the former image %s, and %s' % (
                     name, exc.message)) from exc
-            with self._files.opened(posixpath.join(folder, IMAGE_FILE)) as stream:
-                images.take(self._engine, stream, {name: image})
             self._files.delete(folder)
+
+    def _load(self, name: str, image: images.ImageIdentity, folder: str) -> None:
+        with self._files.opened(posixpath.join(folder, IMAGE_FILE)) as stream:
+            images.take(self._engine, stream, {name: image})
 
     def copy(self, keys: Sequence[str], size: int, place: str, writer: Writer) -> Steps:
         """Add points and images from another place to the repository of this host."""

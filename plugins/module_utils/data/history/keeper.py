@@ -34,6 +34,7 @@ from .catalogue import History
 from .holds import Hold, Holds, point_id, reason_to_keep
 from .points import MANUAL, PERIODIC, REMOVAL, Point, image_key, is_due, tags_of
 from .restic import Folder, Restic
+from .saved_image import checked
 from .space import Space
 from .timelines import Step, Timelines
 from .writer import MORE_ROOM, Writer
@@ -354,7 +355,7 @@ class Keeper:
                 return
             ref = images.saved_as(self._engine, name, image.to_dict(), with_name=False)
             self.writer.write(image.size // 2, lambda tags: self._restic.backup_image(
-                self._access.local(), self._engine.save(ref), {**tags, 'image': key}))
+                self._access.local(), checked(self._engine.save(ref)), {**tags, 'image': key}))
         del self._images[key]
 
 

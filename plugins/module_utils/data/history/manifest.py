@@ -22,6 +22,7 @@ from ...errors import FilesError, HistoryError
 from ...workloads.data import data_in
 from ...workloads.host_files import HostFiles
 from ...workloads.idle import idle_at_start
+from ...workloads.pinned import unsaved
 from ..version import release_of
 from .points import Point, image_key
 from .start_script import start_script
@@ -45,7 +46,7 @@ def described(point: Point, key: bytes, spec: Spec) -> Point:
         version=', '.join(sorted(each.partition('@')[0] for each in spec.images)),
         images=tuple(sorted(image_key(name, each.layers) for name, each in spec.images.items())),
         policy=rule_of(each.get('Labels') or {} for each in spec.configs),
-        needs_data=bool(data_in(spec.request)))
+        needs_data=bool(data_in(spec.request)), unsaved=', '.join(unsaved(spec.request)))
 
 
 def files_in(folder: str) -> str:

@@ -188,7 +188,7 @@ class OffsiteCopier:
     def _copy(self, job: str, keys: Sequence[str]) -> None:
         try:
             if job != _AGAIN or self._writer.renew(keys):
-                self._local.send(keys, self.repository)
+                self._send_all(keys)
                 self._listed_at = self._clock.monotonic()
                 self._tries.forget(job)
                 self._failures.drop(job)
@@ -200,6 +200,25 @@ class OffsiteCopier:
             self._log.warning('%s: %s', PREFIX, exc)
         finally:
             self._sending.drop(job)
+
+    def _send_all(self, keys: Sequence[str]) -> None:
+        """restic ends at the first snapshot that it cannot read, which must not block the rest."""
+        try:
+            self._local.send(keys, self.repository)
+        except HistoryError:
+            if len(keys) == 1:
+                raise
+            # This raises if the repository outside is the cause.
+            self.relist()
+            failures = []
+            for key in reversed(keys):
+                try:
+                    self._local.send([key], self.repository)
+                    self._listed_at = self._clock.monotonic()
+                except HistoryError as exc:
+                    failures.append('%s cannot be sent from %s: %s' % (key, self._host, exc))
+            if failures:
+                raise HistoryError(failures[0]) from None
 
     def relist(self) -> None:
         """List it now, and let other hosts use that listing. :raises HistoryError: as restic."""

@@ -16,7 +16,7 @@ from dataclasses import dataclass
 from ...lib.texts import age, listed
 from . import retention
 from .catalogue import History
-from .points import OFFSITE, Point, new_id
+from .points import OFFSITE, Point, is_same_version, new_id
 
 HOSTS = 2
 
@@ -111,9 +111,11 @@ def lost_in_a_fire(pasts: Mapping[str, Sequence[Point]], history: History, now: 
         if last is None or points[-1].needs_data and not last.has_data:
             whole.append(name)
             continue
+        if last.unsaved:
+            whole.append('%s of %s' % (last.unsaved, name))
         if last.has_data:
             ages[name] = max(0, now - last.taken_at) // 1000
-        if points[-1].release not in ('', last.release):
+        if points[-1].release and not is_same_version(points[-1], last):
             versions.append(name)
         if not is_outside(last, history):
             images.append(name)

@@ -57,6 +57,8 @@ class Point(FromDict):
     policy: str = ''
     needs_data: bool = False
     sets_policy: bool = False
+    # For people: the mounted folders that it lacks, although they may have its data.
+    unsaved: str = ''
 
     # The other fields are from the timeline (timeline.py). Points before 1.12 have none of them.
 

@@ -35,6 +35,8 @@ _LIST_S, _PROBE_S, _LONG_LIST_S = 90.0, 15.0, 3600.0
 # So many damaged files and snapshots are reported at a time.
 _MOST_PACKS, _MOST_SNAPSHOTS = 50, 1000
 _SOURCE = 'RESTIC_FROM_REPOSITORY'
+# Other hosts use the repository outside at the same time.
+_WAIT_FOR_LOCK = ('--retry-lock', '10m')
 _LAST_BYTES = 4000
 # The last two are from ssh, whose errors restic reports only as a closed connection.
 _CAUSE = re.compile('error|fatal|fail|unable|denied|ssh: ssh:', re.IGNORECASE)
@@ -205,7 +207,7 @@ class Restic:
         # In the environment, the credentials of the source are also removed from errors.
         both = replace(where, environment={**source.environment, **where.environment,
                                            **_as_source(source)})
-        self._run(both, ['copy', '--no-lock', '--retry-lock', '10m', *snapshots])
+        self._run(both, ['copy', '--no-lock', *_WAIT_FOR_LOCK, *snapshots])
 
     def export(self, source: Location, where: Location, snapshots: Sequence[str]) -> None:
         """Copy snapshots into a new repository, whose folder can be sent to another host."""
@@ -241,9 +243,10 @@ class Restic:
         :param packs: are replaced by what is readable in them. restic keeps each in ``scratch``.
         """
         if packs:
-            self._run(where, ['repair', 'packs', *packs], folder=lambda: contextlib.nullcontext(
-                tempfile.mkdtemp(prefix='damaged-', dir=where.scratch)))
-        self._run(where, ['repair', 'index'])
+            self._run(where, ['repair', 'packs', *_WAIT_FOR_LOCK, *packs],
+                      folder=lambda: contextlib.nullcontext(
+                          tempfile.mkdtemp(prefix='damaged-', dir=where.scratch)))
+        self._run(where, ['repair', 'index', *_WAIT_FOR_LOCK])
 
     def broken(self, where: Location, tags: Mapping[str, str]) -> list[str]:
         """The short ids of the snapshots with these tags whose data the index lacks."""

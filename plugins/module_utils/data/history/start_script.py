@@ -21,9 +21,11 @@ from ...engine.images import alias_of
 from ...names import LABEL_IMAGE_NAME, LABEL_SERVICE
 from ...workloads import networks
 from ...workloads.data import LAYER, VOLUME, Data, data_in, project_in
+from ...workloads.file_versions import is_below
 from ...workloads.host_names import with_host_name
 from ...workloads.start_order import conditions
 from ..standby.received import name_of
+from ..version import mounted_by
 from .points import image_key
 
 # The words of commands.
@@ -44,6 +46,10 @@ is_empty() { ! has "$1" || { [ -d "$1" ] && [ -z "$(ls -A "$1")" ]; }; }
 
 no_container() { ! knows container "$1" || fail "Container $1 exists already."; }
 no_files() { is_empty "$1" || fail "$1 exists already."; }
+no_other_files() {
+    is_empty "$2" || ! has "$1" || diff -rq "$1" "$2" >&2 ||
+        fail "$2 has other content. Rename it, or rename $PWD/$1 to keep it."
+}
 no_volume() {
     knows volume "$1" || return 0
     [ "$(show volume "$1" '{{.Driver}}{{range .Options}} {{.}}{{end}}')" = local ] &&
@@ -74,6 +80,7 @@ load() {
     [ "$(show image "$2" '{{.Id}}' 2> /dev/null)" = "$loaded" ] || docker tag "$loaded" "$3"
 }
 begin() { left='Remove its new containers, volumes and folders before you try again.'; }
+parent() { has "$1" || { mkdir -p "$1"; chown "$2:$3" "$1"; chmod "$4" "$1"; }; }
 place() {
     has "$1" && is_empty "$2" || return 0
     mkdir -p "$(dirname "$2")"
@@ -131,7 +138,10 @@ def start_script(spec: Spec, paths: Sequence[str], idle: Collection[str] = ()) -
 
     :param paths: those of the configuration. :param idle: the containers that were stopped.
     """
-    commands = (*_checks(spec.request), *_creation(spec, paths), *_start(spec.request, idle))
+    mounted = (('no_other_files', 'application/files' + path, path)
+               for path in paths if is_below(path, mounted_by(spec)))
+    commands = (*_checks(spec.request), *mounted, *_creation(spec, paths),
+                *_start(spec.request, idle))
     return _BEGIN + ''.join(shlex.join(each) + '\n' for each in commands)
 
 
@@ -160,6 +170,8 @@ def _creation(spec: Spec, paths: Sequence[str]) -> Commands:
     for name, image in spec.images.items():
         yield 'load', image_key(name, image.layers), name, aliases[name]
     yield ('begin',)
+    for path, (user, group, mode) in sorted(request.get('parents', {}).items()):
+        yield 'parent', path, str(user), str(group), '%o' % mode
     yield from (('place', name_of(each), each.path) for each in project_in(request))
     yield from (('place', 'application/files' + path, path) for path in paths)
     yield from (('place', name_of(each), each.path) for each in data if each.kind != VOLUME)

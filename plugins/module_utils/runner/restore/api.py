@@ -180,7 +180,8 @@ class HistoryApi:
         is_open = point is None or history.is_pending
         missing = sorted(copies.keys() - set(places)) + ['offsite'] * (
             history.has_offsite and not (point and is_outside(point, history)))
-        return {'point': point and _point(point, history), 'missing': missing, 'waiting': sorted(
+        shown = point and dict(_point(point, history), offsite_doubt=history.offsite_doubt)
+        return {'point': shown, 'missing': missing, 'waiting': sorted(
             host for host, each in copies.items()
             if each.taken_at >= asked and host not in places and (each.is_asked or is_open))}
 
@@ -387,6 +388,7 @@ def _is_due(copy: Point | None, history: History) -> bool:
 def _point(point: Point, history: History) -> Answer:
     return {'id': point.id, 'taken_at': point.taken_at, 'version': point.version,
             'size': point.size, 'why': point.why, 'has_data': point.has_data,
+            'unsaved': point.unsaved,
             'places': [each.strip('()') for each in history.places.get(point.id, ())]}
 
 

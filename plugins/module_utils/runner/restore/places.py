@@ -60,6 +60,8 @@ class Places:
             *sources.values(), *((path, place) for place, path in wanted.items())) if place}
         leaving = {place for place in wanted if files.kind(place) == FILE or place in plan.exact}
         leaving.update(path for path in plan.added if not is_below(path, leaving))
+        for place in filter(files.exists, leaving):
+            self._check_way(place, files_in(folder))
         kept = {place: self._kept_at(place, plan, suffix) for place in sorted(leaving)
                 if files.exists(place)}
         entry = self._journal.put(replace(
@@ -86,6 +88,14 @@ class Places:
                 else self._local.exists(data)):
             raise HistoryError('this host does not have %s, which that version uses' % data,
                                'Go back with its data, for example by "rollback --with-data"')
+
+    def _check_way(self, path: str, root: str) -> None:
+        """A newer link may lead into another release, or to the files of another application."""
+        folder = posixpath.dirname(path)
+        real = self._files.real(folder)
+        if real != folder and not self._files.exists(root + real):
+            raise HistoryError('a link now leads from %s to %s, which that version did not use'
+                               % (folder, real), 'Set the link back, or rename %s' % path)
 
     def _kept_at(self, path: str, plan: FilePlan, suffix: str) -> str:
         """Where a file is put aside: beside it, or beside the mounted folder that it is in."""

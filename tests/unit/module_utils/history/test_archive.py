@@ -12,7 +12,7 @@ import tarfile
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.data.history import archive, restic, retention
 from ansible_collections.ringfleet.core.plugins.module_utils.data.history.points import VERSION, Point, tags_of
-from ansible_collections.ringfleet.core.plugins.module_utils.data.history.saved_image import missing_parts
+from ansible_collections.ringfleet.core.plugins.module_utils.data.history.saved_image import checked, missing_parts
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.history_label import UNCLEAR
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import HistoryError
 from simulator.clock import VirtualClock, VirtualTime
@@ -56,3 +56,7 @@ def test_a_layer_that_docker_has_left_out_is_noticed():
             member.size = len(content)
             saved.addfile(member, io.BytesIO(content))
     assert missing_parts(io.BytesIO(stream.getvalue())) == ["blobs/b"]
+    with pytest.raises(HistoryError, match="left layers out"):
+        list(checked([stream.getvalue()]))
+    whole = [stream.getvalue().replace(b"blobs/b", b"blobs/a"), bytes(3 << 20)]
+    assert list(checked(whole)) == whole

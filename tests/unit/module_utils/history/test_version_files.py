@@ -15,6 +15,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.cluster.spec_store 
 from ansible_collections.ringfleet.core.plugins.module_utils.data.history.manifest import files_in
 from ansible_collections.ringfleet.core.plugins.module_utils.data.history.version_reader import VersionReader, changes
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.images import ImageIdentity
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import HistoryError
 from ansible_collections.ringfleet.core.plugins.module_utils.runner.restore.former_files import Fetched, FormerFiles
 from ansible_collections.ringfleet.core.plugins.module_utils.runner.restore.journal import Entry, Journal
 from ansible_collections.ringfleet.core.plugins.module_utils.runner.restore.places import Places
@@ -80,3 +81,13 @@ def test_a_replaced_file_is_kept_outside_the_mount_and_stays_private(project):
     project.write({"conf/private/site.conf": "secret"})
     (kept,) = map(Path, project.take_back(old).kept)
     assert (kept.read_text(), stat.S_IMODE(kept.parent.stat().st_mode), project.folder / "conf" in kept.parents) == ("secret", 0o700, False)
+
+
+def test_nothing_is_replaced_through_a_newer_link(project):
+    old, shared = project.spec(), project.home / "shared"
+    (project.folder / "conf/private").rename(shared)
+    (project.folder / "conf/private").symlink_to(shared)
+    (shared / "site.conf").write_text("of another application")
+    with pytest.raises(HistoryError, match="a link now leads"):
+        project.take_back(old)
+    assert [each.read_text() for each in shared.iterdir()] == ["of another application"]
