@@ -139,7 +139,7 @@ class Recovery:
             self._results[name] = Result(name, FAILED, str(exc), host, point)
             # A host that has stopped answering may still complete the restore.
             return bool(host)
-        effects = history.effects(plan) if self._check else history.alternatives(plan)
+        effects = history.effects(plan)
         reason = ' '.join(filter(None, (plan.get('to_means'), *effects, ended['message'])))
         self._results[name] = Result(name, outcome, reason, host, point)
         if outcome != FAILED:

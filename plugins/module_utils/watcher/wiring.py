@@ -486,7 +486,6 @@ class Watcher:
         self._copying = self.new_pool('standby', 4)
         self.version_reader = VersionReader(self.engine, self.records)
         self.timelines = Timelines(
-            idle=lambda name: row.stopped if (row := self._view().rows.get(name)) else (),
             lock=self.new_lock(), clock=self.clock, host=self.host, new_id=self.new_id,
             host_versions=self.host_versions, records=self.records, store=self.store)
         self.recorder = VersionRecorder(

@@ -148,3 +148,27 @@ def test_edited_and_renewed_files_come_back_after_a_fire():
     fleet = other_hosts(lost)
     restore(fleet)
     assert [fleet["h1"].host_files.content[path] for path in paths] == ["last", "last"]
+
+
+def test_a_version_from_before_it_had_data_is_not_the_latest():
+    fleet = new_fleet()
+    for image, mounts in (("db:1", []), ("db:2", ["shop_db:/var/lib/db"])):
+        deploy(fleet["h1"], image, has_data=False, Binds=mounts)
+        fleet.run(20)
+    assert "no restore point with data" in restore(fleet, code=2)
+    assert not fleet["h2"].call("history.info")["applications"][0]["can_be_restored"]
+
+
+@pytest.mark.extended
+def test_trials_that_were_repeated_and_removed_do_not_hide_the_real_data():
+    last = fleet_with_history(fleet=new_fleet(offsite=True))
+    real = points(last)[0]["id"]
+    for _time in range(2):
+        last = other_hosts(last)
+        restore(last, real)
+        write(last["h1"], "test orders")
+        backup(last)
+    ledger.down(last["h1"], with_volume=True)
+    last.run(650)
+    (found,) = other_hosts(last)["h1"].call("history.info")["applications"]
+    assert (found["points"][0]["why"], found["is_removed"], real in found["doubt"]) == ("removal", False, True)

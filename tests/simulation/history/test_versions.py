@@ -183,3 +183,24 @@ def test_files_of_the_host_are_not_taken_back(fleet):
         fleet.run(20)
     rollback(fleet)
     assert [path for path in paths if fleet["h1"].host_files.content[path] == "web:1"] == paths[:1]
+
+
+@pytest.mark.parametrize("command", [["rollback"], ["restore", "--to", "latest"]])
+def test_a_service_that_was_stopped_only_during_a_deployment_runs(fleet, command):
+    host = fleet["h1"]
+    up(host, {"api": ("api:1", "", {}), "web": ("web:1", "", {})})
+    fleet.run(10)
+    host.engine.stop("shop-web-1", 1)
+    fleet.run(15)
+    recreate(host, "api", "api:2")
+    fleet.run(20)
+    host.engine.start("shop-web-1")
+    fleet.run(20)
+    if command == ["rollback"]:
+        recreate(host, "api", "api:3")
+    else:
+        for name in list(states(host)):
+            host.engine.remove_running(name)
+        fleet.run(40)
+    ringfleet(host, command[0], "shop", "--yes", *command[1:])
+    assert running(host) == {"shop-api-1": "api:2", "shop-web-1": "web:1"}

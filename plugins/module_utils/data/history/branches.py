@@ -47,11 +47,16 @@ def past_of(points: Sequence[Point], head: Point, is_cut: bool = True) -> list[P
         each.step <= forks[each.branch] or not is_cut)]
 
 
+def can_replace(point: Point, head: Point) -> bool:
+    """Whether a point is enough for an application. One from before it had any data is not."""
+    return point.has_data if head.needs_data else point.is_complete
+
+
 def latest(past: Sequence[Point], head: Point) -> Point | None:
     """The newest point that can bring an application back. After a restore, that is the restored
     point until another one is made.
     """
-    last = next((each for each in reversed(past) if each.is_complete), None)
+    last = next((each for each in reversed(past) if can_replace(each, head)), None)
     if head.restored and last is not None and (
             last.branch != head.branch or last.step < head.data_since):
         return next((each for each in past if each.id == head.restored), last)
@@ -87,6 +92,9 @@ def branch_of(points: Sequence[Point], head: Point | None, now: int) -> Branch:
     if is_guessed and _may_be_a_trial(points, head):
         parent = branch_of([each for each in points if each.branch != head.branch], None, now)
         real, tried = latest(parent.past, parent.head), latest(past, head)
+        if parent.is_in_doubt:
+            # That may be an earlier trial.
+            real = parent.other
         if real is not None and tried is not None:
             is_same = tried.branch != head.branch or (
                 not tried.has_data and tried.digest == real.digest)

@@ -15,14 +15,14 @@ from ...cluster.last_pass import LastPass
 from ...cluster.spec_store import kept, kept_if_any
 from ...cluster.standby_copies import end_copies
 from ...cluster.workload_status import OURS
-from ...engine.create_request import labels_of
+from ...engine.create_request import labels_of, name_of
 from ...engine.interface import Engine, Event, Inspected
 from ...errors import EngineError, NoSuchContainer, SealError
 from ...lib.clock import Clock
 from ...lib.notes import Notes
 from ...lib.workers import Lock
 from ...model import WorkloadRow
-from ...names import LABEL_MOVE, application_of, is_replica, selects
+from ...names import LABEL_MOVE, UP, application_of, is_replica, selects
 from ...settings import Settings
 from ...store.interface import Store
 from ...workloads.workload import Workload
@@ -203,7 +203,9 @@ class VersionRecorder:
             Point('', row.name, VERSION, found.at, self._host, spec_hash=found.spec_hash,
                   health=health if found.spec_hash else NEVER_HEALTHY), idents,
             _short([each for each in found.containers if LABEL_MOVE in labels_of(each)]),
-            last is not None and not set(_runs(found.containers)) <= set(_runs(last.containers)))
+            last is not None and not set(_runs(found.containers)) <= set(_runs(last.containers)),
+            tuple(name_of(each) for each in found.containers
+                  if name_of(each) in row.stopped and each['State']['Status'] not in UP))
         before = self._timelines.known.get(row.name)
         point = self._timelines.change(row.name, partial(self._observed, seen)).point
         is_new = before is None or (before.point.active_since, before.point.digest) != (

@@ -48,6 +48,8 @@ class Timeline(FromDict):
     # Short ids of its containers, and of those that this deployment has created.
     containers: tuple[str, ...] = ()
     created: tuple[str, ...] = ()
+    # The names of those that a person has stopped.
+    idle: tuple[str, ...] = ()
     began_at: int = 0
     # Only files have changed, and no container has started since.
     is_edit: bool = False
@@ -86,6 +88,7 @@ class Observation:
     of_the_fleet: tuple[str, ...] = ()
     # Whether one of them has started since the last Observation.
     has_started: bool = False
+    idle: tuple[str, ...] = ()
     # The kinds of the Parts that differ from the version as it was deployed.
     differ: frozenset[str] = frozenset()
 
@@ -114,7 +117,7 @@ def change_of(line: Timeline, seen: Observation) -> Change:
     has_files = point.spec_hash != last.spec_hash and not _is_within(line.files_at, seen, EDITS_MS)
     has_moved = point.host != last.host and seen.containers != line.containers
     if has_files or has_moved or line.is_restoring or last.why == REMOVAL or (
-            point.needs_data != last.needs_data):
+            point.needs_data != last.needs_data or set(line.idle) - set(seen.idle)):
         return Change.REFRESH
     return Change.NONE
 
@@ -172,7 +175,7 @@ def observed(line: Timeline, seen: Observation, change: Change) -> Timeline:
     described = {key: getattr(point, key) for key in (
         'host', 'release', 'version', 'images', 'policy', 'needs_data', 'unsaved', 'spec_hash')}
     after = replace(stepped(line, point.taken_at, why=VERSION, **described),
-                    containers=seen.containers, is_restoring=False)
+                    containers=seen.containers, idle=seen.idle, is_restoring=False)
     if change is Change.REFRESH:
         is_for_files = seen.containers == line.containers and not _is_within(
             line.began_at, seen, SETTLED_MS)

@@ -39,18 +39,13 @@ class Step:
 
 
 class Timelines:
-    """Any thread may call. Methods that name an application raise as the store does.
+    """Any thread may call. Methods that name an application raise as the store does."""
 
-    :param idle: returns the names of the stopped containers of an application.
-    """
-
-    def __init__(self, *, clock: Clock, host: str, host_versions: HostVersions,
-                 idle: Callable[[str], tuple[str, ...]], lock: Lock, new_id: Callable[[], str],
-                 records: RecordFiles, store: Store) -> None:
+    def __init__(self, *, clock: Clock, host: str, host_versions: HostVersions, lock: Lock,
+                 new_id: Callable[[], str], records: RecordFiles, store: Store) -> None:
         self._clock = clock
         self._host = host
         self._host_versions = host_versions
-        self._idle = idle
         self._lock = lock
         self._new_id = new_id
         self._files = records
@@ -143,7 +138,7 @@ class Timelines:
                 gone.append(own[-1])
                 point = replace(point, taken_at=own[-1].point.taken_at)
             self._steps = [*(each for each in self._steps if each not in gone),
-                           Step(point, self._idle(point.name))]
+                           Step(point, line.idle)]
         self.known = {**self.known, point.name: line}
         self._save()
 

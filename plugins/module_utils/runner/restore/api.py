@@ -17,7 +17,7 @@ from ...cluster.spec_store import Spec, kept
 from ...cluster.standby_copies import copies_of, end_copies
 from ...cluster.versions import HostVersions
 from ...data.history.access import Access
-from ...data.history.branches import Branch, branch_of
+from ...data.history.branches import Branch, branch_of, can_replace
 from ...data.history.catalogue import Catalogue, History
 from ...data.history.placement import is_outside, lost_in_a_fire
 from ...data.history.points import (
@@ -408,7 +408,8 @@ def _application(points: Sequence[Point], branch: Branch, history: History,
                               is_other_branch=each.id not in own))
         following = each if each.id in runs else following
     return {
-        'name': name, 'exists': exists, 'is_removed': branch.head.why == REMOVAL and not exists,
-        'can_be_restored': any(each.is_complete for each in points),
+        'name': name, 'exists': exists,
+        'is_removed': branch.head.why == REMOVAL and not (exists or branch.is_in_doubt),
+        'can_be_restored': any(can_replace(each, branch.head) for each in points),
         'doubt': '. '.join(filter(None, choice.doubt_of(branch))),
         'trial': trial and trial.to_dict(), 'points': shown}

@@ -70,9 +70,7 @@ def for_restore(name: str, points: Sequence[Point], head: Point | None, to: str,
     point, other = _by_id(name, points, to), None
     if point is None:
         if not any(each.is_complete for each in points):
-            raise HistoryError(
-                'Application %s has no restore point%s' % (name, ' with data' if points else ''),
-                'The label ringfleet.standby gives an application a history.')
+            raise _no_point(name, points)
         earlier = points
         if to.strip().lower() not in _LATEST:
             earlier = _up_to(name, points, moment_of(to, now, zone), now)
@@ -86,9 +84,17 @@ def for_restore(name: str, points: Sequence[Point], head: Point | None, to: str,
                   other=other)
 
 
+def _no_point(name: str, points: Sequence[Point]) -> HistoryError:
+    return HistoryError(
+        'Application %s has no restore point%s' % (name, ' with data' if points else ''),
+        'The label ringfleet.standby gives an application a history.')
+
+
 def _newest(points: Sequence[Point], head: Point | None, now: int) -> tuple[Point, Point | None]:
-    """Choice.point and Choice.other. One of the points must be complete."""
+    """Choice.point and Choice.other."""
     branch = branches.branch_of(points, head, now)
+    if not any(branches.can_replace(each, branch.head) for each in points):
+        raise _no_point(branch.head.name, points)
     point = branches.latest(branch.past, branch.head)
     if point is None or branch.is_in_doubt and point.branch != branch.head.branch:
         # This branch has nothing that could be mistaken for the real data.

@@ -98,6 +98,7 @@ class Restorer:
     def in_place(self, ident: str, name: str, point_id: str, version_id: str) -> Operation:
         """Replace an application. :param version_id: the point with its files, or ''."""
         point, history = self.find(name, point_id)
+        before = self._row(name)
         version = self.find(name, version_id)[0] if version_id not in ('', point_id) else point
         found = yield from self.fetch(point, history, self.point_folder(ident))
         restored = replace(point, spec_hash=found.spec.digest, digest=version.digest)
@@ -107,10 +108,20 @@ class Restorer:
         own = Fetched(found.spec, self.point_folder(ident))
         files = yield from self._gather_files(own, point, version, history)
         yield 'bringing the files to their disks'
+        row = self._row(name)
+        if row.owner and row.instance != before.instance:
+            raise HistoryError('Application %s was not restored: it has moved or was deployed '
+                               'meanwhile' % name, 'Try again.')
+        if row.owner and not point.has_data:
+            # A service that was stopped during that deployment may have been started since.
+            found = replace(found, idle=tuple(each for each in found.idle if each in row.stopped))
         position = self._timelines.read(name).head.position
         entry = Entry(ident, name, point.id, with_data=point.has_data, restored=restored.to_dict(),
                       old_position=position and {**position, 'generation': _AFTER_ALL_COPIES})
         return (yield from self._announced(name, self._switch.begin(entry, found, files), point))
+
+    def _row(self, name: str) -> WorkloadRow:
+        return self._store.read(WorkloadRow, name) or WorkloadRow(name)
 
     def _gather_files(self, own: Fetched, point: Point, version: Point,
                       history: History) -> Generator[str, None, FilePlan]:
@@ -130,7 +141,7 @@ class Restorer:
         with contextlib.suppress(HistoryError):
             composed = yield from fetch(with_compose_files(history.points, version) or version)
         head = self._timelines.read(point.name).point
-        row = self._store.read(WorkloadRow, point.name) or WorkloadRow(point.name)
+        row = self._row(point.name)
         present = kept_if_any(self._store, self._key, point.name, head.spec_hash or row.spec_hash)
         is_same = (head.release, head.composed) == (version.release, version.composed)
         return self._former_files.gather(own, configured, composed, present,

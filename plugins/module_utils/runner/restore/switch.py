@@ -251,7 +251,7 @@ class Switch:
         spec = kept(self._store, self._key, entry.name, entry.spec_hash)
         local = self._workloads.data
         self._register(entry, entry.aside, entry.volumes)
-        if entry.with_data:
+        if data_in(spec.request):
             self._keep_layers(entry)
         self._remove(entry.old)
         for path in entry.vacated:
