@@ -204,3 +204,35 @@ def test_a_service_that_was_stopped_only_during_a_deployment_runs(fleet, command
         fleet.run(40)
     ringfleet(host, command[0], "shop", "--yes", *command[1:])
     assert running(host) == {"shop-api-1": "api:2", "shop-web-1": "web:1"}
+
+
+def test_the_last_copy_before_a_restart_with_an_edited_file_is_kept(fleet):
+    fleet_with_history(fleet=fleet, Binds=[*DATA, MOUNT])
+    host = fleet["h1"]
+    write(host, "the orders of this hour")
+    fleet.run(70)
+    # The next copy begins before the version is recorded, and has nothing to send in its pause.
+    host.replace_task("versions", lambda: None)
+    host.host_files.edit(CONF, "wrong")
+    write(host, "destroyed")
+    fleet.run(3)
+    host.engine.restart(CONTAINER, 1)
+    fleet.run(20)
+    rollback(fleet, "--with-data")
+    assert read(host) == "the orders of this hour"
+
+
+def test_a_new_name_of_a_container_is_no_version(fleet):
+    web(fleet, "web:1", "web:2")
+    fleet["h1"].engine.rename(CONTAINER, "front")
+    fleet.run(10)
+    rollback(fleet)
+    assert running(fleet["h1"]) == {CONTAINER: "web:1"}
+
+
+def test_an_edit_counts_within_a_minute_if_the_application_cannot_move(fleet):
+    deploy(fleet["h1"], "web:1", has_data=False, Binds=[MOUNT, "/var/run/docker.sock:/var/run/docker.sock"])
+    fleet.run(20)
+    fleet["h1"].host_files.edit(CONF, "edited")
+    fleet.run(80)
+    assert len(versions(fleet)) == 2

@@ -15,7 +15,7 @@ from typing import Any
 
 from ...engine.history_label import UNCLEAR
 from ...from_dict import FromDict
-from ..version import COMPOSE_FILE, FILE
+from ..version import COMPOSE_FILE, CONTAINER, FILE
 from .points import (
     CONTINUED,
     FRESH,
@@ -158,6 +158,9 @@ def _is_open(line: Timeline, seen: Observation) -> bool:
         return True
     if not last.deployment or line.is_restoring:
         return False
+    if seen.differ == {CONTAINER} and set(seen.containers) == set(line.containers):
+        # After "docker rename", a rollback must still undo the last deployment.
+        return True
     if line.is_edit:
         return _is_within(line.began_at, seen, EDITS_MS)
     # A container that is replaced twice was deployed twice.

@@ -344,6 +344,8 @@ class StandbyCopier:
         if not copies_of(self._store, row.name).hosts:
             self._ledger.observer.restores.accept(row.name)
         verdict = self._check(self._ledger.check_content(row.name, row.instance, containers, expected), row.name)
+        # Before the first write, at which the backups keep the last copy of the former version.
+        active_since = self._recorder.position(row.name, verdict.identity).get('active_since')
         project = self._project(request)
         deployment = digest_for_failover(self._key, kept(self._store, self._key, row.name, row.spec_hash))
         change_copies(self._store, row.name, lambda copies: replace(copies, size=expected + self._size(project), deployment=deployment))
@@ -355,6 +357,7 @@ class StandbyCopier:
             with self._pausing:
                 position, now = self._recorder.position(row.name, verdict.identity), self._store.read(WorkloadRow, row.name)
                 is_deployed = {each.id for each in self._workloads.find(workload.id).containers} != {each.id for each in workload.containers}
+                is_deployed |= position.get('active_since') != active_since
                 if self._ending or is_deployed or (now.owner, now.instance, now.spec_hash, now.move) != (row.owner, row.instance, row.spec_hash, ''):
                     raise MoveRefused('it was changed or is moving')
                 paused_at = self._clock.monotonic()

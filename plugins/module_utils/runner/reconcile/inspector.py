@@ -91,8 +91,8 @@ class Inspector:
         self._found = {}
         # Counts the changes of each container, so that an inspection that began before a change is thrown away.
         self._changes = {}
-        # {ids of the containers of a workload: when its files or obstacles are checked next}
-        self._due = {}
+        # {ids of the containers of a workload: when its files are checked next}, and the same for its obstacles
+        self._due, self._pinned_due = {}, {}
         # {name of a duplicate: (hash of the specification on the other host, its Rival)}
         self._rivals = {}
         # {name of a workload: (when its inspections began to fail, when the last one did, the error)}
@@ -142,17 +142,18 @@ class Inspector:
         if key not in self._found:
             self._jobs.start('inspect ' + workload.id, lambda: self._inspect(workload, stored))
         found = self._found.get(key)
-        if found is not None and not found.pinned and self._clock.monotonic() >= self._due.get(key, 0.0):
+        if found is not None and (found.files or not found.pinned) and self._clock.monotonic() >= self._due.get(key, 0.0):
             self._due[key] = self._clock.monotonic() + _FILES_S
             self._jobs.start('compare files ' + workload.id, lambda: self._compare_files(workload, found))
-        elif found is not None and found.pinned and self._clock.monotonic() >= self._due.setdefault(key, self._clock.monotonic() + _PINNED_S):
-            self._due[key] = self._clock.monotonic() + _PINNED_S
+        elif found is not None and found.pinned and self._clock.monotonic() >= self._pinned_due.setdefault(key, self._clock.monotonic() + _PINNED_S):
+            self._pinned_due[key] = self._clock.monotonic() + _PINNED_S
             self._jobs.start('inspect ' + workload.id, lambda: self._inspect(workload, stored))
         return found
 
     def _compare_files(self, workload, found):
         """Inspect a workload again if its files have changed, or its image was built again. The engine has no events for that."""
-        if self._workloads.files_changed_since(found.files, found.at * 10 ** 6) or self._is_rebuilt(workload, found) != bool(found.rebuilt) \
+        if self._workloads.files_changed_since(found.files, found.at * 10 ** 6) \
+                or not found.pinned and self._is_rebuilt(workload, found) != bool(found.rebuilt) \
                 or self._workloads.files.has_other_names(found.names, [path for each in workload.containers for path in each.mounts]):
             self.forget(workload.id)
             self._done()
@@ -179,6 +180,7 @@ class Inspector:
             self._found = {key: each for key, each in self._found.items() if key in keys}
             self._changes = {ident: each for ident, each in self._changes.items() if ident in idents}
             self._due = {key: each for key, each in self._due.items() if key in keys}
+            self._pinned_due = {key: each for key, each in self._pinned_due.items() if key in keys}
 
     def inspect(self, workload, stored=''):
         """Inspect a Workload now. Raises as store and engine do, unless the error concerns this workload alone."""
