@@ -48,7 +48,7 @@ parts: bootstrap ## list all parts of the tests
 	@$(PY) -m gates --list
 
 simulate: bootstrap ## run the simulator on all cores (SEEDS=10000 FIRST=1; SEEDS=1 FIRST=4711 TRACE=1: trace one seed)
-	@$(PY) -m simulator --seeds $(SEEDS) --first $(FIRST) $(if $(TRACE),--trace) --about $(ABOUT)
+	@$(PY) -m simulator --seeds $(SEEDS) --first $(FIRST) $(if $(TRACE),--trace) $(if $(BRIEF),--brief) --about $(ABOUT)
 
 lab: bootstrap ## start the lab (HOSTS=3)
 	@$(PY) -m lab up --hosts $(HOSTS)

@@ -24,6 +24,7 @@ def main(argv=None):
     parser.add_argument('--first', type=int, default=1)
     parser.add_argument('--seeds', type=int, default=100)
     parser.add_argument('--trace', action='store_true', help='print the whole trace of each seed')
+    parser.add_argument('--brief', action='store_true', help='print only one line for a seed that fails')
     parser.add_argument('--jobs', type=int, default=os.cpu_count())
     parser.add_argument('--about', nargs='*', default=(), help='kinds of events; with "data", all applications have data')
     options = parser.parse_args(argv)
@@ -37,7 +38,7 @@ def main(argv=None):
             print('\n'.join(outcome.lines))
         if outcome.problem:
             failed += 1
-            if not options.trace:
+            if not (options.trace or options.brief):
                 print('\n'.join(simulate(outcome.seed, verbose=True, about=options.about).lines[-LAST_LINES:]))
             print('seed %d failed: %s' % (outcome.seed, outcome.problem), flush=True)
         if done % PROGRESS == 0 and done < len(seeds):

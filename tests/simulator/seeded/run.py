@@ -23,6 +23,7 @@ from simulator.seeded.random_scenario import scenario_of
 from simulator.seeded.replica_history import ReplicaHistory
 from simulator.seeded.undisturbed_move import move_undisturbed
 from simulator.seeded.world import SeededFleet
+from simulator.way_back.story import Story
 
 # The fleet must settle within this many virtual seconds after the last fault, and stay settled for a while.
 SETTLE_WITHIN_S = 240.0
@@ -46,8 +47,12 @@ def simulate(seed, verbose=False, about=()):
     """Run a seed. Returns its Outcome, which is the same on every machine.
 
     :param about: see random_scenario.scenario_of; with 'replicas' or 'power', see replica_history.py and power_history.py; with 'ledger', see
-        simulator/data_history.py.
+        simulator/data_history.py; with 'history', see simulator/way_back/.
     """
+    if 'history' in about:
+        story = Story(seed)
+        problem = story.problem()
+        return Outcome(seed, problem, '', story.seconds, (('steps', len(story.steps)),), tuple(story.told))
     if 'ledger' in about:
         history = DataHistory(seed)
         problem = history.problem()
