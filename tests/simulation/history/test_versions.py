@@ -236,3 +236,11 @@ def test_an_edit_counts_within_a_minute_if_the_application_cannot_move(fleet):
     fleet["h1"].host_files.edit(CONF, "edited")
     fleet.run(80)
     assert len(versions(fleet)) == 2
+
+
+def test_an_edit_right_after_a_rollback_is_a_version_of_its_own(fleet):
+    web(fleet, "web:1", "web:2")
+    rollback(fleet)
+    fleet["h1"].host_files.edit(CONF, "wrong")
+    rollback(fleet)
+    assert (running(fleet["h1"]), fleet["h1"].host_files.content[CONF]) == ({CONTAINER: "web:1"}, "right")

@@ -36,7 +36,7 @@ from ...data.standby.controller import StandbyCopier
 from ...data.transfer.ssh import SshTransfer
 from ...engine.history_label import policy_in_force
 from ...engine.labels import standby_s
-from ...errors import EngineError, HistoryError
+from ...errors import EngineError, HistoryError, RingfleetError
 from ...lib.clock import Clock
 from ...lib.moments import meaning_of
 from ...lib.timestamps import time_of
@@ -48,7 +48,7 @@ from ...rpc.registry import method, query
 from ...settings import Settings
 from ...store.interface import Store
 from . import choice
-from .operations import FAILED, Operations
+from .operations import FAILED, Operation, Operations
 from .present import Present
 from .restorer import Restorer
 from .trials import Trials, copy_name
@@ -354,11 +354,22 @@ class HistoryApi:
             subject, steps = copy_name(name), self._trials.try_point(name, point)
         else:
             restorer.resume()
-            subject, steps = name, restorer.in_place(ident, name, point, version)
+            subject = name
+            steps = self._recorded(name, restorer.in_place(ident, name, point, version))
         if not check:
             self._operations.start(ident, subject, steps)
             self._hurry(TASK)
         return {'host': host, 'id': ident}
+
+    def _recorded(self, name: str, steps: Operation) -> Operation:
+        """Otherwise a change right after a restore would pass for the restored version."""
+        message = yield from steps
+        # The restore has succeeded, and the next pass also records it.
+        with contextlib.suppress(RingfleetError):
+            row = self._store.read(WorkloadRow, name)
+            if row is not None and row.owner == self._host:
+                self._present.record(row)
+        return message
 
     @query('history.operation')
     def operation(self, host: str, ident: str) -> Answer:

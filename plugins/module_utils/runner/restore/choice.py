@@ -244,7 +244,7 @@ def _last_data(past: Sequence[Point], run: Sequence[Point], end: Point | None) -
 
     found = [each for each in past if belongs(each)]
     if not found:
-        found = [each for each in past
+        found = [each for each in past if each.release == last.release
                  if each.id == last.restored and last.data_since >= last.deployment]
     if not found:
         earlier = [each for each in past if each.has_data and order_of(each) < order_of(first)]
