@@ -91,3 +91,12 @@ def test_a_service_that_a_person_removes_is_not_missing():
 
 def test_a_job_that_has_done_its_work_is_not_missing():
     assert not lacks(end_and_prune(shop(), code=0))
+
+
+def test_it_is_reported_after_the_removal_of_an_older_container_of_that_service():
+    fleet = shop()
+    engine = fleet["h1"].engine
+    engine.run("former-db", "db:1", engine.inspect("shop-db-1")["Config"]["Labels"])
+    engine.remove_running("former-db")
+    fleet.run(40)
+    assert lacks(end_and_prune(fleet))

@@ -38,7 +38,8 @@ class MissingServices:
         key = event.labels.get(LABEL_PROJECT), event.labels.get(LABEL_SERVICE)
         if is_one_off(event.labels):
             return
-        if event.action == 'start':
+        # A former container of the service may have been removed since this one has started.
+        if event.action == 'start' or event.action == 'die' and event.labels.get('exitCode') != '0':
             self._ended.drop(key)
         elif event.action in ('stop', 'destroy') and by_hand or event.labels.get('exitCode') == '0':
             self._ended.put(key, True)
