@@ -153,9 +153,15 @@ class Model:
             # Edits are one version with the edit, restart or deployment that follows.
             self.runs.pop()
             copied = self.run.last_copy if is_edit else copied
-        if not is_edit:
+        if not is_edit and not self._may_complete(version):
             self.promise(copied, "the last copy before a deployment")
         self.begin(Run(version, unseen_s=HEALTHY_S + EDIT_S * is_edit, is_edit=is_edit), copied)
+
+    def _may_complete(self, version: Version) -> bool:
+        """Services that are replaced one after the other before all are healthy are one deployment."""
+        present = self.run.version
+        is_twice = any(getattr(run.version, name) != getattr(present, name) != getattr(version, name) for run in self.runs[-2:-1] for name in SERVICES)
+        return not (self.run.is_sure or is_twice)
 
     def begin(self, run: Run, copied: int) -> None:
         """The present version ends."""

@@ -33,7 +33,7 @@ _SETTINGS = {"history_percent": 20, "prefetch_s": 15, "standby_delay_s": 10, "sa
              "suspect_after_s": 10}
 # Hosts run at the full pace for so long after an event of Docker.
 _ALERT_S = 1
-_IMAGE = "com.docker.compose.image"
+_IMAGE, _SOCKET = "com.docker.compose.image", "/var/run/docker.sock"
 _DECLARED = "services:\n  db:\n  web:\n# "
 Json = dict[str, Any]
 
@@ -81,6 +81,7 @@ class Site(Fleet):
         host.settings.update(_SETTINGS)
         host.offsite = Offsite(OUTSIDE) if self.setup.has_offsite else None
         host.clock.jump(self.skipped_s * 1000)
+        host.host_files.edit(_SOCKET, "")
         # Docker never repeats the id of a container.
         host.engine.created = int(self.time.now) * 1000
         host.boot()
@@ -186,7 +187,7 @@ class Site(Fleet):
                   _IMAGE: labelled_image or image["Id"], "ringfleet.managed": "true", "simulator.cores": "0.01", "simulator.memory": str(1 << 20)}
         binds = []
         if name == "web":
-            binds = [f"{CONF}:/site.conf:ro"] + ["/var/run/docker.sock:/var/run/docker.sock:ro"] * self.setup.is_pinned
+            binds = [f"{CONF}:/site.conf:ro"] + [f"{_SOCKET}:{_SOCKET}:ro"] * self.setup.is_pinned
         elif self.setup.has_data:
             binds, labels["ringfleet.standby"] = [f"{VOLUME}:/var/lib/db"], f"{PERIOD_S}s"
         if service.rule:
