@@ -15,13 +15,13 @@ import os
 import posixpath
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 from ..cluster.spec_store import Spec
 from ..engine.create_request import ports_of
 from ..lib.files.archive import Content
-from ..names import LABEL_CONFIG_HASH, application_of
+from ..names import LABEL_CONFIG_HASH, LABEL_SERVICE, application_of
 from ..store.encryption import spec_hash
 from ..workloads.data import VOLUME, data_in
 from ..workloads.file_versions import is_below, repository_of
@@ -59,12 +59,15 @@ class Part:
 @dataclass(frozen=True)
 class Version:
     """``parts``: their values, which may be secret. ``mounted``: the paths of its configuration.
-    ``data``: the paths of its data.
+    ``data``: the paths of its data. ``services``: {container: its service}. ``declarations``: the
+    text of its Compose files.
     """
 
     parts: Mapping[Part, str]
     mounted: tuple[str, ...] = ()
     data: tuple[str, ...] = ()
+    services: Mapping[str, str] = field(default_factory=dict)
+    declarations: str = field(default='', repr=False)
 
     def digest(self, key: bytes) -> str:
         """Equal for equal versions. :param key: the fleet's sealing key."""
@@ -94,7 +97,23 @@ def version_of(spec: Spec, packed: Mapping[str, Content], foreign: Collection[st
             parts[Part(COMPOSE_FILE, path)] = value
         if is_below(path, mounted) and is_own(path) and not _is_rewritten(path, content):
             parts[Part(FILE, path)] = value
-    return Version(parts, tuple(sorted(mounted)), data)
+    services = {each['name']: (each['config'].get('Labels') or {}).get(LABEL_SERVICE, '')
+                for each in spec.request['containers']}
+    return Version(parts, tuple(sorted(mounted)), data, services, '\n'.join(
+        os.fsdecode(packed[path].data) for path in sorted(for_compose & packed.keys())))
+
+
+def declares(text: str, key: str) -> bool:
+    """Whether a Compose file may have a key. The watcher has no YAML parser."""
+    pattern = r"""(?m)(?:^|[{,])\s*["']?%s["']?\s*:(?![\w/])""" % re.escape(key)
+    return bool(re.search(pattern, text))
+
+
+def absent_from(old: Version, new: Version) -> set[str]:
+    """The containers of services that the new version declares, and has none of just now."""
+    return {name for name, service in old.services.items()
+            if service and service not in new.services.values()
+            if declares(new.declarations, service)}
 
 
 def differences(old: Version, new: Version) -> list[Part]:
@@ -102,6 +121,9 @@ def differences(old: Version, new: Version) -> list[Part]:
     found = {part for part in {*old.parts, *new.parts}
              if old.parts.get(part) != new.parts.get(part)}
     whole = {part.name for part in found if part.kind == CONTAINER}
+    if absent := absent_from(old, new):
+        found = {part for part in found if part.kind != CONTAINER or part.name not in absent
+                 if part.kind != FILE or is_below(part.name, new.mounted)}
     # A folder may turn out to be data.
     data = (*old.data, *new.data)
     return sorted(part for part in found if part.container not in whole

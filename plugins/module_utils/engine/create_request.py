@@ -127,6 +127,9 @@ def request_of(inspected, image, names=None):
     # These pin the container. A restore on its own host must not drop them.
     config.update(_other_options(source, _CONFIG))
     config['HostConfig'].update(_other_options(host, _HOST.union(_DEVICES)))
+    if isinstance(host.get('Links'), list) and host['Links']:
+        # Docker lists them in any order.
+        config['HostConfig']['Links'] = sorted(host['Links'])
     if host.get('VolumesFrom'):
         parts = [each.partition(':') for each in host['VolumesFrom']]
         config['HostConfig']['VolumesFrom'] = [(names or {}).get(other, other) + colon + mode for other, colon, mode in parts]

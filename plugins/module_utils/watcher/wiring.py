@@ -960,7 +960,8 @@ class Watcher:
             present=Present(
                 inspect=self._inspect_now, reader=self.version_reader, clock=self.clock,
                 journal=self.journal, key=self.key, ledger=self.ledger, recorder=self.recorder,
-                store=self.store, timelines=self.timelines, workloads=self.workloads),
+                last_pass=self.last_pass, store=self.store, timelines=self.timelines,
+                workloads=self.workloads),
             access=self.access, catalogue=self.catalogue, clock=self.clock, host=self.host,
             host_versions=self.host_versions, hurry=self.hurry, key=self.key, ledger=self.ledger,
             lookups=self.lookups, members=self.members, new_id=self.new_id,

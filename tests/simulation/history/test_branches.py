@@ -172,3 +172,12 @@ def test_trials_that_were_repeated_and_removed_do_not_hide_the_real_data():
     last.run(650)
     (found,) = other_hosts(last)["h1"].call("history.info")["applications"]
     assert (found["points"][0]["why"], found["is_removed"], real in found["doubt"]) == ("removal", False, True)
+
+
+def test_an_application_that_is_stopped_and_moved_gets_points(fleet):
+    write(fleet["h1"], "last")
+    fleet["h1"].engine.stop("shop-db-1", 1)
+    ledger.move(fleet, "h2")
+    fleet.run(20)
+    restore(fleet, backup(fleet)["id"])
+    assert read(fleet["h2"]) == "last"

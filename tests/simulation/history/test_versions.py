@@ -244,3 +244,23 @@ def test_an_edit_right_after_a_rollback_is_a_version_of_its_own(fleet):
     fleet["h1"].host_files.edit(CONF, "wrong")
     rollback(fleet)
     assert (running(fleet["h1"]), fleet["h1"].host_files.content[CONF]) == ({CONTAINER: "web:1"}, "right")
+
+
+def test_watchtower_may_copy_the_labels_of_a_restored_container(fleet):
+    for build in (1, 2):
+        update(fleet, build, "rows")
+    rollback(fleet)
+    update(fleet, 3, "rows", **fleet["h1"].engine.inspect("shop")["Config"]["Labels"])
+    assert (fleet.row("shop").instance, running(fleet["h1"])) == (fleet["h1"].engine.inspect("shop")["Id"], {"shop": "shop:latest"})
+
+
+@pytest.mark.parametrize("host", ["h1", "h2"])
+def test_a_deployment_that_no_host_has_adopted_yet_is_the_present_one(fleet, host):
+    for image in ("web:1", "web:2"):
+        deploy(fleet["h1"], image, has_data=False)
+        fleet.run(20)
+    ledger.down(fleet["h1"])
+    fleet.run(40)
+    deploy(fleet[host], "web:3", has_data=False)
+    rollback(fleet)
+    assert running(fleet[host]) == {CONTAINER: "web:2"}

@@ -15,7 +15,7 @@ SERVICES = ("db", "web")
 PERIOD_S, HOUR_S, DAY_S = 20, 3600, 86400
 KEPT_S = 14 * DAY_S
 # Until the fleet must have seen that a version is healthy, and that a file was edited.
-HEALTHY_S, EDIT_S = 12, 65
+HEALTHY_S, EDIT_S = 12, 125
 MISSPELT = "18 montly"
 _HOUR, _DAY, _WEEK, _MONTH = "%F %Hh", "%F", "%G week %V", "%Y-%m"
 # {value of the label ringfleet.history: {period: how many of them keep a point}}

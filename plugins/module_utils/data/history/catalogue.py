@@ -116,7 +116,7 @@ def merged(listings: Mapping[str, Listing]) -> History:
     """The History in the Listings of hosts. Pure."""
     stored = {host: (each.points, each.images) for host, each in sorted(listings.items())}
     newest = min((each for each in listings.values() if each.offsite_age_s >= 0),
-                 key=lambda each: each.offsite_age_s, default=Listing())
+                 key=lambda each: (each.offsite_age_s, -len(each.offsite)), default=Listing())
     stored[OFFSITE] = (newest.offsite, newest.offsite_images)
     places: dict[str, tuple[str, ...]] = {}
     points: dict[str, Point] = {}

@@ -115,7 +115,8 @@ class OffsiteCopier:
                     '') == self._host
 
     def _refresh(self) -> None:
-        where = self.repository.where()
+        # A listing that ends later than that of another host may still be the older one.
+        where, began = self.repository.where(), self._clock.monotonic()
         try:
             self.repository.refresh()
         except NoRepository as exc:
@@ -133,7 +134,7 @@ class OffsiteCopier:
                 return
             self.repository.refresh()
         self._seen.put(digest_of(where), True)
-        self._listed_at = self._clock.monotonic()
+        self._listed_at = max(began, self._listed_at or began)
 
     def _missing(self) -> list[str]:
         """Points come before their images, or retention would take an image for unused."""

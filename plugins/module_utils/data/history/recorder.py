@@ -26,7 +26,7 @@ from ...names import LABEL_MOVE, UP, application_of, is_replica, selects
 from ...settings import Settings
 from ...store.interface import Store
 from ...workloads.workload import Workload
-from ..version import Version, differences
+from ..version import Version, absent_from, differences
 from . import timeline
 from .manifest import described
 from .points import HEALTHY, NEVER_HEALTHY, REMOVAL, VERSION, Point
@@ -37,6 +37,8 @@ from .version_reader import VersionReader, changes
 
 # "docker compose down" is often followed by "up".
 _REMOVED_S = 600.0
+# It removes one service after the other.
+_DOWN_S = 90.0
 # Between two checks of a version whose health is not about to change.
 _CHECK_S = 10.0
 # Of one application, while the ring is out of reach.
@@ -82,6 +84,8 @@ class VersionRecorder:
         self._replicas: dict[str, tuple[str, str]] = {}
         # {application without an owner: since which monotonic second}
         self._removed: dict[str, float] = {}
+        # The same for one that lacks containers.
+        self._shrunk: dict[str, float] = {}
 
     def problems(self) -> list[str]:
         """Sentences for "ringfleet status"."""
@@ -117,6 +121,15 @@ class VersionRecorder:
         known = self._timelines.known.get(workload.name)
         return known is None or not self._is_recorded(workload.name) or all(
             each.id[:12] in known.containers for each in workload.containers)
+
+    def is_shrinking(self, workload: Workload) -> bool:
+        """Whether a workload has just lost containers, as during "docker compose down"."""
+        known, now = self._timelines.known.get(workload.name), self._clock.monotonic()
+        idents = {each.id[:12] for each in workload.containers}
+        if known is None or not idents < set(known.containers):
+            self._shrunk.pop(workload.name, None)
+            return False
+        return now < self._shrunk.setdefault(workload.name, now) + _DOWN_S
 
     def last_inspected(self, name: str, containers: Sequence[Inspected]) -> str:
         """The hash of the specification of inspected containers; '' if they have started since."""
@@ -224,11 +237,13 @@ class VersionRecorder:
             version = self._reader.of(spec)
             seen = replace(seen, point=replace(described(seen.point, self._key, spec),
                                                digest=version.digest(self._key)))
+            seen = replace(seen, absent=frozenset(line.absent).difference(version.services))
             if seen.point.digest != line.point.digest:
                 # The specification is gone after the loss of the ring.
-                deployed = self._version(name, line.deployed)
-                seen = replace(seen, differ=frozenset(
-                    part.kind for part in differences(deployed or version, version)))
+                deployed = self._version(name, line.deployed) or version
+                seen = replace(
+                    seen, absent=seen.absent | absent_from(deployed, version),
+                    differ=frozenset(part.kind for part in differences(deployed, version)))
         change = timeline.change_of(line, seen)
         line = timeline.observed(line, seen, change)
         if change in (Change.DEPLOYMENT, Change.AMENDMENT):

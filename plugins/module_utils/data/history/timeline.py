@@ -15,7 +15,7 @@ from typing import Any
 
 from ...engine.history_label import UNCLEAR
 from ...from_dict import FromDict
-from ..version import COMPOSE_FILE, CONTAINER, FILE
+from ..version import COMPOSE_FILE, CONTAINER, FILE, IMAGE
 from .points import (
     CONTINUED,
     FRESH,
@@ -50,6 +50,8 @@ class Timeline(FromDict):
     created: tuple[str, ...] = ()
     # The names of those that a person has stopped.
     idle: tuple[str, ...] = ()
+    # The names of those that the version before had, and that this deployment has yet to create.
+    absent: tuple[str, ...] = ()
     began_at: int = 0
     # Only files have changed, and no container has started since.
     is_edit: bool = False
@@ -91,6 +93,8 @@ class Observation:
     idle: tuple[str, ...] = ()
     # The kinds of the Parts that differ from the version as it was deployed.
     differ: frozenset[str] = frozenset()
+    # The names of the containers that it lacks, although their services are declared.
+    absent: frozenset[str] = frozenset()
 
 
 class Change(Enum):
@@ -110,7 +114,7 @@ def change_of(line: Timeline, seen: Observation) -> Change:
     is_partial = set(seen.containers) < set(line.containers)
     if _is_other_version(line, seen, is_partial):
         return Change.AMENDMENT if _is_open(line, seen) else Change.DEPLOYMENT
-    if not point.release or is_partial:
+    if not point.release or is_partial or _has_lost(line, seen) and not line.is_restoring:
         return Change.NONE
     if line.is_edit and _is_open(line, seen) and _is_start(line, seen):
         return Change.AMENDMENT
@@ -128,6 +132,8 @@ def _is_other_version(line: Timeline, seen: Observation, is_partial: bool) -> bo
         return bool(_by_a_person(line, seen))
     if not line.point.release:
         return True
+    if _has_lost(line, seen) and not line.is_restoring:
+        return bool(kinds if _by_a_person(line, seen) else kinds & {IMAGE, FILE})
     if _by_a_person(line, seen):
         return bool(kinds) or seen.point.release != line.point.release
     if line.is_restoring and line.restored_digest not in ('', line.point.digest):
@@ -137,6 +143,11 @@ def _is_other_version(line: Timeline, seen: Observation, is_partial: bool) -> bo
         return COMPOSE_FILE in kinds and bool(kinds - {COMPOSE_FILE})
     # A Compose file counts when it is deployed. Containers see a mounted file at once.
     return FILE in kinds or seen.point.release != line.point.release
+
+
+def _has_lost(line: Timeline, seen: Observation) -> bool:
+    """Whether a service of the recorded version has no container now."""
+    return not seen.absent.issubset(line.absent)
 
 
 def _by_a_person(line: Timeline, seen: Observation) -> set[str]:
@@ -165,6 +176,8 @@ def _is_open(line: Timeline, seen: Observation) -> bool:
         return _is_within(line.began_at, seen, EDITS_MS)
     # A container that is replaced twice was deployed twice.
     is_intact = bool(line.created) and set(line.created) <= set(seen.containers)
+    if is_intact and set(line.absent) - seen.absent and _is_within(line.began_at, seen, EDITS_MS):
+        return True
     return is_intact and last.health != HEALTHY and (
         last.health == NEVER_HEALTHY or _is_within(line.began_at, seen, SETTLED_MS))
 
@@ -183,6 +196,7 @@ def observed(line: Timeline, seen: Observation, change: Change) -> Timeline:
         is_for_files = seen.containers == line.containers and not _is_within(
             line.began_at, seen, SETTLED_MS)
         return replace(after, deployed=line.deployed if seen.differ else point.spec_hash,
+                       is_edit=line.is_edit and seen.containers == line.containers,
                        files_at=point.taken_at if is_for_files else 0)
     step, is_start = after.point.step, _is_start(line, seen)
     created = tuple(sorted(set(seen.containers) - set(line.containers)))
@@ -196,12 +210,13 @@ def observed(line: Timeline, seen: Observation, change: Change) -> Timeline:
     if created and last.deployment:
         now = replace(now, composed=step)
     after = replace(after, deployed=point.spec_hash or line.deployed, files_at=0,
+                    absent=tuple(sorted(seen.absent)),
                     rule=point.policy if point.release and point.policy != UNCLEAR else line.rule)
     if change is Change.DEPLOYMENT:
         return replace(
             after, point=replace(now, deployment=step, previous=last.deployment, active_since=step),
             former=line.deployed, began_at=point.taken_at,
-            created=tuple(each for each in created if each not in seen.of_the_fleet),
+            created=() if line.is_restoring else created,
             is_edit=not is_start and point.release == last.release)
     if line.is_edit and is_start:
         return replace(after, point=replace(now, active_since=step), created=created,

@@ -27,7 +27,7 @@ from ...lib.files.record import Record
 from ...lib.notes import Notes
 from ...lib.workers import ForEach, Lock
 from ...model import RUNNING, WorkloadRow
-from ...names import LABEL_STANDBY_BEFORE, UP
+from ...names import LABEL_MOVE, LABEL_STANDBY_BEFORE, UP
 from ...settings import Settings
 from ...store.interface import Store
 from ...workloads.data import data_in
@@ -191,7 +191,7 @@ class StandbyCopier:
         """Why a stopped Workload gets no copies, or ''."""
         if row.desired_state == RUNNING:
             return ''
-        if workload.state == 'created':
+        if workload.state == 'created' and LABEL_MOVE not in workload.labels:
             return 'its containers have never run'
         return '' if self._host_versions.all_have(SINCE) else 'it is stopped, and a host has a version of ringfleet before %s' % SINCE
 
@@ -229,6 +229,8 @@ class StandbyCopier:
             notes.retain({(row.name, backup.host) for _workload, row in wanted for backup in backups})
         for workload, row in wanted:
             due = [backup for backup in backups if now >= self._due.get(_key(row, backup), now)]
+            if self._recorder.is_shrinking(workload) and not self._asked.get(row.name):
+                continue
             # What a new version has written must not pass for the last data of the former one.
             if due and (row.name not in view.uninspected or self._recorder.knows(workload)):
                 self._jobs.start('copy ' + row.name, lambda workload=workload, row=row, due=due: self._copy_to(due, backups, workload, row))

@@ -273,8 +273,12 @@ class Reconciler:
         return LEFTOVER if move is not None and took_effect(move) else COPY
 
     def _lost_its_first(self, summary, row):
-        """Whether the user removed the first container of a project of this host. The others still have the label of the move that brought them."""
-        return row.owner == self._host and not row.move and LABEL_PROJECT in summary.labels and summary.labels[LABEL_MOVE] != adoption.recovery_of(row)
+        """Whether the user removed the first container of a project of this host. The others still have the label of the move that brought them.
+
+        So has a container that Watchtower has created in the place of another.
+        """
+        is_replaced = LABEL_PROJECT in summary.labels or self._pending_removals.removing(row.name, row.instance)
+        return row.owner == self._host and not row.move and is_replaced and summary.labels[LABEL_MOVE] != adoption.recovery_of(row)
 
     def _update_exclusive(self, local, rows, problems):
         """Copy the label to the row. They differ after an adoption by a release that did not know the label."""

@@ -8,16 +8,18 @@ The stored specification is the memory: it still has the service, or names it un
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Sequence
 
 from ...cluster.spec_store import Spec
+from ...data.version import declares
 from ...engine.create_request import labels_of
 from ...engine.interface import Event, Inspected
+from ...engine.labels import standby_s
 from ...errors import FilesError
 from ...lib.notes import Notes
 from ...model import WorkloadRow
 from ...names import LABEL_PROJECT, LABEL_SERVICE, is_one_off
+from ...workloads.data import VOLUME, data_in
 from ...workloads.host_files import FILE, LIMIT, HostFiles
 from ...workloads.mounts import compose_files
 from ...workloads.start_order import jobs_of
@@ -56,26 +58,39 @@ class MissingServices:
 
     def of(self, row: WorkloadRow, before: Spec, containers: Sequence[Inspected]) -> list[str]:
         """The services that should run and have no container. :param before: that of the row."""
+        # Whoever has removed them, a copy without their data must not replace a complete one.
+        needed = _with_lost_data(before, containers) if standby_s(before.labels) else set()
         wanted = {each['config']['Labels'].get(LABEL_SERVICE, '')
                   for each in before.request['containers'] if each['name'] not in row.stopped}
-        absent = wanted.union(before.request.get(KEY, ())).difference(
+        absent = wanted.union(needed, before.request.get(KEY, ())).difference(
             (labels_of(each).get(LABEL_SERVICE, '') for each in containers),
             jobs_of({'Config': each} for each in before.configs))
-        return sorted(each for each in absent if not self._ended.get((row.name, each))
+        return sorted(each for each in absent
+                      if each in needed or not self._ended.get((row.name, each))
                       if self._may_be_declared(each, containers))
 
     def _may_be_declared(self, service: str, containers: Sequence[Inspected]) -> bool:
-        """False if the Compose files certainly lack a service. The watcher has no YAML parser."""
+        """False if the Compose files certainly lack a service."""
         paths = compose_files(containers)
-        key = re.compile(r"""(?:^|[{,])\s*["']?(?:include|%s)["']?\s*:(?![\w/])"""
-                         % re.escape(service), re.MULTILINE)
         for path in map(self._files.real, paths):
             if self._files.kind(path) != FILE:
                 return True
             try:
                 with self._files.opened(path) as stream:
-                    if key.search(stream.read(LIMIT).decode(errors='replace')):
-                        return True
+                    text = stream.read(LIMIT).decode(errors='replace')
+                if declares(text, 'include') or declares(text, service):
+                    return True
             except (FilesError, OSError):
                 return True
         return not paths
+
+
+def _with_lost_data(before: Spec, containers: Sequence[Inspected]) -> set[str]:
+    """The services with a named volume or data folder that no container mounts any more."""
+    used = {mount.get(key) for each in containers for mount in each.get('Mounts') or ()
+            for key in ('Name', 'Source')}
+    lost = {each.volume if each.kind == VOLUME else each.path
+            for each in data_in(before.request) if not each.read_only} - used - {''}
+    return {each['Labels'].get(LABEL_SERVICE, '') for each in before.configs if lost.intersection((
+        *(bind.partition(':')[0] for bind in each['HostConfig'].get('Binds') or ()),
+        *(mount.get('Source') for mount in each['HostConfig'].get('Mounts') or ())))}

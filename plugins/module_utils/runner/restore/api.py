@@ -13,6 +13,7 @@ from ...cluster.host_states import DOWN, NORMAL
 from ...cluster.locks.lock import lock_of
 from ...cluster.lookups import Lookups
 from ...cluster.membership import Membership
+from ...cluster.scheduler.placement_labels import replaces
 from ...cluster.spec_store import Spec, kept
 from ...cluster.standby_copies import copies_of, end_copies
 from ...cluster.versions import HostVersions
@@ -36,7 +37,7 @@ from ...data.standby.controller import StandbyCopier
 from ...data.transfer.ssh import SshTransfer
 from ...engine.history_label import policy_in_force
 from ...engine.labels import standby_s
-from ...errors import EngineError, HistoryError, RingfleetError
+from ...errors import EngineError, HistoryError, ProtocolError, RingfleetError
 from ...lib.clock import Clock
 from ...lib.moments import meaning_of
 from ...lib.timestamps import time_of
@@ -192,6 +193,8 @@ class HistoryApi:
         """
         row = self._store.read(WorkloadRow, _checked(name)) or WorkloadRow(name)
         owner = self._members.of(row.owner)
+        if row.owner in ('', self._host) and self._is_arriving_anywhere(row):
+            return {'is_new': True}
         if row.owner == self._host:
             is_recorded = self._present.record(row)
             self._hurry('restore points')
@@ -204,6 +207,24 @@ class HistoryApi:
                 return self._ask(row.owner, 'history.deployment', name=name)
         spec = None if row.owner else self._of_replicas(name)
         return {'is_new': spec is not None and not self._present.has_recorded(name, spec)}
+
+    def _is_arriving_anywhere(self, row: WorkloadRow) -> bool:
+        spec = self._spec_of(row.name, row)
+        if row.owner and not (spec and replaces(spec.labels)):
+            return False
+        for each in self._catalogue.keepers():
+            # The plan names the hosts that do not answer. Older ones lack the method.
+            with contextlib.suppress(EngineError, ProtocolError):
+                if each.state != DOWN and (
+                        self.arriving(row.name) if each.host == self._host else
+                        self._ask(each.host, 'history.arriving', name=row.name))['is_new']:
+                    return True
+        return False
+
+    @query('history.arriving')
+    def arriving(self, name: str) -> Answer:
+        """``is_new``: this host has containers of an application that it is about to adopt."""
+        return {'is_new': self._present.is_arriving(name)}
 
     @method('history.keep_copy')
     def keep_copy(self, name: str) -> Answer:
@@ -260,7 +281,8 @@ class HistoryApi:
         is_other = spec is None or head is None or not is_same_version(head, version)
         offered = copy if not rollback and choice.fits(copy, point, to, now,
                                                        self._clock.zone()) else None
-        return {'name': name, 'point': _point(point, history), 'now_at': now,
+        return {'name': name, 'now_at': now,
+                'point': dict(_point(point, history), version=version.version),
                 'to_means': meaning_of(to, now, self._clock.zone()), 'former_host': point.host,
                 'version': found.version.id if found.version else '',
                 'host': self._host_for(row, point) if in_place else self._host,

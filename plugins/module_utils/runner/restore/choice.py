@@ -190,8 +190,8 @@ def for_rollback(points: Sequence[Point], head: Point, with_data: bool, to: str,
     if not (with_data and run[-1].needs_data):
         return found
     point = _last_data(past, run, end)
-    return replace(found, point=point,
-                   version=point if point.digest and point.digest == version.digest else version)
+    has_all = point.digest and (point.digest, point.release) == (version.digest, version.release)
+    return replace(found, point=point, version=point if has_all else version)
 
 
 def _named_run(name: str, runs: Sequence[list[Point]], to: str, now: int,
@@ -233,7 +233,9 @@ def _last_data(past: Sequence[Point], run: Sequence[Point], end: Point | None) -
     first, last = run[0], run[-1]
 
     def belongs(point: Point) -> bool:
-        if not (point.has_data and point.release == last.release):
+        # A copy has another release if a service had no container.
+        is_own = point.release == last.release or point.digest and point.digest == last.digest
+        if not (point.has_data and is_own):
             return False
         if not point.step:
             # The clock cannot tell on which side of a deployment a copy was taken.

@@ -7,8 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
+from ...cluster.last_pass import LastPass
+from ...cluster.snapshot import managed_of
 from ...cluster.spec_store import Spec, kept_if_any
 from ...cluster.standby_copies import copies_of, end_copies
+from ...cluster.workload_status import REPLACES
 from ...data.history.holds import point_id, point_of, reason_to_keep
 from ...data.history.manifest import described
 from ...data.history.points import MANUAL, PERIODIC, VERSION, Point
@@ -21,6 +24,7 @@ from ...engine.history_label import policy_in_force
 from ...errors import NoSuchContainer
 from ...lib.clock import Clock
 from ...model import WorkloadRow
+from ...names import application_of
 from ...store.interface import Store
 from ...workloads.workload import Workload
 from ...workloads.workloads import Workloads
@@ -35,7 +39,9 @@ class Present:
 
     def __init__(self, *, clock: Clock, inspect: Callable[[Workload], object], journal: Journal,
                  key: bytes, ledger: Ledger, reader: VersionReader, recorder: VersionRecorder,
-                 store: Store, timelines: Timelines, workloads: Workloads) -> None:
+                 last_pass: LastPass, store: Store, timelines: Timelines,
+                 workloads: Workloads) -> None:
+        self._last_pass = last_pass
         self._clock = clock
         self._inspect = inspect
         self._journal = journal
@@ -76,6 +82,16 @@ class Present:
         verdict = self._ledger.check(name, workload.id, containers)
         if not verdict.is_right and verdict.kind is not Kind.UNKNOWN:
             end_copies(self._store, name)
+
+    def is_arriving(self, name: str) -> bool:
+        """Whether the reconciler has yet to decide about containers of an application here."""
+        view = self._last_pass.view
+        seen = {one.id for each in view.managed for one in each.containers}
+        for each in managed_of(self._workloads.list(), {})[0]:
+            if application_of(each.name) == name and name not in self._journal.switching():
+                is_open = each.name in view.arriving or view.statuses.get(each.name) == REPLACES
+                return is_open or not seen.issuperset(one.id for one in each.containers)
+        return False
 
     def has_recorded(self, name: str, spec: Spec) -> bool:
         """Whether the timeline of an application with replicas has the Spec of its set."""

@@ -107,13 +107,17 @@ class Restorer:
             return (yield from self._announced(name, rolling, point))
         own = Fetched(found.spec, self.point_folder(ident))
         files = yield from self._gather_files(own, point, version, history)
+        if version.release != point.release:
+            # The data was copied while a service had no container.
+            whole = yield from self.fetch(version, history, self._fetcher.folder(ident, 'whole'))
+            found = replace(found, spec=replace(whole.spec, host_names=found.spec.host_names))
         yield 'bringing the files to their disks'
         row = self._row(name)
         if row.owner and row.instance != before.instance:
             raise HistoryError('Application %s was not restored: it has moved or was deployed '
                                'meanwhile' % name, 'Try again.')
-        if row.owner and not point.has_data:
-            # A service that was stopped during that deployment may have been started since.
+        if row.owner:
+            # A service that was stopped for that backup or deployment may have been started since.
             found = replace(found, idle=tuple(each for each in found.idle if each in row.stopped))
         position = self._timelines.read(name).head.position
         entry = Entry(ident, name, point.id, with_data=point.has_data, restored=restored.to_dict(),

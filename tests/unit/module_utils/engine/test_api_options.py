@@ -60,15 +60,18 @@ def container(
 def test_a_container_keeps_the_option_or_stays(option: str) -> None:
     made = container({option: VALUES.get(option, "x")}, {}, {})
     kept = create_request.request_of(made, {})["config"].get(option) == VALUES.get(option, "x")
-    assert kept != any(option in reason for reason in create_request.unsupported_options(made))
+    # A restore on its own host also keeps an option that pins it.
+    assert kept
+    assert (option in create_request._CONFIG) != any(option in reason for reason in create_request.unsupported_options(made))
 
 
 @pytest.mark.parametrize("option", sorted(set(HOST_CONFIG) - WITHOUT_EFFECT))
 def test_a_container_keeps_the_option_of_its_host_or_stays(option: str) -> None:
-    value = VALUES.get(option, "x")
+    value = ["db:ro"] if option == "VolumesFrom" else VALUES.get(option, "x")
     made = container({}, {option: value}, {})
     kept = create_request.request_of(made, {})["config"]["HostConfig"].get(option, made) == value
-    assert kept != bool(create_request.unsupported_options(made))
+    assert kept
+    assert option in create_request._DEVICES or (option in create_request._HOST) != bool(create_request.unsupported_options(made))
 
 
 @pytest.mark.parametrize("option", sorted(set(ENDPOINT) - STATE_OF_ENDPOINT))

@@ -44,7 +44,7 @@ def test_applications_that_need_a_later_one_end_as_restored(monkeypatch):
     def call(method, name):
         return {"applications": [{"exists": name in present}]} if method == "history.info" else [name] * (name == "broken")
 
-    monkeypatch.setattr(recovery, "history", Mock(patient=lambda client: client, plan=plan, restore=restore))
+    monkeypatch.setattr(recovery, "history", Mock(patient=lambda client: client, plan=plan, restore=restore, effects=lambda _plan: []))
     monkeypatch.setattr(recovery, "time", Mock(monotonic=itertools.count().__next__))
     wanted = {"agent": "restored", "api": "restored", "broken": "unhealthy", "db": "restored", "forked": "failed", "piped": "in doubt"}
     found = recovery.Recovery(Mock(call=call), "latest", False).run([dict(ABSENT, name=name) for name in wanted], ())
