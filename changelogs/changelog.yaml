@@ -357,6 +357,80 @@ releases:
         name: identity_check
         namespace: ''
     release_date: '2027-01-01'
+  1.12.0:
+    changes:
+      bugfixes:
+        - A container that Watchtower updates after a move or a restore stays managed.
+        - A point of a stopped application can be restored.
+        - A project that cannot move is protected from an empty duplicate on another
+          host.
+        - A requested restore point no longer waits behind images or other applications.
+        - A service that has failed and was pruned is reported, and its project no
+          longer fails over without its data.
+        - A token in the address of a log driver is masked in the errors of Docker.
+        - An application with ``ringfleet.standby`` that gets no points is a problem
+          that ``--accept`` does not hide.
+        - Applications whose image is named by its digest can be restored, also without
+          the registry.
+        - Hosts whose repositories this version creates no longer store the same data
+          twice in the repository outside.
+        - The playbook ``exit`` no longer takes the last copy of a restore point with
+          it.
+        - The script ``start.sh`` of a restore point restores external and anonymous
+          volumes, the files inside containers and host names, also without Compose.
+        - The watcher's memory no longer grows with the number of points in a repository
+          with ``append_only``.
+        - recover - brings configuration that was edited after the last deployment.
+        - restore - a wrong clock, the trial of a recovery, or an empty database on
+          new hosts no longer becomes ``latest``, and displaces no point.
+        - restore - after ``docker compose down``, the question names the present
+          data, and that becomes a point.
+        - rollback - ``docker rename`` of a service makes no version, so a rollback
+          after it undoes the last deployment.
+        - rollback - undoes an update under the same tag, a change of a mounted file,
+          and a deployment of a second ago. It reported success with another version
+          or older data.
+      minor_changes:
+        - A container that only reads the data of an application no longer prevents
+          its restore.
+        - A stopped application gets a copy of its final state, and ``ringfleet backup``
+          works for it.
+        - Applications that cannot move get standby copies, versions and restore points,
+          and can be restored and rolled back in place.
+        - Restore points, versions and their images are kept on two hosts, and are
+          copied again after a host has left or lost its disk.
+        - The command ``history`` and the module ``history_info`` say what would be
+          lost with all hosts. ``backup`` says where its point is not.
+        - Weekly trials read the images, and take turns with the repository outside.
+          A twelfth of its data is downloaded and checked each week. Damage is reported,
+          and mended from the hosts.
+        - history - shows what each deployment has changed, and whether it became
+          healthy.
+        - password - ``--fleet`` prints the tag that selects the points of this fleet
+          in a shared repository.
+        - recover - the playbook and the new module give each application a result
+          with its own reason, and choose hosts by ports, room and placement labels.
+          They fail if an application was deployed without its former data.
+        - restore - ``--to copy`` takes the newest standby copy. ``latest`` takes
+          it if the data is gone.
+        - restore - a time is shown in UTC and in the zone of the host, ``local``
+          chooses that zone, and a time in the future is refused.
+        - rollback - passes over versions that never became healthy, shows what differs,
+          and takes ``--to`` (``to`` in the module).
+      release_summary: Rollback, restore and recover bring back the right version
+        with the right data, also for applications that cannot move.
+    fragments:
+      - history-places.yml
+      - model.yml
+      - protect.yml
+      - recover.yml
+      - summary.yml
+      - versions.yml
+    modules:
+      - description: Bring back the applications that no host has
+        name: recover
+        namespace: ''
+    release_date: '2027-01-01'
   1.2.0:
     changes:
       breaking_changes:
