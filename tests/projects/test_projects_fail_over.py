@@ -43,7 +43,8 @@ def test_projects_of_a_killed_host_run_on_the_others(fleet, projects):
     def rows():
         return {each['name']: each for each in fleet[1].call('workload.info')['workloads'] if each['name'] in wanted}
 
-    fleet.until(lambda: len([each for each in rows().values() if each['owner'] == lost.name and each['spec_hash']]) == len(wanted), 'all to be adopted')
+    fleet.until(lambda: len([each for each in rows().values() if each['owner'] == lost.name and each['spec_hash'] and not each.get('pinned')]) == len(wanted),
+                'all to be adopted')
     sh('docker', 'kill', lost.name)
     fleet.until(lambda: all(each['owner'] != lost.name and not each['move'] for name, each in rows().items() if name not in waiting),
                 'the failover of all projects without data', 300)

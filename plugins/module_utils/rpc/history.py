@@ -204,7 +204,8 @@ def alternatives(found: Answer) -> list[str]:
         return '%s ago' % age(max(0, found['now_at'] - at) // 1000)
 
     lines = ['Passing over %s (point %s, %s), which never became healthy.' % (
-        each['version'], each['id'], ago(each['taken_at'])) for each in found.get('passed_over', ())]
+        each['version'], each['id'], ago(each['taken_at']))
+        for each in found.get('passed_over', ())]
     lines += _lacks(found['point'])
     if found.get('copy_at'):
         lines.append('A standby copy is newer (%s). "--to copy" takes it.' % ago(found['copy_at']))

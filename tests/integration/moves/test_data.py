@@ -52,7 +52,9 @@ def test_the_connection_is_cut(fleet, name, volume):
     fleet[1].docker('exec', name, 'dd', 'if=/dev/urandom', 'of=/rows/large', 'bs=1M', 'count=%d' % SIZE_MB)
     written = len(rows_of(fleet[1], name))
     ident = fleet[3].call('move.ask', name=name, target=fleet[2].name)['id']
-    fleet.until(lambda: fleet[2].sh('sh', '-c', 'pkill -KILL -f "[r]sync --server" && echo cut', check=False), 'the copy')
+    # Restore points arrive by rsync too, in the folder "parcel".
+    cut = 'for each in $(pgrep -f "[r]sync --server"); do readlink /proc/$each/cwd | grep -qv /parcel && kill -KILL $each && echo cut; done'
+    fleet.until(lambda: fleet[2].sh('sh', '-c', cut, check=False), 'the copy')
     move = fleet.wait_for_move(ident)
     assert move['outcome'] == 'aborted'
     assert 'Data could not be copied to %s' % fleet[2].name in move['source_note']
