@@ -104,8 +104,8 @@ def leave(module, client):
     before = answer['state']
     if not module.check_mode:
         answer = client.call('exit.leave', by=asker(), **request)
-    return dict({key: answer[key] for key in ('host', 'state', 'address', 'drained', 'abandoned')}, changed=before != 'left', waits_for=answer.get('waits_for', ''),
-                diff={'before': {'state': before}, 'after': {'state': 'left'}})
+    return dict({key: answer[key] for key in ('host', 'state', 'address', 'drained', 'abandoned')}, changed=before != 'left',
+                waits_for=answer.get('waits_for', ''), diff={'before': {'state': before}, 'after': {'state': 'left'}})
 
 
 def main():
