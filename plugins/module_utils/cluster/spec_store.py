@@ -74,8 +74,8 @@ def kept_if_any(store, key, name, digest):
 
 def kept_host_names(store, key, name, digest):
     """Spec.host_names of a stored Spec; {} if there is none. :raises SealError: it cannot be decrypted."""
-    sealed = store.spec(name, digest) if digest else None
-    return opened(sealed, key, name, digest).host_names if sealed is not None else {}
+    spec = kept_if_any(store, key, name, digest)
+    return spec.host_names if spec is not None else {}
 
 
 def opened(sealed, key, name, digest):

@@ -58,7 +58,7 @@ class MissingServices:
 
     def of(self, row: WorkloadRow, before: Spec, containers: Sequence[Inspected]) -> list[str]:
         """The services that should run and have no container. :param before: that of the row."""
-        # Whoever has removed them, a copy without their data must not replace a complete one.
+        # These count even if a person removed them: a partial copy must not replace a full one.
         needed = _with_lost_data(before, containers) if standby_s(before.labels) else set()
         wanted = {each['config']['Labels'].get(LABEL_SERVICE, '')
                   for each in before.request['containers'] if each['name'] not in row.stopped}
