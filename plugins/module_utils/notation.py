@@ -18,6 +18,12 @@ _UNITS = {
 _PART = re.compile(r'(\d{1,5})\s*([a-z]+)\s*')
 
 
+def point_id_in(text: str) -> str:
+    """The id of a point or its beginning, if a person has typed that and no time; otherwise ''."""
+    found = text.strip().lower()
+    return found if re.fullmatch('[0-9a-f]{4,8}', found) else ''
+
+
 def unquoted(text: str) -> str:
     """The text without the blanks and the pair of quotes around it.
 

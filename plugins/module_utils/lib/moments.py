@@ -10,7 +10,7 @@ import re
 from datetime import datetime, timedelta, timezone, tzinfo
 
 from ..errors import HistoryError
-from ..notation import duration_s, unquoted
+from ..notation import duration_s, point_id_in, unquoted
 from .timestamps import time_of
 
 _MONTHS = ('january', 'february', 'march', 'april', 'may', 'june', 'july', 'august', 'september',
@@ -57,7 +57,7 @@ def in_both_zones(at: int, zone: tzinfo) -> str:
 def meaning_of(text: str, now: int, zone: tzinfo) -> str:
     """A sentence that says how ``moment_of`` reads a text; '' if that is no time."""
     # The id of a point, such as 123d, may look like a duration.
-    if not re.fullmatch('[0-9a-f]{4,8}', text.strip().lower()):
+    if not point_id_in(text):
         with contextlib.suppress(HistoryError):
             return '"%s" means up to %s.' % (text.strip(),
                                              in_both_zones(moment_of(text, now, zone), zone))

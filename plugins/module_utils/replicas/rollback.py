@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from dataclasses import replace
 
 from ..cluster.spec_store import Spec, keep, kept, new_spec
@@ -15,7 +16,7 @@ from ..lib.workers import Hurry
 from ..runner.restore.operations import Operation
 from ..store.interface import Store
 from . import versions
-from .replica_set import HEALTHY, STARTING, UNHEALTHY, ReplicaSet
+from .replica_set import DEPLOYED, HEALTHY, PLANNED, STARTING, UNHEALTHY, WITHDRAWN, ReplicaSet
 from .sets import Sets
 
 # For the next replica.
@@ -51,6 +52,18 @@ class Rollback:
                 is_healthy = HEALTHY in states.values()
                 found[each] = known.version, points.HEALTHY if is_healthy else points.NEVER_HEALTHY
         return found
+
+    def version_on(self, host: str, name: str, containers: Collection[str]) -> str | None:
+        """The hash of the specification of a replica; '' while the fleet replaces it. None if a
+        person has deployed it, and the set lacks that version.
+
+        :param containers: their short ids.
+        """
+        own = self._sets.read(name).replicas.get(host)
+        if own is None or own.state in (PLANNED, WITHDRAWN):
+            return ''
+        is_new = own.state == DEPLOYED or not set(containers) <= set(own.containers)
+        return None if is_new else own.version
 
     def roll_out(self, name: str, spec: Spec) -> Operation | None:
         """The Operation; None without replicas. Other hosts get the images from this one."""

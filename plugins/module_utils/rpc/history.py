@@ -5,14 +5,13 @@
 
 from __future__ import annotations
 
-import re
 import time
 from collections.abc import Callable
 from functools import partial
 from typing import Any
 
 from ..errors import EngineError, HistoryError, ProtocolError, StoreUnavailable, WatcherUnavailable
-from ..notation import age, size_text
+from ..notation import age, point_id_in, size_text
 from .client import Client
 
 Answer = dict[str, Any]
@@ -88,7 +87,7 @@ def _await_points(client: Client, name: str, to: str, say: Say, with_data: bool)
             timeout_s=_NOTICED_S)['pending']:
         say('Waiting until the hosts have stored and listed the newest points of %s.' % name)
         # A point that is named needs no newer one.
-        is_named = re.fullmatch('[0-9a-f]{4,8}', to)
+        is_named = point_id_in(to)
         if wait(lambda now: not now['pending'], 'history.awaited',
                 timeout_s=_LISTED_S if is_named else _STORED_S)['pending'] and not is_named:
             raise HistoryError('The hosts are still storing or listing points of %s' % name,

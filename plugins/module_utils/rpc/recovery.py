@@ -38,13 +38,13 @@ class Result:
 
 
 def survey(client: Client) -> Answer:
-    """``history.info`` of all applications, after the fleet has recorded those that it has.
+    """``history.info`` of all applications, after the fleet has recorded those on its hosts.
     Before that, an empty database that was just deployed raises no doubt.
     """
     found = history.info(client, '')
     is_new = {each['name']: history.patient(client).poll(
         lambda now: not now['is_new'], 'history.deployment', timeout_s=_RECORDED_S, every_s=1.0,
-        name=each['name'])['is_new'] for each in found['applications'] if each['exists']}
+        name=each['name'])['is_new'] for each in found['applications']}
     found = history.info(client, '') if is_new else found
     for each in found['applications']:
         if each['exists'] and is_new.get(each['name'], True) and not each.get('doubt'):

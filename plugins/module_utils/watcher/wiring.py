@@ -961,7 +961,7 @@ class Watcher:
                 inspect=self._inspect_now, reader=self.version_reader, clock=self.clock,
                 journal=self.journal, key=self.key, ledger=self.ledger, recorder=self.recorder,
                 last_pass=self.last_pass, store=self.store, timelines=self.timelines,
-                workloads=self.workloads),
+                of_replica=partial(rollback.version_on, self.host), workloads=self.workloads),
             access=self.access, catalogue=self.catalogue, clock=self.clock, host=self.host,
             host_versions=self.host_versions, hurry=self.hurry, key=self.key, ledger=self.ledger,
             lookups=self.lookups, members=self.members, new_id=self.new_id,

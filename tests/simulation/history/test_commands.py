@@ -6,29 +6,22 @@
 from __future__ import annotations
 
 import io
-import json
 import re
 import shlex
-from types import SimpleNamespace
 from unittest.mock import Mock
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cli.main import main
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, HistoryError
-from ansible_collections.ringfleet.core.plugins.module_utils.rpc import client, history
+from ansible_collections.ringfleet.core.plugins.module_utils.rpc import client
 from ansible_collections.ringfleet.core.plugins.modules import backup, data, history_info, maintenance, restore, rollback
 from gates.part import ROOT
 from simulator.fixtures import ledger
+from simulator.fixtures.command_line import connect
 from simulator.fixtures.exclusive import power_off
 from simulator.fixtures.history import CONTAINER, deploy, fleet_with_history, new_fleet, points, problems, read, running, write
 
 OPTIONS = {"name": "shop", "to": "latest", "copy": None, "into": None, "trial": False, "if_absent": False, "with_data": False, "timeout": 600}
-
-
-def connect(monkeypatch, host):
-    for module in (client, history):
-        monkeypatch.setattr(module, "time", SimpleNamespace(monotonic=host.clock.monotonic, sleep=lambda seconds: host.fleet.run(max(seconds, 0.5))))
-    monkeypatch.setattr(client.Client, "call", lambda _self, method, **params: json.loads(json.dumps(host.call(method, **params))))
 
 
 @pytest.fixture

@@ -5,15 +5,15 @@
 
 from __future__ import annotations
 
-import json
-from types import SimpleNamespace
 from unittest.mock import Mock
 
+import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.data.history.access import Offsite
-from ansible_collections.ringfleet.core.plugins.module_utils.rpc import client, history, recovery
+from ansible_collections.ringfleet.core.plugins.module_utils.rpc import client, recovery
 from ansible_collections.ringfleet.core.plugins.modules import recover
 from simulator.fake_images import image_of
 from simulator.fixtures import ledger, replicas
+from simulator.fixtures.command_line import connect
 from simulator.fixtures.history import OUTSIDE, deploy, fleet_with_history, new_fleet, read, write
 from simulator.fixtures.project import ALWAYS, states
 from simulator.fleet import Fleet
@@ -32,9 +32,7 @@ def after_a_fire(monkeypatch, lost):
     fleet = new_fleet(offsite=True, repositories=lost.repositories)
     fleet.time.pass_(lost.time.now - fleet.time.now + 3600)
     fleet.run(20)
-    for module in (client, history, recovery):
-        monkeypatch.setattr(module, "time", SimpleNamespace(monotonic=fleet["h3"].clock.monotonic, sleep=lambda seconds: fleet.run(max(seconds, 0.5))))
-    monkeypatch.setattr(client.Client, "call", lambda _self, method, **params: json.loads(json.dumps(fleet["h3"].call(method, **params))))
+    connect(monkeypatch, fleet["h3"])
     return fleet
 
 
@@ -92,15 +90,26 @@ def test_replicas_return(monkeypatch):
     fleet.run_until(lambda: len(replicas.healthy(fleet)) == 3)
 
 
-def test_an_application_that_was_just_deployed_empty_is_named(monkeypatch):
+def test_the_data_is_downloaded_once(monkeypatch):
+    lost = fleet_with_history(fleet=new_fleet(offsite=True))
+    lost.run(60)
+    fetcher = after_a_fire(monkeypatch, lost)["h1"].watcher.fetcher
+    fetcher.bring = Mock(wraps=fetcher.bring)
+    point = recovered()["shop"].point
+    assert [call.args[0] for call in fetcher.bring.call_args_list].count(point) == 1
+
+
+@pytest.mark.parametrize("is_adopted", [True, False])
+def test_an_application_that_was_just_deployed_empty_is_named(monkeypatch, is_adopted):
     lost = fleet_with_history(fleet=new_fleet(offsite=True))
     lost.run(60)
     fleet = after_a_fire(monkeypatch, lost)
     write(fleet["h1"], "empty")
     deploy(fleet["h1"])
-    fleet.run_until(lambda: fleet.row("shop") and fleet.row("shop").owner)
+    if is_adopted:
+        fleet.run_until(lambda: fleet.row("shop") and fleet.row("shop").owner)
     found = recovered()["shop"]
-    assert (found.outcome, "--to" in found.reason, read(fleet["h1"])) == ("in doubt", True, "empty"), found
+    assert (found.outcome, "accept-data" in found.reason, read(fleet["h1"])) == ("in doubt", True, "empty"), found
 
 
 def test_it_returns_on_its_last_host_with_its_last_version(monkeypatch):

@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from simulator.fake_engine import LABEL_LIFE
 from simulator.fake_images import image_of
-from simulator.fixtures import ledger
+from simulator.fixtures import ledger, replicas
 from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.exclusive import power_off
 from simulator.fixtures.history import COMPOSE, CONTAINER, ROWS, UPLOADS, deploy, fleet_with_history, new_fleet, points, read, running, write
@@ -264,3 +264,34 @@ def test_a_deployment_that_no_host_has_adopted_yet_is_the_present_one(fleet, hos
     deploy(fleet[host], "web:3", has_data=False)
     rollback(fleet)
     assert running(fleet[host]) == {CONTAINER: "web:2"}
+
+
+def replicated(fleet, *images):
+    for image in images:
+        replicas.deploy(fleet["h1"], image, "3", Binds=[MOUNT])
+        replicas.settle(fleet)
+
+
+def test_replicas_are_rolled_back_in_the_second_of_their_deployment(fleet):
+    replicated(fleet, "web:1", "web:2")
+    replicas.deploy(fleet["h1"], "web:3", "3", Binds=[MOUNT])
+    rollback(fleet)
+    assert replicas.healthy(fleet) == dict.fromkeys(fleet.hosts, "web:2")
+
+
+def test_an_edit_on_one_replica_does_not_make_a_rollback_undo_the_deployment_before(fleet):
+    replicated(fleet, "web:1", "web:2")
+    fleet["h2"].host_files.edit(CONF, "wrong")
+    text = rollback(fleet, code=2)
+    assert f"{CONF} on h2" in text
+    rollback(fleet, *text.split()[-2:])
+    assert replicas.healthy(fleet) == dict.fromkeys(fleet.hosts, "web:1")
+
+
+def test_nor_does_an_edit_during_the_upgrade(fleet):
+    fleet["h2"].watcher.heartbeats._version = "1.11.0"
+    fleet.run(10)
+    web(fleet, "web:1", "web:2")
+    assert "web:1" in rollback(fleet, "--dry-run")
+    fleet["h1"].host_files.edit(CONF, "wrong")
+    assert f"{CONF} on h1" in rollback(fleet, code=2)

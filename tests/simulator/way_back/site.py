@@ -17,7 +17,7 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cli.main import main
 from ansible_collections.ringfleet.core.plugins.module_utils.data.history.access import Offsite
 from ansible_collections.ringfleet.core.plugins.module_utils.names import LABEL_PROJECT, LABEL_SERVICE, UP
-from ansible_collections.ringfleet.core.plugins.module_utils.rpc import client, recovery
+from ansible_collections.ringfleet.core.plugins.module_utils.rpc import client
 from ansible_collections.ringfleet.core.plugins.modules import recover
 
 from simulator.fake_images import image_of
@@ -154,6 +154,12 @@ class Site(Fleet):
         return {place for place, found in repositories.items() for stored in found.values() for _tags, files in stored.snapshots.values()
                 if files.get(f"volume {VOLUME}/rows") == str(rows)}
 
+    def has_images_twice(self, point: Json) -> bool:
+        """Whether two hosts really have each image of a point."""
+        found = [(host.name, tags) for host in self.living() for stored in host.restic.local.values() for tags, _files in stored.snapshots.values()]
+        images = {key for _host, tags in found if tags.get("id") == point["id"] for key in tags["images"].split("+") if key}
+        return all(len({host for host, tags in found if tags.get("image") == key}) > 1 for key in images)
+
     def is_outside(self, point: Json) -> bool:
         """Whether the repository outside really has a point."""
         return any(tags.get("id") == point["id"] for stored in self.repositories.values() for tags, _files in stored.snapshots.values())
@@ -208,7 +214,6 @@ class Site(Fleet):
     def _logged_in(self, host: SimulatedHost) -> Iterator[None]:
         with pytest.MonkeyPatch.context() as monkeypatch:
             connect(monkeypatch, host)
-            monkeypatch.setattr(recovery, "time", SimpleNamespace(monotonic=host.clock.monotonic, sleep=self.run))
             yield
 
     def ringfleet(self, host: SimulatedHost, *words: str) -> Reply:

@@ -175,8 +175,8 @@ class Story:
         self._pause()
 
     def _edit(self) -> None:
-        # Otherwise the edit may count as a part of the last deployment.
-        self._judge.wait(0 if self._model.run.is_edit else self._model.run.unseen_s)
+        # Otherwise the edit may count as a part of the last deployment, or of the last start.
+        self._judge.wait(0 if self._model.run.is_edit else max(2, self._model.run.unseen_s))
         self._model.deploy(replace(self._version, conf=f"conf {next(self._numbers)}"), self._site.copied(), is_edit=True)
         self._site.home().host_files.edit(CONF, self._version.conf)
         self._pause()
@@ -324,10 +324,12 @@ class Story:
     # -- losses -----------------------------------------------------------------------------------
 
     def _spread(self) -> None:
-        """Each point, with or without data, gets onto two hosts."""
+        """Each point, with or without data, gets onto two hosts, and so do its images."""
         self._judge.check_kept(2, _REPLENISHED_S)
         self._judge.until(lambda: all(len(set(each["places"]) - {"offsite"}) > 1 for each in self._site.points() if self._judge.is_young(each)),
                           _REPLENISHED_S, "a point is on fewer than two hosts")
+        self._judge.until(lambda: all(self._site.has_images_twice(each) for each in self._site.points() if self._judge.is_young(each)),
+                          _REPLENISHED_S, "an image is on fewer than two hosts")
 
     def _lose_host(self) -> None:
         self._mend()

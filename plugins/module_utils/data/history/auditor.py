@@ -98,8 +98,9 @@ class Auditor:
                 PREFIX, listed(sorted(audit.gone)), _SEE))
         if not found and 0 <= self._clock.wall() - audit.mended_at < _DAY_MS:
             found.append('%s was damaged, and is complete again. Check its storage' % PREFIX)
-        return found + ['%s cannot be checked or mended: %s' % (PREFIX, self._failure)] * bool(
-            self._failure and not self._offsite.failure)
+        if self._failure and not self._offsite.failure:
+            found.append('%s cannot be checked or mended: %s' % (PREFIX, self._failure))
+        return found
 
     def run(self) -> None:
         """Do all that is due."""

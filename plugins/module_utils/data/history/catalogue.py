@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import contextlib
-import re
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import timezone, tzinfo
@@ -21,6 +20,7 @@ from ...lib.moments import moment_of
 from ...lib.workers import ForEach
 from ...model import HostRow
 from ...names import WITNESS
+from ...notation import point_id_in
 from ..transfer.ssh import SshTransfer
 from .branches import past_of
 from .points import OFFSITE, Point, in_order
@@ -182,9 +182,8 @@ class Catalogue:
 
     def read_for(self, name: str, to: str, now: int = 0, zone: tzinfo = timezone.utc) -> History:
         """As ``read``, with the unlisted points outside that an id or a time may mean."""
-        history, ident, moment = self.read(name), to.strip().lower(), 0
-        if not re.fullmatch('[0-9a-f]{4,8}', ident):
-            ident = ''
+        history, ident, moment = self.read(name), point_id_in(to), 0
+        if not ident:
             # The choice of the point explains a text that is no time.
             with contextlib.suppress(HistoryError):
                 moment = moment_of(to, now, zone) if to else 0

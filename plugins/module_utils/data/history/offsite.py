@@ -154,7 +154,7 @@ class OffsiteCopier:
         now, jobs = self._clock.monotonic(), self._job_of(self._missing())
         self._waiting = {key: self._waiting.get(key, (now, now)) for key in jobs}
         again = [key for key in self._again.all() if self._local.has(key)]
-        self._failures.retain({*jobs.values(), *[_AGAIN] * bool(again)})
+        self._failures.retain({*jobs.values(), _AGAIN} if again else set(jobs.values()))
         if again and self._is_free(_AGAIN):
             self._start(_AGAIN, again)
         free = {job for job in jobs.values() if self._is_free(job)}

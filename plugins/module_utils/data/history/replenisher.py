@@ -25,10 +25,10 @@ from .catalogue import Catalogue, History
 from .fetch import Fetcher, Steps
 from .placement import Gap
 from .points import OFFSITE
+from .timeline import SINCE
 from .timelines import Timelines
 from .writer import MORE_ROOM, Writer
 
-SINCE = '1.12.0'
 _LOOK = 'history.look'
 _OPEN_S, _IDLE_S = 60.0, 900.0
 # A backup host may still be receiving its copy or its image, and a silent host may be rebooting.

@@ -130,8 +130,8 @@ class Restic:
                 os.makedirs(where.scratch, mode=0o700, exist_ok=True)
                 folder = stack.enter_context(tempfile.TemporaryDirectory(dir=where.scratch))
                 like = _as_source(Location(folder, write_template(folder, where.password), ''))
-            self._run(where, ['init', '--no-cache', *['--copy-chunker-params'] * bool(like)],
-                      more=like, timeout_s=_LIST_S)
+            options = ['--copy-chunker-params'] if like else []
+            self._run(where, ['init', '--no-cache', *options], more=like, timeout_s=_LIST_S)
 
     def snapshots(self, where: Location, tags: Mapping[str, str]) -> list[Snapshot]:
         """The snapshots that have all these tags. :raises NoRepository: there is none."""

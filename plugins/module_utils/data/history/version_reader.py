@@ -8,6 +8,7 @@ from __future__ import annotations
 import base64
 import contextlib
 import posixpath
+from dataclasses import replace
 
 from ...cluster.spec_store import Spec
 from ...engine.interface import Engine
@@ -43,6 +44,14 @@ class VersionReader:
             return version_of(spec, {})
         return version_of(spec, self._files.contents(archive),
                           self._foreign(spec) if is_here else ())
+
+    def edited(self, spec: Spec) -> list[str]:
+        """The paths of the configuration that this host has otherwise than a Spec."""
+        if not spec.request['files']:
+            return []
+        files = base64.b64encode(self._files.pack(spec.request['paths']))
+        now = self.of(replace(spec, request=dict(spec.request, files=files)))
+        return [part.name for part in differences(self.of(spec), now) if part.kind == FILE]
 
     def _foreign(self, spec: Spec) -> set[str]:
         """What the application mounts and other containers may write to. That is their data."""

@@ -40,6 +40,7 @@ from ...engine.labels import standby_s
 from ...errors import EngineError, HistoryError, ProtocolError, RingfleetError
 from ...lib.clock import Clock
 from ...lib.moments import meaning_of
+from ...lib.texts import listed
 from ...lib.timestamps import time_of
 from ...lib.workers import Hurry, Workers
 from ...model import WorkloadRow
@@ -179,8 +180,9 @@ class HistoryApi:
         places = history.places[point.id] if point else ()
         # A host with a later copy may have missed the requested one. Then it has nothing to store.
         is_open = point is None or history.is_pending
-        missing = sorted(copies.keys() - set(places)) + ['offsite'] * (
-            history.has_offsite and not (point and is_outside(point, history)))
+        missing = sorted(copies.keys() - set(places))
+        if history.has_offsite and not (point and is_outside(point, history)):
+            missing.append('offsite')
         shown = point and dict(_point(point, history), offsite_doubt=history.offsite_doubt)
         return {'point': shown, 'missing': missing, 'waiting': sorted(
             host for host, each in copies.items()
@@ -212,14 +214,34 @@ class HistoryApi:
         spec = self._spec_of(row.name, row)
         if row.owner and not (spec and replaces(spec.labels)):
             return False
+        answers = self._ask_all('history.arriving', self.arriving, row.name)
+        return any(each['is_new'] for each in answers.values())
+
+    def _ask_all(self, called: str, here: Callable[[str], Answer], name: str) -> dict[str, Answer]:
+        found = {}
         for each in self._catalogue.keepers():
             # The plan names the hosts that do not answer. Older ones lack the method.
             with contextlib.suppress(EngineError, ProtocolError):
-                if each.state != DOWN and (
-                        self.arriving(row.name) if each.host == self._host else
-                        self._ask(each.host, 'history.arriving', name=row.name))['is_new']:
-                    return True
-        return False
+                if each.host == self._host:
+                    found[each.host] = here(name)
+                elif each.state != DOWN:
+                    found[each.host] = self._ask(each.host, called, name=name)
+        return found
+
+    @query('history.edits')
+    def edits(self, name: str) -> Answer:
+        """``paths``: files of an application that were edited on this host, and made no version."""
+        return {'paths': self._present.edits(name)}
+
+    def _check_edits(self, version: Point) -> None:
+        """A person who wants to undo an edit must not get the version before the deployment."""
+        answers = self._ask_all('history.edits', self.edits, version.name)
+        edited = ['%s on %s' % (path, host) for host in answers for path in answers[host]['paths']]
+        if edited:
+            raise HistoryError(
+                'A rollback cannot undo the edit of %s, which made no version' % listed(edited),
+                'Undo it by hand. To undo the deployment before it, and get %s, add --to %s'
+                % (version.version, version.id))
 
     @query('history.arriving')
     def arriving(self, name: str) -> Answer:
@@ -278,6 +300,8 @@ class HistoryApi:
                 'The points on %s are unknown: %s.' % each for each in sorted(
                     history.silent.items()))])) from exc
         point, version = found.point, found.version or found.point
+        if rollback and not to and not (row.owner and head and head.branch):
+            self._check_edits(version)
         is_other = spec is None or head is None or not is_same_version(head, version)
         offered = copy if not rollback and choice.fits(copy, point, to, now,
                                                        self._clock.zone()) else None

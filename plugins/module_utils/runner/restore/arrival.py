@@ -17,8 +17,10 @@ from ...cluster.scheduler.host_view import Need
 from ...cluster.spec_store import Spec
 from ...cluster.versions import HostVersions
 from ...data.history import manifest
+from ...data.history.branches import with_compose_files
 from ...data.history.fetch import Fetcher
 from ...data.history.points import Point
+from ...data.history.timeline import SINCE
 from ...data.ledger import Ledger
 from ...data.transfer.ssh import SshTransfer
 from ...engine.create_request import name_of
@@ -36,8 +38,6 @@ from ...workloads.host_files import HostFiles
 from .api import TASK
 from .operations import Operation, Operations
 from .restorer import Restorer
-
-_SINCE = '1.12.0'
 
 
 class Arrivals:
@@ -82,7 +82,7 @@ class Arrivals:
         :param near: the host to prefer. :param awaited: applications that will follow, so that it
             need not find them on its host; separated by spaces.
         """
-        if self._ledger.holder(name) or self._host_versions.has_older(_SINCE):
+        if self._ledger.holder(name) or self._host_versions.has_older(SINCE):
             return ''
         if host != self._host:
             return str(self._ask(host, 'history.find_host', name=name, point=point, host=host,
@@ -97,6 +97,9 @@ class Arrivals:
                 awaited: Sequence[str]) -> Operation:
         point, history = self._restorer.find(name, point_id)
         folder = self._restorer.point_folder(ident)
+        if version == point.id and point.has_data:
+            bare = with_compose_files(history.points, point)
+            version = bare.id if bare else ''
         try:
             # It describes the same containers, and has no data.
             yield from self._fetcher.bring(version, 0, history.places.get(version, ()), folder)
@@ -166,4 +169,4 @@ def _rules(spec: Spec, near: str, awaited: Sequence[str]) -> Rules:
     rules: Rules = Rules.from_texts(placement_labels.move_options(spec.labels)['rules'])
     later = tuple(term for term in rules.require if not term.negated and term.matching({}, awaited))
     return replace(rules, require=tuple(term for term in rules.require if term not in later),
-                   prefer=rules.prefer + later + (Term(HOST, near),) * bool(near))
+                   prefer=rules.prefer + later + ((Term(HOST, near),) if near else ()))

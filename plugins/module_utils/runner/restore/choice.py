@@ -8,7 +8,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import tzinfo
@@ -29,9 +28,9 @@ from ...data.history.points import (
 from ...errors import HistoryError
 from ...lib.moments import moment_of
 from ...lib.timestamps import time_of
+from ...notation import point_id_in
 
 _LATEST = ('', 'latest', 'last', 'newest', 'now')
-_ID = re.compile('[0-9a-f]{4,8}')
 _SEE = '"ringfleet history %s" shows what there is.'
 
 
@@ -55,7 +54,7 @@ class Choice:
 def fits(copy: Point | None, point: Point, to: str, now: int, zone: tzinfo) -> bool:
     """Whether a standby copy is newer than the point for a request, and would also meet it."""
     text = to.strip().lower()
-    if copy is None or order_of(copy) <= order_of(point) or _ID.fullmatch(text):
+    if copy is None or order_of(copy) <= order_of(point) or point_id_in(to):
         return False
     return text in _LATEST or copy.taken_at <= moment_of(to, now, zone)
 
@@ -126,8 +125,8 @@ def doubt_of(branch: Branch) -> tuple[str, str]:
 
 
 def _by_id(name: str, points: Sequence[Point], to: str) -> Point | None:
-    text = to.strip().lower()
-    if not _ID.fullmatch(text):
+    text = point_id_in(to)
+    if not text:
         return None
     found = [each for each in points if each.why != REMOVAL and each.id.startswith(text)]
     if len(found) != 1:

@@ -20,11 +20,12 @@ from ...data.history.timelines import Timelines
 from ...data.history.version_reader import VersionReader, changes
 from ...data.ledger import Ledger
 from ...data.verdict import Kind
+from ...data.version import release_of
 from ...engine.history_label import policy_in_force
 from ...errors import NoSuchContainer
 from ...lib.clock import Clock
 from ...model import WorkloadRow
-from ...names import application_of
+from ...names import application_of, is_replica
 from ...store.interface import Store
 from ...workloads.workload import Workload
 from ...workloads.workloads import Workloads
@@ -35,12 +36,16 @@ _MOST_NAMES = 20
 
 
 class Present:
-    """Methods raise as store and engine do. :param inspect: inspects a Workload now."""
+    """Methods raise as store and engine do.
+
+    :param inspect: inspects a Workload now. :param of_replica: Rollback.version_on for this host.
+    """
 
     def __init__(self, *, clock: Clock, inspect: Callable[[Workload], object], journal: Journal,
                  key: bytes, ledger: Ledger, reader: VersionReader, recorder: VersionRecorder,
-                 last_pass: LastPass, store: Store, timelines: Timelines,
-                 workloads: Workloads) -> None:
+                 last_pass: LastPass, of_replica: Callable[[str, list[str]], str | None],
+                 store: Store, timelines: Timelines, workloads: Workloads) -> None:
+        self._of_replica = of_replica
         self._last_pass = last_pass
         self._clock = clock
         self._inspect = inspect
@@ -84,14 +89,39 @@ class Present:
             end_copies(self._store, name)
 
     def is_arriving(self, name: str) -> bool:
-        """Whether the reconciler has yet to decide about containers of an application here."""
+        """Whether the fleet has yet to decide about containers of an application here."""
         view = self._last_pass.view
         seen = {one.id for each in view.managed for one in each.containers}
         for each in managed_of(self._workloads.list(), {})[0]:
             if application_of(each.name) == name and name not in self._journal.switching():
+                if is_replica(each.name):
+                    return self._replica_version(each) is None
                 is_open = each.name in view.arriving or view.statuses.get(each.name) == REPLACES
                 return is_open or not seen.issuperset(one.id for one in each.containers)
         return False
+
+    def _replica_version(self, workload: Workload) -> str | None:
+        return self._of_replica(application_of(workload.name),
+                                [each.id[:12] for each in workload.containers])
+
+    def edits(self, name: str) -> list[str]:
+        """The paths that were edited here after the last deployment, and are in no version: those
+        of a replica, and all while a host has no timelines.
+        """
+        for each in self._workloads.list():
+            if application_of(each.name) == name and (spec := self._before_edits(each)):
+                return self._reader.edited(spec)
+        return []
+
+    def _before_edits(self, workload: Workload) -> Spec | None:
+        name = application_of(workload.name)
+        if is_replica(workload.name):
+            return kept_if_any(self._store, self._key, name, self._replica_version(workload) or '')
+        line = self._timelines.known.get(name)
+        if line is None or line.point.branch:
+            return None
+        former = kept_if_any(self._store, self._key, name, line.former)
+        return former if former and release_of(self._key, former) == line.point.release else None
 
     def has_recorded(self, name: str, spec: Spec) -> bool:
         """Whether the timeline of an application with replicas has the Spec of its set."""
