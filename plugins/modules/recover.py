@@ -98,7 +98,11 @@ def recover(module: AnsibleModule, client: Client) -> dict[str, Any]:
     result = {'changed': any(each.outcome in (RESTORED, UNHEALTHY) for each in results),
               'applications': [asdict(each) for each in results],
               'lines': [*map(str, results), *unknown]}
-    if bad := [str(each) for each in results if each.outcome in BAD]:
+    bad = [str(each) for each in results if each.outcome in BAD]
+    if found.get('is_offsite_unread'):
+        bad += ['No host has read the repository outside, so applications may be missing or lack '
+                'their data. Check ringfleet_offsite, and run join and recover again.', *unknown]
+    if bad:
         module.fail_json(msg='\n'.join(bad), **result)
     return result
 

@@ -31,10 +31,13 @@ def test_a_dropped_table_comes_back_beside_the_original_and_in_place(fleet, shop
     other.sh("docker", "compose", "-p", "shop-then", "down")
     assert other.inspect("shop-then") is None
 
+    shop.host.docker("exec", "-u", "0", shop.container, "sh", "-c", "echo installed > /plugin")
     assert "needs an answer" in shop.run(other, "restore", "--to", point, status=2)
     assert "Its former data is put aside" in shop.run(other, "restore", "--to", point, "--yes")
     shop.assert_complete()
-    fleet.until(lambda: "restore" in {each["why"] for each in shop.points()}, "a point of the replaced data")
+    (replaced,) = fleet.until(lambda: [each["id"] for each in shop.points() if each["why"] == "restore"], "a point of the replaced data")
+    shop.run(shop.host, "restore", "--to", replaced, "--into", f"/root/{replaced}")
+    assert shop.host.sh("sh", "-c", f"cat /root/{replaced}/*layer*/plugin") == "installed\n"
     shop.wait_for_copies()
     before = shop.host.inspect(shop.container)["Id"]
     shop.host.sh("docker", "compose", "--project-directory", shop.folder, "up", "-d")

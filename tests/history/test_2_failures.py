@@ -48,7 +48,9 @@ def test_a_host_dies_during_a_backup_and_during_a_prune(fleet, shops):
     assert before < {each["id"] for each in shop.points() if host.name in each["places"]}
     fleet.until(lambda: host.sh("sh", "-c", f"RESTIC_PASSWORD=$(ringfleet password) /opt/ringfleet/restic/restic -r {REPOSITORY} --no-lock check"),
                 "a sound repository")
+    host.sh("mkdir", "-m", "755", "/root/point")
     shop.run(host, "restore", "--to", point["id"], "--into", "/root/point")
+    assert host.sh("stat", "-c", "%a", "/root/point") == "700\n"
     assert host.sh("stat", "-c", "%s", f"/root/point/volume {shop.name}_db/ballast") == f"{40 << 20}\n"
     shop.host.docker("exec", shop.container, "rm", "/data/ballast")
 

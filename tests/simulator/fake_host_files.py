@@ -215,6 +215,9 @@ class FakeHostFiles:
     def copy_permissions(self, path, other):
         """Files in memory have no owner."""
 
+    def make_private(self, folder):
+        """Files in memory have no mode."""
+
     def sync_folders(self, *paths):
         """Files in memory need no disk."""
 

@@ -37,9 +37,10 @@ _NOT_CHOSEN = frozenset((
     'LogConfig', 'MacAddress', 'MemorySwap', 'MemorySwappiness', 'NetworkMode', 'OomKillDisable',
     'RestartPolicy', 'Runtime', 'Volumes'))
 # Programs rewrite certificates, keys and logs.
-_REWRITTEN = re.compile(
-    r'(?i)\.(pem|crt|cer|csr|crl|der|p12|pfx|jks|ocsp|pid|pyc|sw[op]|log([.-][\d.-]+(gz)?)?)$'
-    r'|/(acme\.json|authorized_keys2?)$|/(letsencrypt|\.acme\.sh|acme-challenge|\.ssh|\.gnupg)/')
+_KEYS = re.compile(r'(?i)\.(pem|crt|cer|csr|crl|der|p12|pfx|jks)$|/acme\.json$'
+                   r'|/(letsencrypt|\.acme\.sh|\.ssh|\.gnupg)/')
+_STAY_DELETED = re.compile(r'(?i)\.(ocsp|pid|pyc|sw[op]|log([.-][\d.-]+(gz)?)?)$'
+                           r'|/authorized_keys2?$|/acme-challenge/')
 # Such as /etc/passwd and ~/.ssh. Going back must not let a former user of the host in again.
 _OF_THE_HOST = re.compile(r'/(s?bin|boot|etc|lib(64)?|usr|var)/(?!www/)|/(root|home/[^/]+)/\.')
 _VARIABLES = re.compile(r'.*\.env|\.env\..*')
@@ -60,7 +61,7 @@ class Part:
 class Version:
     """``parts``: their values, which may be secret. ``mounted``: the paths of its configuration.
     ``data``: the paths of its data. ``services``: {container: its service}. ``declarations``: the
-    text of its Compose files.
+    text of its Compose files. ``keys``: the paths of its keys and certificates, which are no parts.
     """
 
     parts: Mapping[Part, str]
@@ -68,6 +69,7 @@ class Version:
     data: tuple[str, ...] = ()
     services: Mapping[str, str] = field(default_factory=dict)
     declarations: str = field(default='', repr=False)
+    keys: frozenset[str] = frozenset()
 
     def digest(self, key: bytes) -> str:
         """Equal for equal versions. :param key: the fleet's sealing key."""
@@ -88,19 +90,22 @@ def version_of(spec: Spec, packed: Mapping[str, Content], foreign: Collection[st
     parts = {part: value for each in spec.request['containers']
              for part, value in _of_container(each, spec)}
     mounted = {found for path in mounted_by(spec) for found in _way_to(path, packed)}
-    for_compose, is_own = _for_compose(spec, packed), _own_files(spec)
+    for_compose, is_own, keys = _for_compose(spec, packed), _own_files(spec), set()
     for path, content in packed.items():
         if is_below(path, data) or repository_of(path) or _way_to(path, packed)[0] != path:
             continue
         value = hashlib.sha256(content.data + os.fsencode(content.link)).hexdigest()
         if path in for_compose:
             parts[Part(COMPOSE_FILE, path)] = value
-        if is_below(path, mounted) and is_own(path) and not _is_rewritten(path, content):
-            parts[Part(FILE, path)] = value
+        if is_below(path, mounted) and is_own(path) and not _STAY_DELETED.search(path):
+            if _KEYS.search(path) or content.data.lstrip().startswith(b'-----BEGIN '):
+                keys.add(path)
+            else:
+                parts[Part(FILE, path)] = value
     services = {each['name']: (each['config'].get('Labels') or {}).get(LABEL_SERVICE, '')
                 for each in spec.request['containers']}
-    return Version(parts, tuple(sorted(mounted)), data, services, '\n'.join(
-        os.fsdecode(packed[path].data) for path in sorted(for_compose & packed.keys())))
+    text = '\n'.join(os.fsdecode(packed[path].data) for path in sorted(for_compose & packed.keys()))
+    return Version(parts, tuple(sorted(mounted)), data, services, text, frozenset(keys))
 
 
 def declares(text: str, key: str) -> bool:
@@ -214,10 +219,6 @@ def _own_files(spec: Spec) -> Callable[[str], bool]:
     folders = [folder] if folder and not is_wide(folder) else []
     return lambda path: not _OF_THE_HOST.match(path) or is_below(path, folders) or bool(
         names.intersection(path.split('/')[2:-1]) - {'docker', 'ssh'})
-
-
-def _is_rewritten(path: str, content: Content) -> bool:
-    return bool(_REWRITTEN.search(path)) or content.data.lstrip().startswith(b'-----BEGIN ')
 
 
 def _way_to(path: str, packed: Mapping[str, Content]) -> list[str]:

@@ -97,6 +97,9 @@ def _await_points(client: Client, name: str, to: str, say: Say, with_data: bool)
 def backup(client: Client, name: str, timeout_s: float, say: Say = bool) -> Answer:
     """Make a point, and return it. :raises HistoryError: no host has stored it in time."""
     client, until = patient(client), time.monotonic() + timeout_s
+    # A file may just have been edited. One that changes all the time must not prevent a point.
+    client.poll(lambda now: not (now['is_new'] or now.get('is_stale')), 'history.deployment',
+                timeout_s=min(_NOTICED_S, timeout_s / 2), every_s=1.0, name=name)
     asked = client.call('history.backup', name=name)
     say('Copying %s to its backup hosts.' % name)
     more = {'after': asked.get('after', 0)} if _has_timelines(client, name) else {}

@@ -20,7 +20,7 @@ RESTORED, PRESENT, LEFT_OUT = 'restored', 'present', 'left out'
 UNHEALTHY, IN_DOUBT, FAILED = BAD = 'unhealthy', 'in doubt', 'failed'
 # Docker waits up to a minute before it restarts a container that has failed.
 _SETTLE_S = 180.0
-_RECORDED_S = 60.0
+_RECORDED_S, _LISTED_S = 60.0, 3600.0
 
 
 @dataclass(frozen=True)
@@ -41,6 +41,9 @@ def survey(client: Client) -> Answer:
     """``history.info`` of all applications, after the fleet has recorded those on its hosts.
     Before that, an empty database that was just deployed raises no doubt.
     """
+    history.patient(client).poll(
+        lambda now: not (now.get('is_offsite_unread') and now['pending']), 'history.info',
+        timeout_s=_LISTED_S, every_s=2.0, name='')
     found = history.info(client, '')
     is_new = {each['name']: history.patient(client).poll(
         lambda now: not now['is_new'], 'history.deployment', timeout_s=_RECORDED_S, every_s=1.0,
@@ -167,8 +170,8 @@ class Recovery:
         return [name for name, each in self._results.items() if each.outcome in outcomes]
 
     def _settle(self) -> None:
-        """An application may only have been unhealthy because it came before another one."""
-        until = time.monotonic() + _SETTLE_S * (len(self._named(RESTORED, UNHEALTHY)) > 1)
+        """An application may only have been slow, or have come before another one."""
+        until = time.monotonic() + _SETTLE_S
         good = dict.fromkeys(self._named(UNHEALTHY), 0)
         while self._named(UNHEALTHY) and time.monotonic() < until:
             time.sleep(5.0)
@@ -178,8 +181,8 @@ class Recovery:
                 if good[name] == 3:
                     result = self._results[name]
                     self._results[name] = replace(result, outcome=RESTORED, reason=(
-                        '%s runs on %s as in point %s. It became healthy after the others were '
-                        'back.' % (name, result.host, result.point)))
+                        '%s runs on %s as in point %s. It became healthy after a while.'
+                        % (name, result.host, result.point)))
 
     def _is_healthy(self, name: str) -> bool:
         with contextlib.suppress(RingfleetError):

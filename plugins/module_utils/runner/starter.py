@@ -86,10 +86,16 @@ class Starter:
         self._for_each = for_each
 
     def start_new(self, name: str, instance: str, idle: Collection[str] = (),
-                  is_exclusive: bool = False) -> Outcome:
-        """Start containers that have never run. Call it again while some wait for others."""
-        return self._start(_Request(name, instance, _Occasion.NEW, lambda each: (
-            each['State']['Status'] == 'created' and name_of(each) not in idle), is_exclusive))
+                  is_exclusive: bool = False, again: Collection[str] = ()) -> Outcome:
+        """Start containers that have never run. Call it again while some wait for others.
+
+        :param again: the ids of others whose first run has failed.
+        """
+        def is_due(container: Inspected) -> bool:
+            is_new = container['State']['Status'] == 'created' and name_of(container) not in idle
+            return is_new or container['Id'] in again
+
+        return self._start(_Request(name, instance, _Occasion.NEW, is_due, is_exclusive))
 
     def start_at_once(self, name: str, instance: str, idle: Collection[str] = ()) -> Outcome:
         """Start all containers that are down, without a lease and without the ring."""

@@ -124,3 +124,26 @@ def test_it_returns_on_its_last_host_with_its_last_version(monkeypatch):
         lost.run(60)
     fleet = after_a_fire(monkeypatch, lost)
     assert (recovered()["shop"].host, fleet.row("shop").image) == ("h1", "web:1")
+
+
+def test_it_fails_if_no_host_can_read_the_repository_outside(monkeypatch):
+    lost = fleet_with_history(fleet=new_fleet(offsite=True))
+    lost.run(30)
+    lost.repositories[OUTSIDE].failure = "connection refused"
+    fleet = after_a_fire(monkeypatch, lost)
+    start(fleet["h2"], "proxy")
+    fleet.run(30)
+    module = Mock(check_mode=False, params={"names": [], "to": "latest"})
+    recover.recover(module, client.ModuleClient())
+    assert "connection refused" in module.fail_json.call_args.kwargs["msg"]
+
+
+def test_a_key_returns_into_a_folder_that_was_cloned_without_it(monkeypatch):
+    lost, conf, key = new_fleet(offsite=True), "/srv/shop/conf/site.conf", "/srv/shop/conf/tls/site.pem"
+    for path in (conf, key):
+        lost["h1"].host_files.edit(path, "right")
+    deploy(lost["h1"], has_data=False, Binds=["/srv/shop/conf:/conf:ro"])
+    lost.run(60)
+    files = after_a_fire(monkeypatch, lost)["h1"].host_files
+    files.edit(conf, "right")
+    assert (recovered()["shop"].outcome, files.content.get(key)) == ("restored", "right")

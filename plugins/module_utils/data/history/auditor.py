@@ -25,7 +25,7 @@ from .access import Access
 from .catalogue import FAILED, Catalogue, History
 from .offsite import PREFIX, RESEND, OffsiteCopier, digest_of
 from .points import OFFSITE, in_order, point_in, tags_of
-from .replenisher import SINCE
+from .timeline import SINCE
 from .repository import key_of
 from .restic import Restic
 

@@ -95,6 +95,7 @@ class History:
     coming: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     image_sizes: Mapping[str, int] = field(default_factory=dict)
     has_offsite: bool = False
+    is_offsite_listed: bool = False
     archivist: str = ''
     damaged: frozenset[str] = frozenset()
     offsite_doubt: str = ''
@@ -139,6 +140,7 @@ def merged(listings: Mapping[str, Listing]) -> History:
                    room={host: each.room for host, each in listings.items()
                          if each.room is not None},
                    has_offsite=any(each.has_offsite for each in listings.values()), damaged=damaged,
+                   is_offsite_listed=newest.offsite_age_s >= 0,
                    archivist=next((host for host, each in listings.items() if each.unlisted), ''),
                    offsite_doubt=max((e.offsite_doubt for e in listings.values()), default=''),
                    coming={host: each.coming for host, each in listings.items()},

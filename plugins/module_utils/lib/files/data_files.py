@@ -79,6 +79,17 @@ class DataFiles:
             raise FilesError('The owner of %s cannot be set: %s' % (other, exc)) from exc
 
     @staticmethod
+    def make_private(folder: str) -> None:
+        """Let only its owner enter a folder. Raises FilesError."""
+        try:
+            os.chmod(folder, 0o700)
+        except PermissionError:
+            # Some file systems, such as FAT, have no modes.
+            return
+        except OSError as exc:
+            raise FilesError('The mode of %s cannot be set: %s' % (folder, exc)) from exc
+
+    @staticmethod
     def sync_folders(*paths: str) -> None:
         """Write the folders that contain these paths to their disks. Raises FilesError."""
         try:

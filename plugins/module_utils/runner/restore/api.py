@@ -117,6 +117,7 @@ class HistoryApi:
         return {'observer': self._host, 'now_at': self._clock.wall(), 'silent': history.silent,
                 'at_risk': self._at_risk(history, heads,
                                          owned & {_checked(name)} if name else owned),
+                'is_offsite_unread': history.has_offsite and not history.is_offsite_listed,
                 'has_unlisted': bool(history.archivist),
                 'pending': history.is_pending, 'applications': [
                     _application(points, branch_of(points, heads.get(each), self._clock.wall()),
@@ -191,7 +192,8 @@ class HistoryApi:
     @query('history.deployment')
     def deployment(self, name: str) -> Answer:
         """Let the host of an application record it as it is now. ``is_new``: that must be tried
-        again, or a plan would take the former version for the present one.
+        again, or a plan would take the former version for the present one. ``is_stale``: a
+        standby copy would still get the former files.
         """
         row = self._store.read(WorkloadRow, _checked(name)) or WorkloadRow(name)
         owner = self._members.of(row.owner)
@@ -200,7 +202,7 @@ class HistoryApi:
         if row.owner == self._host:
             is_recorded = self._present.record(row)
             self._hurry('restore points')
-            return {'is_new': not is_recorded}
+            return {'is_new': not is_recorded, 'is_stale': self._present.is_stale(row)}
         if owner is None or owner.state == DOWN:
             end_copies(self._store, name)
         elif not self._host_versions.has_older(SINCE):

@@ -5,28 +5,37 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 
 from ...cluster.spec_store import Spec
-from ...engine.create_request import name_of
+from ...data.history.probation import LENGTH_S
+from ...engine import labels
+from ...engine.create_request import labels_of, name_of
 from ...engine.health import STARTING, UNHEALTHY, health_of
+from ...engine.interface import Inspected
 from ...errors import HistoryError
 from ...lib.clock import Clock
 from ...lib.outcome import Step
 from ...model import WorkloadRow
 from ...moves.migration.context import Watch
 from ...moves.migration.request import plan_from
+from ...names import LABEL_SERVICE
 from ...settings import Settings
 from ...workloads.workloads import Workloads
 from ..starter import Starter
 
 # For the lease, and for containers that wait for others.
 _MORE_S = 120.0
+# Between two starts of a container that crashes.
+_AGAIN_S = 5.0
 
 
 class FirstStart:
-    """Health is judged as in a move."""
+    """Health is judged as in a move, with more patience: a restored database first replays its
+    log. Meanwhile its health check may fail, and its clients may crash.
+    """
 
     def __init__(self, *, clock: Clock, settings: Settings, starter: Starter, watch: Watch,
                  workloads: Workloads) -> None:
@@ -41,24 +50,32 @@ class FirstStart:
         """Yields what it waits for. :raises HistoryError: they do not become healthy."""
         plan = replace(plan_from(spec, WorkloadRow(name), None, id='', source='', target='',
                                  running=True), idle=tuple(idle))
-        until = self._clock.monotonic() + self._settings.health_wait_s + plan.health_grace + _MORE_S
+        began = self._clock.monotonic()
+        patient_until = began + self._settings.health_wait_s + plan.health_grace
+        restarted_at, again = -math.inf, list[str]()
         while True:
-            outcome = self._starter.start_new(name, instance, idle, is_exclusive)
+            outcome = self._starter.start_new(name, instance, idle, is_exclusive, again)
             if outcome.step is Step.REFUSE:
                 raise HistoryError('it cannot start: %s' % outcome.reason)
-            is_healthy = self._watch.of_new(instance, plan).healthy
-            if is_healthy and outcome.step is Step.GO:
-                # After a clean reboot, all containers look like jobs that have done their work.
-                ran = [each for each in self._workloads.inspect(instance)
-                       if name_of(each) not in idle]
-                ended = [each for each in ran if each['State']['Status'] != 'running']
-                if len(ended) < len(ran):
+            is_healthy, now = self._watch.of_new(instance, plan).healthy, self._clock.monotonic()
+            ran = [each for each in self._workloads.inspect(instance) if name_of(each) not in idle]
+            is_up = any(each['State']['Status'] == 'running' for each in ran)
+            if is_healthy and outcome.step is Step.GO and now >= restarted_at + LENGTH_S:
+                if is_up:
                     return
+                # After a clean reboot, all containers look like jobs that have done their work.
                 raise HistoryError('its containers have ended')
-            if is_healthy is False or self._clock.monotonic() > until:
+            crashed = [each for each in ran
+                       if each['State']['Status'] == 'exited' and each['State']['ExitCode']]
+            may_heal = is_up and now < patient_until and all(
+                _restarts(each, spec) for each in crashed)
+            if is_healthy is False and not may_heal or now > patient_until + _MORE_S:
                 symptoms = '; '.join(self.symptoms(instance, idle).values())
                 raise HistoryError('it did not become healthy: %s' % (
                     symptoms or outcome.reason or 'it took too long'))
+            again = []
+            if crashed and may_heal and now >= restarted_at + _AGAIN_S:
+                restarted_at, again = now, [each['Id'] for each in crashed]
             yield 'waiting until it is healthy'
 
     def symptoms(self, instance: str, idle: Collection[str]) -> dict[str, str]:
@@ -71,3 +88,15 @@ class FirstStart:
             elif state.status == 'running' and state.check in (STARTING, UNHEALTHY):
                 found[name] = 'the health check of container %s does not pass' % name
         return found
+
+
+def _restarts(container: Inspected, spec: Spec) -> bool:
+    """Whether its user wants it restarted after a crash. In a trial it has another name."""
+    service = labels_of(container).get(LABEL_SERVICE)
+    for each in spec.request['containers']:
+        own = each['config'].get('Labels') or {}
+        if own.get(LABEL_SERVICE) == service:
+            if labels.is_exclusive(spec.labels):
+                return bool(labels.restart_of(own) != labels.NO)
+            return each['name'] in Workloads.restart_policies(spec.request)
+    return False

@@ -48,12 +48,13 @@ class FormerFiles:
         self._files = files
 
     def gather(self, point: Fetched, configured: Fetched | None, composed: Fetched,
-               present: Spec | None, is_other_compose: bool) -> FilePlan:
+               present: Spec | None, is_other_compose: bool, with_keys: bool) -> FilePlan:
         """Let the folder of a point have the files of its version.
 
         :param configured: has the mounted files. None for a point before 1.12, after which a
             person may have edited them without a version. :param composed: has the Compose files.
         :param is_other_compose: False leaves edits of Compose files that are not deployed yet.
+        :param with_keys: whether missing keys and certificates return.
         """
         own, now = self._reader.of(point.spec), self._reader.of(present) if present else Version({})
         mounted = self._take(FILE, configured, point, own) if configured else set()
@@ -68,7 +69,7 @@ class FormerFiles:
         def without_data(paths: set[str]) -> frozenset[str]:
             return frozenset(path for path in paths if not is_below(path, (*own.data, *now.data)))
 
-        return FilePlan(without_data(mounted | compose),
+        return FilePlan(without_data(mounted.union(compose, own.keys if with_keys else ())),
                         without_data(mounted | compose if is_other_compose else mounted),
                         without_data(added), own.mounted)
 

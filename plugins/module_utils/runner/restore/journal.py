@@ -68,6 +68,8 @@ class Entry(FromDict):
     # {container: its host name} in the restored data, and before the restore.
     host_names: Mapping[str, str] = field(default_factory=dict)
     old_host_names: Mapping[str, str] = field(default_factory=dict)
+    # The paths that keep their present content, although the point has them.
+    untouched: tuple[str, ...] = ()
     # The restored Point, and the Point.position and generation of the former data.
     restored: Mapping[str, Any] = field(default_factory=dict)
     old_position: Mapping[str, Any] = field(default_factory=dict)

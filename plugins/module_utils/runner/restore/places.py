@@ -17,8 +17,10 @@ from ...cluster.spec_store import Spec
 from ...data.history.manifest import files_in, packed_paths
 from ...data.standby.received import copied_data, name_of
 from ...data.transfer.ssh import SshTransfer
+from ...data.version import mounted_by
 from ...engine.interface import Engine, Inspected
 from ...errors import FilesError, HistoryError
+from ...lib.files.folders import parents
 from ...names import LABEL_MOVE, UP, is_one_off
 from ...workloads.data import LAYER, VOLUME, Data, data_in, project_in
 from ...workloads.file_versions import hidden, is_below
@@ -45,7 +47,7 @@ class Places:
 
         :param folder: has the point. :raises HistoryError: the application would lack data.
         """
-        files, suffix, sources = self._files, entry.id[:12], {}
+        files, suffix, sources, untouched = self._files, entry.id[:12], {}, []
         for each in data_in(spec.request):
             path = posixpath.join(folder, name_of(each))
             if not entry.with_data:
@@ -53,8 +55,17 @@ class Places:
             elif files.kind(path) == MISSING:
                 raise HistoryError('point %s lacks %s' % (entry.point, each))
             # What containers only read may belong to others.
-            elif not (each.read_only and self._local.exists(each)):
+            elif each.read_only and self._has_content(each):
+                untouched.append(each.volume or each.path)
+            else:
                 sources[name_of(each)] = (path, self._known_place(each))
+        for each in self._written_since(spec, present) if entry.with_data and present else ():
+            path = files.real(files_in(folder)) + each.path
+            # As a whole: an old database must not meet a new log. A link may lead to real files.
+            if files.exists(path) and all(files.real(one) == one for one in (path, each.path)):
+                sources[name_of(each)] = (path, each.path)
+            else:
+                untouched.append(each.path)
         wanted = self._files_to_write(spec, folder, plan)
         near = {path: self._beside(place, 'new' + suffix) for path, place in (
             *sources.values(), *((path, place) for place, path in wanted.items())) if place}
@@ -65,13 +76,24 @@ class Places:
         kept = {place: self._kept_at(place, plan, suffix) for place in sorted(leaving)
                 if files.exists(place)}
         entry = self._journal.put(replace(
-            entry, near=tuple(near.values()), kept=tuple(kept.values()),
+            entry, near=tuple(near.values()), kept=tuple(kept.values()), untouched=tuple(untouched),
             sources={part: near.get(path, path) for part, (path, _place) in sources.items()},
             renames=(*kept.items(), *((near[path], place) for place, path in wanted.items()))))
         for path, new in near.items():
             self._bring(path, new)
         self._local.flush()
         return entry
+
+    def _has_content(self, data: Data) -> bool:
+        """Docker creates an empty folder for a mount that is missing."""
+        place = self._local.exists(data) and self._known_place(data)
+        return bool(place and (self._files.kind(place) == FILE or self._files.children(place)))
+
+    def _written_since(self, spec: Spec, present: Spec) -> list[Data]:
+        """The present data that was still configuration in a point."""
+        return [each for each in data_in(present.request)
+                if each.kind != VOLUME and not each.read_only and each.path in mounted_by(spec)
+                if is_below(each.path, spec.request['paths']) and self._files.exists(each.path)]
 
     def remains(self, spec: Spec) -> dict[str, str]:
         """{name of a part: its path} of the data that "docker compose down" has left, if that is
@@ -115,7 +137,10 @@ class Places:
         the version. Others stay as they are: a certificate may have been renewed.
         """
         files, root = self._files, files_in(folder)
-        wanted = {path: root + path for path in (*packed_paths(files, spec), *plan.wanted)
+        packed = packed_paths(files, spec)
+        # A missing folder returns as a whole, because its mode may protect its files.
+        above = {path for path in parents(plan.wanted) if is_below(path, packed)}
+        wanted = {path: root + path for path in (*packed, *above, *plan.wanted)
                   if is_inside(files, path, root) if not files.exists(path) or (
                       path in plan.exact and files.digest(path) != files.digest(root + path))}
         wanted.update(
@@ -161,8 +186,9 @@ class Places:
         before = {each: files.real(each.on_host(old)) for each in self._local.sort(old).data}
         places = {each: files.real(each.on_host(new)) for each in data_in(spec.request)}
         if entry.with_data:
-            arriving = {place: entry.sources[name_of(each)] for each, place in places.items()
-                        if name_of(each) in entry.sources}
+            parts = {name_of(each): place for each, place in (*before.items(), *places.items())}
+            arriving = {place: entry.sources[part] for part, place in parts.items()
+                        if part in entry.sources}
         else:
             # New containers get new anonymous volumes.
             arriving = {place: before[each] for each, place in places.items()

@@ -88,6 +88,14 @@ class Present:
         if not verdict.is_right and verdict.kind is not Kind.UNKNOWN:
             end_copies(self._store, name)
 
+    def is_stale(self, row: WorkloadRow) -> bool:
+        """Whether the reconciler has yet to take up the last inspection of an application."""
+        try:
+            last = self._recorder.last_inspected(row.name, self._workloads.inspect(row.instance))
+        except NoSuchContainer:
+            return False
+        return last not in ('', self._last_pass.view.rows.get(row.name, row).spec_hash)
+
     def is_arriving(self, name: str) -> bool:
         """Whether the fleet has yet to decide about containers of an application here."""
         view = self._last_pass.view

@@ -149,7 +149,8 @@ class Restorer:
         present = kept_if_any(self._store, self._key, point.name, head.spec_hash or row.spec_hash)
         is_same = (head.release, head.composed) == (version.release, version.composed)
         return self._former_files.gather(own, configured, composed, present,
-                                         not (row.owner and is_same))
+                                         not (row.owner and is_same),
+                                         with_keys=point.has_data or not row.owner)
 
     def _announced(self, name: str, steps: Operation, point: Point | None = None) -> Operation:
         try:
@@ -207,6 +208,8 @@ class Restorer:
         point, history = self.find(name, point_id)
         self.check_folder(folder)
         self._files.create_empty(folder, FOLDER)
+        # Only Docker's own folder protects the files in volumes.
+        self._files.make_private(folder)
         room = self._files.room(folder)
         if room is not None and room.free < point.size:
             raise HistoryError('The disk of %s is too small for the point' % folder)

@@ -22,6 +22,7 @@ from ...cluster.scheduler.placement_labels import priority
 from ...cluster.spec_store import Spec, keep, kept, kept_if_any
 from ...data.history.manifest import Manifest
 from ...data.ledger import Ledger
+from ...data.standby import received
 from ...engine import images
 from ...engine.create_request import name_of
 from ...engine.interface import Engine
@@ -39,7 +40,7 @@ from ...lib.clock import Clock
 from ...model import RUNNING, Placement, WorkloadRow
 from ...names import LABEL_MOVE, UP, leftover_name
 from ...store.interface import Store
-from ...workloads.data import VOLUME, data_in, layer_of
+from ...workloads.data import LAYER, VOLUME, Data, data_in, layer_of
 from ...workloads.host_files import FILE, FOLDER, HostFiles
 from ...workloads.host_names import present_host_names
 from ...workloads.workloads import NO_RESTART, Workloads, stop_timeout_s
@@ -252,7 +253,7 @@ class Switch:
         local = self._workloads.data
         self._register(entry, entry.aside, entry.volumes)
         if data_in(spec.request):
-            self._keep_layers(entry)
+            entry = self._keep_layers(entry)
         self._remove(entry.old)
         for path in entry.vacated:
             # Compose may name an anonymous volume in a request, and Docker needs its folder then.
@@ -268,13 +269,24 @@ class Switch:
             if not is_exclusive(spec.labels):
                 self._starter.hand_to_docker(entry.name, entry.instance,
                                              self._workloads.restart_policies(spec.request))
+                if entry.failure:
+                    self._start_waiting(entry)
             if entry.with_data:
                 self._ledger.accept(entry.name, entry.instance,
                                     self._workloads.inspect(entry.instance))
             self._accepted(entry)
 
-    def _keep_layers(self, entry: Entry) -> None:
-        """The former containers may have files that are in no volume."""
+    def _start_waiting(self, entry: Entry) -> None:
+        """Docker never starts the containers that have waited in vain for an unhealthy one."""
+        ran = [name_of(each) for each in self._workloads.inspect(entry.instance)
+               if each['State']['Status'] != 'created']
+        try:
+            self._starter.start_at_once(entry.name, entry.instance, (*entry.idle, *ran))
+        except EngineError as exc:
+            self._log.warning('application %s: %s', entry.name, exc)
+
+    def _keep_layers(self, entry: Entry) -> Entry:
+        """The former containers may have files that are in no volume. They join Entry.former."""
         layers = {}
         for ident, name in entry.old.items():
             with contextlib.suppress(NoSuchContainer):
@@ -285,6 +297,9 @@ class Switch:
         except FilesError as exc:
             self._log.warning('application %s: only its last standby copy has the files inside its '
                               'former containers: %s', entry.name, exc)
+        found = self._workloads.data.aside.listed().get(entry.id, {}).get('layers', {})
+        parts = {received.name_of(Data(LAYER, '', name)): path for name, path in found.items()}
+        return replace(entry, former={**entry.former, **parts}) if entry.former else entry
 
     def _undo(self, entry: Entry) -> None:
         new = [each.id for each in self._engine.matching(LABEL_MOVE, entry.id)]
@@ -375,4 +390,7 @@ def _result(entry: Entry, host: str) -> str:
         lines.append('Its former data is put aside there ("ringfleet data"), and becomes a point.')
     if entry.kept:
         lines.append('The replaced files are kept as %s.' % ', '.join(entry.kept))
+    if entry.untouched:
+        lines.append('Not taken back: %s. "ringfleet restore %s --to %s --into FOLDER" writes what '
+                     'the point has.' % (', '.join(entry.untouched), entry.name, entry.point))
     return '\n'.join(lines)
