@@ -114,7 +114,12 @@ class Starter:
             return bool(state['ExitCode'] or policy['Name'] != 'on-failure')
 
         self._workloads.set_restart(instance, policies)
-        return self._start(_Request(name, instance, _Occasion.AT_ONCE, has_ended))
+        outcome = self._start(_Request(name, instance, _Occasion.AT_ONCE, has_ended))
+        if outcome.step is Step.REFUSE:
+            # Docker will never try, so the runner must when their data is back.
+            self._stops.interrupt([each['Id'] for each in self._workloads.inspect(instance)
+                                   if has_ended(each)])
+        return outcome
 
     def resume(self, row: WorkloadRow, idents: Collection[str],
                crashed: Collection[str]) -> tuple[Outcome, Turns]:

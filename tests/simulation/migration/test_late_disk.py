@@ -8,10 +8,11 @@ from __future__ import annotations
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineUnavailable
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.databases import SQLITE
+from simulator.fake_guard import exit_process
 from simulator.fake_images import image_of
 from simulator.fixtures import standby
 from simulator.fixtures.exclusive import power_off
-from simulator.fixtures.project import FOLDER, up
+from simulator.fixtures.project import FOLDER, states, up
 from simulator.fleet import Fleet
 
 DATA = FOLDER + "/data"
@@ -101,3 +102,20 @@ def test_files_in_a_volume_that_docker_does_not_know_stay(is_before_the_move, mo
     fleet["h1"].call("move.ask", name="db", target="h2")
     fleet.run(300)
     assert (fleet.row("db").owner, fleet.open_moves(), standby.read(target)) == ("h1", [], "row 2")
+
+
+def test_a_target_that_loses_power_at_the_first_start_starts_it_when_the_disk_is_back(monkeypatch):
+    fleet = fleet_with_folder()
+    target = fleet["h2"]
+    # The power fails before the watcher records that the container runs.
+    monkeypatch.setattr(target.watcher.stops, "save", lambda: None)
+    fleet["h1"].call("move.ask", name="shop", target="h2")
+    fleet.run_until(lambda: states(target).get("shop-db-1") == "running")
+    exit_process(target.engine, target.engine.inspect("shop-db-1")["Id"], 255)
+    target.host_files.rename(DATA, "/unmounted")
+    target.engine.queue.clear()
+    target.boot()
+    fleet.run(30)
+    assert states(target) == {"shop-db-1": "exited"}
+    target.host_files.rename("/unmounted", DATA)
+    fleet.run_until(lambda: states(target) == {"shop-db-1": "running"}, 120)
