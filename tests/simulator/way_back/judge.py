@@ -178,8 +178,8 @@ class Judge:
             model.has_rows(found.rows)
             model.restored = (model.ticks, point["id"])
             self.doubts.clear()
-        # The last ticks of the command may have copied the result.
-        for wall_ms in self._during[-2:]:
+        # The last ticks of the command may have copied the result. A recovery goes on with other applications.
+        for wall_ms in self._during if is_recovery else self._during[-2:]:
             model.note(wall_ms)
 
     def rollback(self, with_data: bool, is_named: bool = False) -> None:

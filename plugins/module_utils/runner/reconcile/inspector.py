@@ -152,7 +152,7 @@ class Inspector:
 
     def _compare_files(self, workload, found):
         """Inspect a workload again if its files have changed, or its image was built again. The engine has no events for that."""
-        if self._workloads.files_changed_since(found.files, found.at * 10 ** 6) \
+        if self._workloads.files_changed_since(found.files, found.at * 10 ** 6 - 1) \
                 or not found.pinned and self._is_rebuilt(workload, found) != bool(found.rebuilt) \
                 or self._workloads.files.has_other_names(found.names, [path for each in workload.containers for path in each.mounts]):
             self.forget(workload.id)
