@@ -295,3 +295,14 @@ def test_nor_does_an_edit_during_the_upgrade(fleet):
     assert "web:1" in rollback(fleet, "--dry-run")
     fleet["h1"].host_files.edit(CONF, "wrong")
     assert f"{CONF} on h1" in rollback(fleet, code=2)
+
+
+def test_a_restart_that_no_watcher_has_seen_ends_an_edit(fleet):
+    web(fleet, "web:1")
+    for text in ("better", "wrong"):
+        fleet["h1"].host_files.edit(CONF, text)
+        fleet["h1"].engine.restart(CONTAINER, 1)
+        fleet["h1"].boot()
+        fleet.run(20)
+    rollback(fleet)
+    assert fleet["h1"].host_files.content[CONF] == "better"

@@ -203,12 +203,11 @@ class VersionRecorder:
             # Other containers of this name may have been here before the application came.
             is_own = name in self._timelines.known or row.instance[:12] in idents
             if is_own and (last is None or found.began >= last.began):
-                self._record_inspection(row, found, last)
+                self._record_inspection(row, found)
                 self._last.put(name, found)
             self._queue.drop(key)
 
-    def _record_inspection(self, row: WorkloadRow, found: _Inspection,
-                           last: _Inspection | None) -> None:
+    def _record_inspection(self, row: WorkloadRow, found: _Inspection) -> None:
         now, idents = self._clock.monotonic(), _short(found.containers)
         probation = Probation(now, idents)
         health = probation.judge(found.containers, row.stopped, '', now, self._settings.settle_s)
@@ -216,7 +215,7 @@ class VersionRecorder:
             Point('', row.name, VERSION, found.at, self._host, spec_hash=found.spec_hash,
                   health=health if found.spec_hash else NEVER_HEALTHY), idents,
             _short([each for each in found.containers if LABEL_MOVE in labels_of(each)]),
-            last is not None and not set(_runs(found.containers)) <= set(_runs(last.containers)),
+            starts_of(found.containers),
             tuple(name_of(each) for each in found.containers
                   if name_of(each) in row.stopped and each['State']['Status'] not in UP))
         before = self._timelines.known.get(row.name)

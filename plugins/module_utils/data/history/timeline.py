@@ -48,6 +48,8 @@ class Timeline(FromDict):
     # Short ids of its containers, and of those that this deployment has created.
     containers: tuple[str, ...] = ()
     created: tuple[str, ...] = ()
+    # When its containers have last started, as probation.starts_of.
+    starts: tuple[str, ...] = ()
     # The names of those that a person has stopped.
     idle: tuple[str, ...] = ()
     # The names of those that the version before had, and that this deployment has yet to create.
@@ -88,8 +90,7 @@ class Observation:
     containers: tuple[str, ...]
     # Those that a move, a failover or a restore has created.
     of_the_fleet: tuple[str, ...] = ()
-    # Whether one of them has started since the last Observation.
-    has_started: bool = False
+    starts: tuple[str, ...] = ()
     idle: tuple[str, ...] = ()
     # The kinds of the Parts that differ from the version as it was deployed.
     differ: frozenset[str] = frozenset()
@@ -155,7 +156,8 @@ def _by_a_person(line: Timeline, seen: Observation) -> set[str]:
 
 
 def _is_start(line: Timeline, seen: Observation) -> bool:
-    return seen.has_started or bool(set(seen.containers) - set(line.containers))
+    has_started = bool(line.starts) and not set(seen.starts) <= set(line.starts)
+    return has_started or bool(set(seen.containers) - set(line.containers))
 
 
 def _is_within(began_at: int, seen: Observation, span_ms: int) -> bool:
@@ -187,11 +189,12 @@ def observed(line: Timeline, seen: Observation, change: Change) -> Timeline:
     last, point = line.point, seen.point
     if change is Change.NONE:
         is_whole = point.release and not set(seen.containers) < set(line.containers)
-        return replace(line, containers=seen.containers) if is_whole else line
+        return replace(line, containers=seen.containers, starts=seen.starts) if is_whole else line
     described = {key: getattr(point, key) for key in (
         'host', 'release', 'version', 'images', 'policy', 'needs_data', 'unsaved', 'spec_hash')}
     after = replace(stepped(line, point.taken_at, why=VERSION, **described),
-                    containers=seen.containers, idle=seen.idle, is_restoring=False)
+                    containers=seen.containers, starts=seen.starts, idle=seen.idle,
+                    is_restoring=False)
     if change is Change.REFRESH:
         is_for_files = seen.containers == line.containers and not _is_within(
             line.began_at, seen, SETTLED_MS)
