@@ -29,6 +29,8 @@ class ReplicaCheck:
         self._heartbeats = heartbeats
         self._clock = clock
         self._host = host
+        # {workload: (its copy and the start of its owner's watcher, the time in its last report, when that was read)}
+        self._seen = {}
 
     def unverified_reason(self, row):
         """Why the copy that a WorkloadRow names may not exist, or ''. Raises as store and engine do."""
@@ -47,6 +49,14 @@ class ReplicaCheck:
         if heartbeat is None or advanced is None or self._clock.monotonic() - advanced > _SILENT_S:
             return 'its owner %s sends no heartbeats, so this may be its only copy' % row.owner
         since = max(heartbeat.started_at, heartbeat.heartbeat_at - _OLD_MS)
-        if not any((each.name, each.instance) == (row.name, row.instance) and each.sampled_at >= since for each in self._store.loads(row.owner)):
+        report = next((each for each in self._store.loads(row.owner) if (each.name, each.instance) == (row.name, row.instance)), None)
+        if report is None or report.sampled_at < since and not self._is_renewed(report, heartbeat):
             return 'its owner %s does not report it, so this may be its only copy' % row.owner
         return ''
+
+    def _is_renewed(self, report, heartbeat):
+        """Whether a report has just changed. After a clock was set back, the times in its host's heartbeats stay ahead of all its reports."""
+        source, now = (report.instance, heartbeat.started_at), self._clock.monotonic()
+        former, sampled_at, read_at = self._seen.get(report.name, (None, 0, 0.0))
+        self._seen[report.name] = (source, report.sampled_at, now)
+        return former == source and sampled_at != report.sampled_at and now - read_at <= _OLD_MS / 1000

@@ -11,7 +11,8 @@ from simulator.fixtures.variants import variants
 from simulator.seeded.run import simulate
 from simulator.way_back.story import STEPS, plot_of
 
-SEEDS = range(1, 61)
+# In the last one, a duplicate must be stopped after a clock was set back.
+SEEDS = (*range(1, 61), 11885)
 
 
 @variants("seed", SEEDS, regular=range(6))

@@ -197,6 +197,8 @@ class Judge:
             refusals.add("No repository has")
         if any(run.version == model.run.version for run in runs):
             refusals.add("last healthy version already")
+        if any(run.lacks_health and run.version.is_broken for run in model.runs[:-1]):
+            refusals.add("did not become healthy")
         if with_data and not all(run.last_copy for run in runs):
             refusals.add("No point has the data")
         reply = self._go_back(["rollback", "shop", *options], refusals)
@@ -261,8 +263,8 @@ class Judge:
         self.restore("copy", lambda _reply: self.site.rows() == rows, set())
 
     def restore_time(self, point: Json) -> None:
-        """By the time just after a point, in UTC or in the zone of the host."""
-        at_s = point["taken_at"] // 1000 + 1
+        """By the second of a point, in UTC or in the zone of the host."""
+        at_s = point["taken_at"] // 1000
         self.wait(2)
         zone, word = self._chance.choice(((UTC, ""), (_ZONE, " local")))
         self.restore(f"{datetime.fromtimestamp(at_s, zone):%F %T}{word}", lambda reply: self.site.rows() in self._rows_of(point), set())

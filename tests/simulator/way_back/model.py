@@ -81,6 +81,8 @@ class Run:
     is_edit: bool = False
     # It has expired or is on an abandoned branch, so a rollback may pass over it.
     may_be_gone: bool = False
+    # It was stopped in the second of its deployment. Without a record of its health, it counts as healthy.
+    lacks_health: bool = False
 
     @property
     def is_sure(self) -> bool:

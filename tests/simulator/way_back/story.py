@@ -19,7 +19,7 @@ from simulator.fixtures.history import ROWS, problems
 from simulator.fixtures.project import ALWAYS, FOLDER
 from simulator.invariants.safety import Violation
 from simulator.way_back.judge import STORED_S, Judge, require
-from simulator.way_back.model import DAY_S, HOUR_S, KEPT_S, RULES, SERVICES, Model, Service, Version
+from simulator.way_back.model import DAY_S, HEALTHY_S, HOUR_S, KEPT_S, RULES, SERVICES, Model, Service, Version
 from simulator.way_back.site import CONF, Setup, Site
 
 _DEPLOYMENTS = ("compose", "compose", "same_tag", "edit", "edit_and_restart", "hurry", "broken", "label")
@@ -176,7 +176,7 @@ class Story:
 
     def _edit(self) -> None:
         # Otherwise the edit may count as a part of the last deployment, or of the last start.
-        self._judge.wait(0 if self._model.run.is_edit else max(2, self._model.run.unseen_s))
+        self._judge.wait(0 if self._model.run.is_edit else max(6, self._model.run.unseen_s))
         self._model.deploy(replace(self._version, conf=f"conf {next(self._numbers)}"), self._site.copied(), is_edit=True)
         self._site.home().host_files.edit(CONF, self._version.conf)
         self._pause()
@@ -194,6 +194,7 @@ class Story:
     def _stop(self) -> None:
         """Stop, back up, and then upgrade, restore or start again."""
         self._restart()
+        self._model.run.lacks_health |= self._model.run.unseen_s >= HEALTHY_S
         for box in self._site.containers().values():
             self._site.home().engine.stop(box["Id"], 1)
         self._pause()
