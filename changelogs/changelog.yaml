@@ -431,6 +431,34 @@ releases:
         name: recover
         namespace: ''
     release_date: '2027-01-01'
+  1.12.1:
+    changes:
+      bugfixes:
+        - A moved application starts when its disk is mounted late, also if its new
+          host lost power during the first start.
+        - An empty duplicate is also stopped after the clock of the application's
+          host was set back.
+        - backup - the point has a file that was just edited.
+        - recover - fails if no host can read the repository outside, names an application
+          that was deployed seconds before, and downloads data once.
+        - recover - starts the services that wait for an unhealthy one.
+        - restore - brings back missing keys, and folders that only a later version
+          writes to. It fills a large read-only mount that is empty, and names other
+          ones.
+        - restore - the point of the replaced data has the files inside the containers.
+        - restore - tolerates failing health checks and crashing clients while a database
+          replays its log.
+        - rollback - two edits stay two versions if the watcher restarts between them.
+        - rollback - works for replicas in the second of their deployment. After an
+          edit that made no version, it names the file and needs ``--to``.
+      release_summary: Restores and recoveries bring back more, and name what they
+        leave.
+      security_fixes:
+        - restore - ``--into`` makes an existing folder private. Other users of the
+          host could read the files of volumes in it.
+    fragments:
+      - 1.12.1.yml
+    release_date: '2027-01-01'
   1.2.0:
     changes:
       breaking_changes:
