@@ -73,6 +73,8 @@ class StandbyCopies(FromDict):
     forced_at: int = 0
     # The step of the timeline at which the present version began. The last copy before it becomes a restore point.
     active_since: int = 0
+    # The generation of the newest copy when ``active_since`` last changed.
+    before_deployment: int = 0
     # The generation of a copy that becomes one because no other may follow.
     ended: int = 0
 

@@ -11,8 +11,8 @@ from simulator.fixtures.variants import variants
 from simulator.seeded.run import simulate
 from simulator.way_back.story import STEPS, plot_of
 
-# In the last one, a duplicate must be stopped after a clock was set back.
-SEEDS = (*range(1, 61), 11885)
+# The last ones: a duplicate after a clock was set back; a rename, and a deployment, right after a move.
+SEEDS = (*range(1, 61), 11885, 20634, 20678)
 
 
 @variants("seed", SEEDS, regular=range(6))

@@ -15,7 +15,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cli.main import main
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_copies import copies_of
 from ansible_collections.ringfleet.core.plugins.module_utils.data.history.access import Offsite
+from ansible_collections.ringfleet.core.plugins.module_utils.data.standby.received import folder_of
 from ansible_collections.ringfleet.core.plugins.module_utils.names import LABEL_PROJECT, LABEL_SERVICE, UP
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc import client
 from ansible_collections.ringfleet.core.plugins.modules import recover
@@ -144,9 +146,11 @@ class Site(Fleet):
 
     def copied(self) -> int:
         """The rows of the newest complete standby copy, or 0."""
-        copies = self.living()[0].call("standby.info")["copies"]
-        newest = min((each for each in copies if self[each["host"]].alive), key=lambda each: each["age_s"], default=None)
-        return int(self[newest["host"]].host_files.content.get(f"{newest['folder']}/volume {VOLUME}/rows", 0)) if newest else 0
+        copies = copies_of(self.living()[0].watcher.store, "shop").hosts
+        host = max((each for each in self.living() if each.name in copies), key=lambda each: copies[each.name].generation, default=None)
+        if host is None:
+            return 0
+        return int(host.host_files.content.get(folder_of(host.engine, "shop", copies[host.name].slot, f"volume {VOLUME}/rows"), 0))
 
     def places_of(self, rows: int) -> set[str]:
         """The repositories that really have these rows."""

@@ -126,7 +126,9 @@ class Holds:
         if copy.is_asked:
             self.take(name, copy, MANUAL)
         is_newest = copy.generation >= max(each.generation for each in copies.hosts.values())
-        if is_newest and (why := reason_to_keep(copies, copy)):
+        # Another host may already have a copy of the next version.
+        was_newest = 0 < copy.generation == copies.before_deployment
+        if (is_newest or was_newest) and (why := reason_to_keep(copies, copy)):
             self.take(name, copy, why)
 
     def take(self, name: str, copy: StandbyCopy, why: str,

@@ -171,7 +171,7 @@ def _is_open(line: Timeline, seen: Observation) -> bool:
         return True
     if not last.deployment or line.is_restoring:
         return False
-    if seen.differ == {CONTAINER} and set(seen.containers) == set(line.containers):
+    if seen.differ == {CONTAINER} and not _by_a_person(line, seen):
         # After "docker rename", a rollback must still undo the last deployment.
         return True
     if line.is_edit:
