@@ -202,8 +202,10 @@ def why(point: Answer) -> str:
 
 def alternatives(found: Answer) -> list[str]:
     """What a plan leaves out, in sentences."""
-    def ago(at: int) -> str:
-        return '%s ago' % age(max(0, found['now_at'] - at) // 1000)
+    def ago(at: int | str) -> str:
+        now = found['now_at']
+        # Modules get their times as text.
+        return at if isinstance(at, str) else '%s ago' % age(max(0, now - at) // 1000)
 
     lines = ['Passing over %s (point %s, %s), which never became healthy.' % (
         each['version'], each['id'], ago(each['taken_at']))

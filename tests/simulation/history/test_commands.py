@@ -176,3 +176,13 @@ def test_modules_work_with_a_watcher_before_timelines(fleet):
     assert task(restore.restore, True)["point"]["id"] != task(backup.backup)["point"]["id"]
     with pytest.raises(HistoryError, match="Upgrade it first"):
         task(rollback.rollback, to="db:1")
+
+
+def test_modules_name_a_newer_copy_and_a_version_that_they_pass_over(fleet):
+    write(fleet["h1"], "newer")
+    fleet.run(70)
+    assert "A standby copy is newer (2" in task(restore.restore, True)["msg"]
+    for image in ("broken:1", "db:3"):
+        deploy(fleet["h1"], image)
+        fleet.run(20)
+    assert "Passing over broken:1" in task(rollback.rollback)["msg"]
