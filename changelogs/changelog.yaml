@@ -438,6 +438,9 @@ releases:
           host lost power during the first start.
         - An empty duplicate is also stopped after the clock of the application's
           host was set back.
+        - The last copy before a deployment becomes a point also right after a move.
+        - The modules ``restore``, ``rollback`` and ``recover`` no longer fail when
+          they name a newer copy, other data or a version that they pass over.
         - backup - the point has a file that was just edited.
         - recover - fails if no host can read the repository outside, names an application
           that was deployed seconds before, and downloads data once.
