@@ -47,7 +47,7 @@ class Project:
     def take_back(self, spec):
         point, journal = Fetched(spec, str(self.home / "point")), Journal(self.files)
         self.files.extract(base64.b64decode(spec.request["files"]), files_in(point.folder))
-        plan = FormerFiles(self.reader, self.files).gather(point, point, point, self.spec(), True)
+        plan = FormerFiles(self.reader, self.files).gather(point, point, point, self.spec(), True, with_keys=True)
         places = Places(engine=None, journal=journal, local=Mock(), records=self.files, transfer=None)
         return journal.rename_all(places.prepare(Entry("a" * 12, "shop"), spec, point.folder, None, plan))
 
