@@ -444,6 +444,8 @@ releases:
         - backup - the point has a file that was just edited.
         - recover - fails if no host can read the repository outside, names an application
           that was deployed seconds before, and downloads data once.
+        - recover - an application that was deployed without its former data is a
+          warning. As before 1.12, an application that the fleet has does not fail the playbook.
         - recover - starts the services that wait for an unhealthy one.
         - restore - brings back missing keys, and folders that only a later version
           writes to. It fills a large read-only mount that is empty, and names other

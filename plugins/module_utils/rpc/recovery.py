@@ -16,8 +16,9 @@ from .client import Client
 from .history import Answer
 
 RESTORED, PRESENT, LEFT_OUT = 'restored', 'present', 'left out'
-# These need a person.
-UNHEALTHY, IN_DOUBT, FAILED = BAD = 'unhealthy', 'in doubt', 'failed'
+# A person must choose its data. "ringfleet status" reports it until then.
+IN_DOUBT = 'in doubt'
+UNHEALTHY, FAILED = BAD = 'unhealthy', 'failed'
 # Docker waits up to a minute before it restarts a container that has failed.
 _SETTLE_S = 180.0
 _RECORDED_S, _LISTED_S = 60.0, 3600.0

@@ -39,7 +39,8 @@ def after_a_fire(monkeypatch, lost):
 def recovered(*names, check=False):
     module = Mock(check_mode=check, params={"names": names, "to": "latest"})
     found = {each["name"]: recovery.Result(**each) for each in recover.recover(module, client.ModuleClient())["applications"]}
-    assert module.fail_json.called == any(each.outcome in recovery.BAD for each in found.values())
+    assert module.fail_json.called == any(each.outcome in ("failed", "unhealthy") for each in found.values())
+    assert [call.args[0] for call in module.warn.call_args_list] == [str(each) for each in found.values() if each.outcome == "in doubt"]
     return found
 
 

@@ -230,7 +230,7 @@ class Site(Fleet):
 
     def recover(self) -> dict[str, Json]:
         """Run the module of the playbook ``recover``. Returns {application: its result}."""
-        module: Any = SimpleNamespace(check_mode=False, params={"names": [], "to": "latest"}, fail_json=lambda **_result: None)
+        module: Any = SimpleNamespace(check_mode=False, params={"names": [], "to": "latest"}, fail_json=lambda **_result: None, warn=bool)
         with self._logged_in(self["h1"]):
             return {each["name"]: each for each in recover.recover(module, client.ModuleClient())["applications"]}
 
