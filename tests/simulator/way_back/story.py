@@ -317,6 +317,8 @@ class Story:
         self._mend()
         self._judge.wait(max(6, self._model.run.unseen_s))
         site = self._site
+        # These hosts report only every 15 s that a pruned service is back.
+        self._judge.until(lambda: not any(each.pinned for each in site.tables.loads.get(site.home().name, {}).values()), 20, "it cannot move")
         target = self._chance.choice([each for each in site.living() if each is not site.home()])
         target.call("move.ask", name="shop", target=target.name)
         self._judge.until(lambda: site.home() is target and site.runs() and not site.open_moves(), 120, "it has not moved")
