@@ -73,8 +73,8 @@ class StandbyCopies(FromDict):
     forced_at: int = 0
     # The step of the timeline at which the present version began. The last copy before it becomes a restore point.
     active_since: int = 0
-    # The generation of the newest copy when ``active_since`` last changed.
-    before_deployment: int = 0
+    # The generations of the copies that were the newest when ``active_since`` changed.
+    before_deployment: tuple = ()
     # The generation of a copy that becomes one because no other may follow.
     ended: int = 0
 
@@ -125,6 +125,12 @@ class StandbyCopies(FromDict):
     def aged(self, seconds):
         """The same copies, taken so many seconds earlier."""
         return replace(self, hosts={host: replace(each, taken_at=each.taken_at - round(seconds * 1000)) for host, each in self.hosts.items()})
+
+    def deployed(self, active_since):
+        """The same copies after a version has begun at a step of the timeline."""
+        present = {each.generation for each in self.hosts.values() if each.generation}
+        last = present.intersection((*self.before_deployment, max(present, default=0)))
+        return replace(self, active_since=active_since, before_deployment=tuple(sorted(last)))
 
     def superseded(self):
         """The same copies after a person has accepted other data. They also count as too old, which hosts with older versions understand."""

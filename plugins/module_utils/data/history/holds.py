@@ -127,7 +127,7 @@ class Holds:
             self.take(name, copy, MANUAL)
         is_newest = copy.generation >= max(each.generation for each in copies.hosts.values())
         # Another host may already have a copy of the next version.
-        was_newest = 0 < copy.generation == copies.before_deployment
+        was_newest = copy.generation in copies.before_deployment
         if (is_newest or was_newest) and (why := reason_to_keep(copies, copy)):
             self.take(name, copy, why)
 

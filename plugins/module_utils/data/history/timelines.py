@@ -107,9 +107,7 @@ class Timelines:
     def _outdate_copies(self, point: Point) -> None:
         copies = copies_of(self._store, point.name)
         if copies.hosts and copies.active_since != point.active_since:
-            change_copies(self._store, point.name, lambda found: replace(
-                found, active_since=point.active_since,
-                before_deployment=found.newest.generation if found.newest else 0))
+            change_copies(self._store, point.name, lambda found: found.deployed(point.active_since))
 
     def restored(self, point: Point, restore: str) -> None:
         """A point was restored. Can be repeated. :param restore: its id."""
