@@ -94,7 +94,9 @@ def _newest(points: Sequence[Point], head: Point | None, now: int) -> tuple[Poin
     branch = branches.branch_of(points, head, now)
     if not any(branches.can_replace(each, branch.head) for each in points):
         raise _no_point(branch.head.name, points)
-    point = branches.latest(branch.past, branch.head)
+    # A person may just have restored a point of another branch.
+    restored = [each for each in points if each.id == branch.head.restored]
+    point = branches.latest([*restored, *branch.past], branch.head)
     if point is None or branch.is_in_doubt and point.branch != branch.head.branch:
         # This branch has nothing that could be mistaken for the real data.
         return _newest([each for each in points if each.branch != branch.head.branch], None, now)
