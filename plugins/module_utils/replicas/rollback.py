@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
 from dataclasses import replace
 
 from ..cluster.spec_store import Spec, keep, kept, new_spec
@@ -13,9 +12,12 @@ from ..data.history import points
 from ..errors import HistoryError
 from ..lib.clock import Clock
 from ..lib.workers import Hurry
+from ..names import application_of
 from ..runner.restore.operations import Operation
 from ..store.interface import Store
+from ..workloads.workload import Workload
 from . import versions
+from .local.containers import ids_of
 from .replica_set import DEPLOYED, HEALTHY, PLANNED, STARTING, UNHEALTHY, WITHDRAWN, ReplicaSet
 from .sets import Sets
 
@@ -53,16 +55,14 @@ class Rollback:
                 found[each] = known.version, points.HEALTHY if is_healthy else points.NEVER_HEALTHY
         return found
 
-    def version_on(self, host: str, name: str, containers: Collection[str]) -> str | None:
+    def version_on(self, host: str, workload: Workload) -> str | None:
         """The hash of the specification of a replica; '' while the fleet replaces it. None if a
         person has deployed it, and the set lacks that version.
-
-        :param containers: their short ids.
         """
-        own = self._sets.read(name).replicas.get(host)
+        own = self._sets.read(application_of(workload.name)).replicas.get(host)
         if own is None or own.state in (PLANNED, WITHDRAWN):
             return ''
-        is_new = own.state == DEPLOYED or not set(containers) <= set(own.containers)
+        is_new = own.state == DEPLOYED or not set(ids_of(workload)) <= set(own.containers)
         return None if is_new else own.version
 
     def roll_out(self, name: str, spec: Spec) -> Operation | None:

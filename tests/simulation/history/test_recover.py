@@ -111,6 +111,7 @@ def test_an_application_that_was_just_deployed_empty_is_named(monkeypatch, is_ad
         fleet.run_until(lambda: fleet.row("shop") and fleet.row("shop").owner)
     found = recovered()["shop"]
     assert (found.outcome, "accept-data" in found.reason, read(fleet["h1"])) == ("in doubt", True, "empty"), found
+    assert "--to" in found.reason
 
 
 def test_it_returns_on_its_last_host_with_its_last_version(monkeypatch):

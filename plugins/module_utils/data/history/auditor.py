@@ -25,9 +25,9 @@ from .access import Access
 from .catalogue import FAILED, Catalogue, History
 from .offsite import PREFIX, RESEND, OffsiteCopier, digest_of
 from .points import OFFSITE, in_order, point_in, tags_of
-from .timeline import SINCE
 from .repository import key_of
 from .restic import Restic
+from .timeline import SINCE
 
 SHARES = 12
 _DAY_MS = 86400_000

@@ -43,7 +43,7 @@ class Present:
 
     def __init__(self, *, clock: Clock, inspect: Callable[[Workload], object], journal: Journal,
                  key: bytes, ledger: Ledger, reader: VersionReader, recorder: VersionRecorder,
-                 last_pass: LastPass, of_replica: Callable[[str, list[str]], str | None],
+                 last_pass: LastPass, of_replica: Callable[[Workload], str | None],
                  store: Store, timelines: Timelines, workloads: Workloads) -> None:
         self._of_replica = of_replica
         self._last_pass = last_pass
@@ -103,14 +103,10 @@ class Present:
         for each in managed_of(self._workloads.list(), {})[0]:
             if application_of(each.name) == name and name not in self._journal.switching():
                 if is_replica(each.name):
-                    return self._replica_version(each) is None
+                    return self._of_replica(each) is None
                 is_open = each.name in view.arriving or view.statuses.get(each.name) == REPLACES
                 return is_open or not seen.issuperset(one.id for one in each.containers)
         return False
-
-    def _replica_version(self, workload: Workload) -> str | None:
-        return self._of_replica(application_of(workload.name),
-                                [each.id[:12] for each in workload.containers])
 
     def edits(self, name: str) -> list[str]:
         """The paths that were edited here after the last deployment, and are in no version: those
@@ -124,7 +120,7 @@ class Present:
     def _before_edits(self, workload: Workload) -> Spec | None:
         name = application_of(workload.name)
         if is_replica(workload.name):
-            return kept_if_any(self._store, self._key, name, self._replica_version(workload) or '')
+            return kept_if_any(self._store, self._key, name, self._of_replica(workload) or '')
         line = self._timelines.known.get(name)
         if line is None or line.point.branch:
             return None
