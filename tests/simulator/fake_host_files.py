@@ -217,6 +217,7 @@ class FakeHostFiles:
 
     def make_private(self, folder):
         """Files in memory have no mode."""
+        return True
 
     def sync_folders(self, *paths):
         """Files in memory need no disk."""

@@ -62,6 +62,7 @@ class Version:
     """``parts``: their values, which may be secret. ``mounted``: the paths of its configuration.
     ``data``: the paths of its data. ``services``: {container: its service}. ``declarations``: the
     text of its Compose files. ``keys``: the paths of its keys and certificates, which are no parts.
+    ``stay_deleted``: the paths of logs, authorized keys and other files that no restore takes back.
     """
 
     parts: Mapping[Part, str]
@@ -70,6 +71,7 @@ class Version:
     services: Mapping[str, str] = field(default_factory=dict)
     declarations: str = field(default='', repr=False)
     keys: frozenset[str] = frozenset()
+    stay_deleted: frozenset[str] = frozenset()
 
     def digest(self, key: bytes) -> str:
         """Equal for equal versions. :param key: the fleet's sealing key."""
@@ -105,7 +107,8 @@ def version_of(spec: Spec, packed: Mapping[str, Content], foreign: Collection[st
     services = {each['name']: (each['config'].get('Labels') or {}).get(LABEL_SERVICE, '')
                 for each in spec.request['containers']}
     text = '\n'.join(os.fsdecode(packed[path].data) for path in sorted(for_compose & packed.keys()))
-    return Version(parts, tuple(sorted(mounted)), data, services, text, frozenset(keys))
+    return Version(parts, tuple(sorted(mounted)), data, services, text, frozenset(keys),
+                   frozenset(filter(_STAY_DELETED.search, packed)))
 
 
 def declares(text: str, key: str) -> bool:

@@ -88,10 +88,19 @@ def test_a_large_read_only_folder_is_restored_if_it_is_empty_and_otherwise_named
     assert files.content[CONF] == "right"
 
 
-def test_a_restore_lets_no_former_user_in():
-    users = f"{FOLDER}/authorized_keys"
-    fleet, files = shop("ro", {CONF: "right", users: "ssh-ed25519 AAAA"})
+@pytest.mark.parametrize("deleted", ["guest/authorized_keys", "guest"])
+def test_a_restore_lets_no_former_user_in(deleted):
+    users, profile = f"{FOLDER}/guest/authorized_keys", f"{FOLDER}/guest/profile"
+    fleet, files = shop("ro", {CONF: "right", profile: "right", users: "ssh-ed25519 AAAA"})
     point = backup(fleet)["id"]
-    files.delete(users)
+    files.delete(f"{FOLDER}/{deleted}")
     restore(fleet, point)
-    assert users not in files.content
+    assert users not in files.content and files.content[profile] == "right"
+
+
+def test_a_folder_that_cannot_be_made_private_is_named():
+    fleet, _files = shop("ro", {CONF: "right"})
+    backup(fleet)
+    assert "Other users" not in ringfleet(fleet["h3"], "restore", "shop", "--into", "/root/shop")
+    fleet["h3"].host_files.make_private = lambda _folder: False
+    assert "Other users" in ringfleet(fleet["h3"], "restore", "shop", "--into", "/media/stick")

@@ -284,6 +284,7 @@ def test_an_edit_on_one_replica_does_not_make_a_rollback_undo_the_deployment_bef
     fleet["h2"].host_files.edit(CONF, "wrong")
     text = rollback(fleet, code=2)
     assert f"{CONF} on h2" in text
+    assert rollback(fleet, "--to", "latest", code=2) == text
     rollback(fleet, *text.split()[-2:])
     assert replicas.healthy(fleet) == dict.fromkeys(fleet.hosts, "web:1")
 

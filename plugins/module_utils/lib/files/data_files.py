@@ -79,13 +79,14 @@ class DataFiles:
             raise FilesError('The owner of %s cannot be set: %s' % (other, exc)) from exc
 
     @staticmethod
-    def make_private(folder: str) -> None:
-        """Let only its owner enter a folder. Raises FilesError."""
+    def make_private(folder: str) -> bool:
+        """Let only its owner enter a folder. Returns whether that worked. Raises FilesError."""
         try:
             os.chmod(folder, 0o700)
+            return not os.stat(folder).st_mode & 0o077
         except PermissionError:
             # Some file systems, such as FAT, have no modes.
-            return
+            return False
         except OSError as exc:
             raise FilesError('The mode of %s cannot be set: %s' % (folder, exc)) from exc
 

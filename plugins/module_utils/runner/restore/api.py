@@ -302,7 +302,7 @@ class HistoryApi:
                 'The points on %s are unknown: %s.' % each for each in sorted(
                     history.silent.items()))])) from exc
         point, version = found.point, found.version or found.point
-        if rollback and not to and not (row.owner and head and head.branch):
+        if rollback and choice.is_latest(to) and not (row.owner and head and head.branch):
             self._check_edits(version)
         is_other = spec is None or head is None or not is_same_version(head, version)
         offered = copy if not rollback and choice.fits(copy, point, to, now,

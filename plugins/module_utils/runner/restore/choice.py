@@ -51,6 +51,11 @@ class Choice:
     other: Point | None = None
 
 
+def is_latest(to: str) -> bool:
+    """Whether the value of --to leaves the choice to the fleet."""
+    return to.strip().lower() in _LATEST
+
+
 def fits(copy: Point | None, point: Point, to: str, now: int, zone: tzinfo) -> bool:
     """Whether a standby copy is newer than the point for a request, and would also meet it."""
     text = to.strip().lower()
@@ -71,7 +76,7 @@ def for_restore(name: str, points: Sequence[Point], head: Point | None, to: str,
         if not any(each.is_complete for each in points):
             raise _no_point(name, points)
         earlier = points
-        if to.strip().lower() not in _LATEST:
+        if not is_latest(to):
             earlier = _up_to(name, points, moment_of(to, now, zone), now)
             own = branches.past_of(earlier, head, is_cut=False) if head else []
             # A person may have accepted the branch since.
@@ -176,7 +181,7 @@ def for_rollback(points: Sequence[Point], head: Point, with_data: bool, to: str,
     runs, passed_over = deployments(past), tuple[Point, ...]()
     if named is not None and named.has_data and with_data:
         return for_restore(name, points, head, to, now, zone)
-    if to.strip().lower() not in _LATEST:
+    if not is_latest(to):
         run = _run_of(runs, named) if named else _named_run(name, runs, to, now, zone)
     else:
         run, passed_over = _last_healthy(name, runs, with_data)

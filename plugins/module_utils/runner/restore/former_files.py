@@ -32,12 +32,14 @@ class Fetched:
 class FilePlan:
     """Paths. ``wanted`` must exist, and ``exact`` must have the content of the point. A later
     version has ``added`` others. Nothing is put aside in ``mounted``, where a server may find it.
+    ``stay_deleted`` must not return with a folder that a person has deleted.
     """
 
     wanted: frozenset[str] = frozenset()
     exact: frozenset[str] = frozenset()
     added: frozenset[str] = frozenset()
     mounted: tuple[str, ...] = ()
+    stay_deleted: frozenset[str] = frozenset()
 
 
 class FormerFiles:
@@ -71,7 +73,7 @@ class FormerFiles:
 
         return FilePlan(without_data(mounted.union(compose, own.keys if with_keys else ())),
                         without_data(mounted | compose if is_other_compose else mounted),
-                        without_data(added), own.mounted)
+                        without_data(added), own.mounted, own.stay_deleted)
 
     def _take(self, kind: str, source: Fetched, point: Fetched, own: Version) -> set[str]:
         """Move the files of a kind into the folder of a point. Returns their paths."""

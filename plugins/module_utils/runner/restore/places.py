@@ -153,6 +153,10 @@ class Places:
                 found[place] = path
             elif outer and not files.exists(found[outer] + place[len(outer):]):
                 files.rename(path, found[outer] + place[len(outer):])
+        subfolders = above.intersection(found).difference(packed)
+        for path in plan.stay_deleted.difference(packed):
+            if is_below(path, subfolders) and is_inside(files, path, root):
+                files.delete(root + path)
         return found
 
     def _known_place(self, data: Data) -> str:

@@ -209,12 +209,15 @@ class Restorer:
         self.check_folder(folder)
         self._files.create_empty(folder, FOLDER)
         # Only Docker's own folder protects the files in volumes.
-        self._files.make_private(folder)
+        is_private = self._files.make_private(folder)
         room = self._files.room(folder)
         if room is not None and room.free < point.size:
             raise HistoryError('The disk of %s is too small for the point' % folder)
         yield from self._fetcher.bring(point.id, point.size, history.places[point.id], folder)
-        return 'Point %s of %s is in %s on %s.' % (point.id, name, folder, self._host)
+        result = 'Point %s of %s is in %s on %s.' % (point.id, name, folder, self._host)
+        if not is_private:
+            result += ' Other users may be able to read it: the mode of the folder cannot be set.'
+        return result
 
     def resume(self) -> None:
         """Go on with the restores that a former watcher has begun."""
