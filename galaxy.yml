@@ -1,7 +1,7 @@
 ---
 namespace: ringfleet
 name: core
-version: 1.12.1
+version: 1.13.0
 readme: README.md
 authors:
   - the ringfleet.core authors
