@@ -5,12 +5,18 @@
 
 from __future__ import annotations
 
+from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify.result import Fate, SendResult
+
 
 class Services:
-    """The simulated notification services. ``away``: the URLs that return an error. ``got``: [(URL, sending host, Message or None for a ping)]."""
+    """The simulated notification services. ``away``: the URLs that return an error. ``got``: [(URL, sending host, Message or None for a ping)].
+
+    ``silent``: the URLs that take a message, but do not answer. ``refused``: words that no message may have.
+    """
 
     def __init__(self):
         self.away, self.got = set(), []
+        self.silent, self.refused = set(), set()
 
 
 class FakeCourier:
@@ -21,9 +27,11 @@ class FakeCourier:
 
     def send(self, url, message):
         if url in self._services.away or self._host.alone:
-            return "it answers with status 503"
+            return SendResult(Fate.UNREACHABLE, "it answers with status 503")
+        if message and any(word in message.body for word in self._services.refused):
+            return SendResult(Fate.REFUSED, "it answers with status 400")
         self._services.got.append((url, self._host.name, message))
-        return ""
+        return SendResult(Fate.UNCONFIRMED, "it has not answered in time") if url in self._services.silent else SendResult()
 
     def ping(self, url):
         return self.send(url, None)

@@ -12,7 +12,7 @@ from ..rpc.client import Client
 from .data import Answer
 
 # A message, a ping, and the way to another host.
-_TEST_S = 120.0
+_TEST_S = 300.0
 _REMEDY = 'Set ringfleet_notify, and run the playbook join.'
 
 

@@ -22,11 +22,18 @@ def scope(description: str, *properties: str) -> list[str]:
 
 def execute(argv: Sequence[str], text: str, environment: Mapping[str, str],
             timeout_s: float) -> tuple[int | None, str]:
+    """As ``run_program``, but the text of a failure includes the exit status."""
+    status, failure = run_program(argv, text, environment, timeout_s)
+    return status, 'exited with status %d: %s' % (status, failure) if status else failure
+
+
+def run_program(argv: Sequence[str], text: str, environment: Mapping[str, str],
+                timeout_s: float) -> tuple[int | None, str]:
     """Run a command with ``text`` on its standard input, and with ``environment`` and PATH. After
     ``timeout_s`` it is killed with its children.
 
     :return: its exit status, or None if it has none, and a text. The text is '' after status 0,
-        otherwise the failure with the last line of the standard error.
+        otherwise the last line of the standard error, or why there is no status.
     """
     # Files instead of pipes: a child that survives the kill would keep a pipe open and block this
     # thread. The input stays in memory, because it may contain a password.
@@ -51,4 +58,4 @@ def execute(argv: Sequence[str], text: str, environment: Mapping[str, str],
         # Fence agents print this advice after the cause.
         lines = [each for each in errors.read().decode('utf-8', 'replace').splitlines()
                  if each.strip() and "'-h' for usage" not in each] or ['no error output']
-    return status, 'exited with status %d: %s' % (status, lines[-1]) if status else ''
+    return status, lines[-1] if status else ''

@@ -245,7 +245,7 @@ def main(argv=None):
     try:
         if arguments.check_secrets:
             secrets = check_secrets(arguments.check_secrets)
-            Courier(execute).check(receivers_of(secrets.notify, secrets.ping_url))
+            Courier().check(receivers_of(secrets.notify, secrets.ping_url))
             return 0
         settings = settings_module.load(arguments.config)
         secrets = check(settings)

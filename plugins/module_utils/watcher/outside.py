@@ -81,4 +81,4 @@ class Outside:
     restic: Restic = field(default_factory=Restic)
     offsite: Offsite | None = None
     receivers: Receivers = Receivers()
-    courier: Courier = field(default_factory=lambda: Courier(commands.execute))
+    courier: Courier = field(default_factory=Courier)

@@ -12,6 +12,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.cli import notify
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify import batching
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify.receivers import Receivers
+from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify.result import Fate, SendResult
 from simulator.fixtures import history
 from simulator.fixtures.exclusive import cut_off, power_off, power_on, reconnect
 from simulator.fixtures.host_down import ALWAYS, fleet_of
@@ -228,7 +229,7 @@ def test_a_sender_without_urls_leaves_the_messages_to_one_that_has_them():
 
 def test_a_sender_that_reaches_no_service_hands_over(monkeypatch):
     fleet = notifying()
-    monkeypatch.setattr(fleet["h1"].watcher.notify_api._courier, "send", lambda *_arguments: "no route")
+    monkeypatch.setattr(fleet["h1"].watcher.notify_api._courier, "send", lambda *_arguments: SendResult(Fate.UNREACHABLE, "no route"))
     power_off(fleet["h3"])
     fleet.run(300)
     assert [(host, message.title) for url, host, message in fleet.services.got if url == CHAT] == [("h2", "ringfleet: h3 is down")]

@@ -57,7 +57,7 @@ class Delivery:
             while waiting:
                 # After a failure, try the newest, in case the service refuses only the oldest.
                 ident, message = waiting.pop(-1 if failure else 0)
-                why = self._courier.send(url, message)
+                why = self._courier.send(url, message).reason
                 if not why:
                     reached[digest].append(ident)
                 elif failure:
@@ -72,7 +72,7 @@ class Delivery:
     def ping(self) -> None:
         """Tell the outside monitor that all is well, if there is one."""
         if self._receivers.ping:
-            self._note(PING, self._courier.ping(self._receivers.ping))
+            self._note(PING, self._courier.ping(self._receivers.ping).reason)
 
     def _note(self, name: str, failure: str) -> None:
         now, before = self._clock.monotonic(), self._failure(name)

@@ -35,7 +35,7 @@ class Problem(FromDict):
 @dataclass(frozen=True)
 class Message(FromDict):
     """``level``: a type of Apprise. ``reached``: digests of the URLs that have it. A message that
-    all have has no ``body``.
+    all have has no ``body``. ``omitted``: as shortening.shortened returns it.
     """
 
     at: int
@@ -43,6 +43,7 @@ class Message(FromDict):
     body: str = ''
     level: str = ''
     reached: tuple[str, ...] = ()
+    omitted: int = 0
 
 
 @dataclass(frozen=True)

@@ -6,16 +6,20 @@
 from __future__ import annotations
 
 import json
+import os
 import re
 import sys
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from ...errors import ConfigError
-from ...lib.commands import scope
+from ...lib.commands import run_program, scope
+from .host_network import network_variables
 from .journal import Message
+from .result import Fate, SendResult
 
-TIMEOUT_S = 30.0
+# Well above the timeouts in send.py: on a busy host, Apprise needs many seconds to start.
+TIMEOUT_S = 120.0
 PING = 'ringfleet_ping_url'
 _MOST_URLS = 10
 _PROGRAM = (sys.executable, '-m', __name__.rpartition('.')[0] + '.send')
@@ -53,34 +57,45 @@ def receivers_of(urls: str | Sequence[str] | None, ping: str | None) -> Receiver
 
 
 class Courier:
-    """Runs send.py. Methods block for at most TIMEOUT_S, and return why they failed, or ''.
+    """Runs send.py. Methods block for at most TIMEOUT_S.
 
-    :param execute: as lib.commands.execute. :param has_scope: whether systemd runs Apprise outside
-        the memory limit of the watcher.
+    :param run: as lib.commands.run_program. :param has_scope: whether systemd runs Apprise outside
+        the memory limit of the watcher. :param environment: that of the watcher.
     """
 
-    def __init__(self, execute: Callable[[Sequence[str], str, Mapping[str, str], float],
-                                         tuple[int | None, str]], has_scope: bool = True) -> None:
-        self._execute = execute
+    def __init__(self, run: Callable[[Sequence[str], str, Mapping[str, str], float],
+                                     tuple[int | None, str]] = run_program,
+                 has_scope: bool = True, environment_file: str = '/etc/environment',
+                 environment: Mapping[str, str] = os.environ) -> None:
+        self._run_program = run
         self._scope = scope('notification of ringfleet') if has_scope else []
+        self._environment_file = environment_file
+        self._environment = environment
 
-    def send(self, url: str, message: Message) -> str:
+    def send(self, url: str, message: Message) -> SendResult:
         """Send a message."""
         return self._run(self._scope, do='send', url=url, title=message.title, body=message.body,
-                         level=message.level)
+                         level=message.level, omitted=message.omitted)
 
-    def ping(self, url: str) -> str:
+    def ping(self, url: str) -> SendResult:
         """Call a URL with GET."""
         return self._run([], do='ping', url=url)
 
     def check(self, receivers: Receivers) -> None:
         """Sends nothing. :raises ConfigError: Apprise does not understand one of the URLs."""
         for url in receivers.urls:
-            if failure := self._run([], do='check', url=url):
+            if failure := self._run([], do='check', url=url).reason:
                 raise ConfigError('%s: %s' % (receivers.name(url), failure),
                                   'See https://github.com/caronc/apprise for the forms of URLs.')
 
-    def _run(self, prefix: list[str], **order: str) -> str:
-        failure = self._execute([*prefix, *_PROGRAM], json.dumps(order), {'LC_ALL': 'C.UTF-8'},
-                                TIMEOUT_S)[1]
-        return failure.removeprefix('exited with status 1: ')[:200]
+    def _run(self, prefix: list[str], **order: object) -> SendResult:
+        order['variables'] = network_variables(self._environment_file, self._environment)
+        status, reason = self._run_program([*prefix, *_PROGRAM], json.dumps(order),
+                                           {'LC_ALL': 'C.UTF-8'}, TIMEOUT_S)
+        if status is None:
+            return SendResult(Fate.UNCONFIRMED,
+                              'the sending program %s. Check the load of this host' % reason)
+        if status not in tuple(Fate):
+            return SendResult(Fate.UNREACHABLE,
+                              'the sending program exited with status %d: %s' % (status, reason))
+        return SendResult(Fate(status), reason)

@@ -4,23 +4,41 @@
 """The program that sends one message with Apprise, or calls one URL.
 
 Its standard input has a JSON object as receivers.Courier writes it, so that no command line has
-the URL. After a failure it exits with 1, and prints one line without the secrets of the URL.
+the URL. Its exit status is a Fate. After a failure it prints one line without secrets.
 """
 
 from __future__ import annotations
 
+import contextlib
 import json
 import logging
+import os
 import re
+import smtplib
+import socket
 import sys
-from collections.abc import Callable
-from logging.handlers import BufferingHandler
+from collections.abc import Callable, Iterator
+from functools import partial
+from typing import Any
 
-from ...lib.redaction import parts_of, redacted
+from ...lib.redaction import credentials_in, parts_of, redacted
+from .diagnosis import SendLog
+from .host_network import PROXIES, authorities, connect_through
+from .result import Fate, SendResult
+from .shortening import shortened
 
-_PING_S = 10.0
+try:
+    import requests
+except ImportError:
+    # Only ansible-test imports this file without the packages of the watcher.
+    pass
+
+# After the 4 s of Apprise, a busy service has often accepted the message, and gets it again.
+_CONNECT_S, _ANSWER_S = 10.0, 30.0
 # Characters that a service needs around title and body.
 _MARGIN = 40
+# Older servers apply this limit to the whole JSON request, and newer ones to its message.
+_NTFY_BYTES = 4096
 # These render as Markdown what Apprise sends them as plain text.
 _ALWAYS_MARKDOWN = ('Discord', 'Guilded', 'Mattermost', 'Rocket.Chat', 'Zulip')
 # Chat services notify people for these, also in plain text.
@@ -32,73 +50,181 @@ def as_text(text: str) -> str:
     return _MENTION.sub('\\g<0>\u200b', text)
 
 
-def shortened(text: str, fits: Callable[[str], bool]) -> str:
-    """Leaves out whole lines from the end, and says so."""
-    lines = text.split('\n')
-    for kept in range(len(lines) - 1, 0, -1):
-        if fits(text):
-            break
-        text = '\n'.join([*lines[:kept], '%d more lines: see ringfleet status' % len(lines[kept:])])
-    return text
+def without_secrets(text: str, url: str, *proxies: str) -> str:
+    """The text as one short line, without any part of the URL, and without logins of proxies."""
+    logins = [part for each in proxies for part in credentials_in(
+        each if '://' in each else 'http://' + each)]
+    return ' '.join(redacted(text, [*parts_of(url), *logins]).split())[:200]
 
 
-def without_secrets(text: str, url: str) -> str:
-    """The text as one line, without any part of the URL."""
-    return ' '.join(redacted(text, parts_of(url)).split())
-
-
-def _ping(url: str) -> str:
+@contextlib.contextmanager
+def _replaced(owner: object, name: str, value: object) -> Iterator[None]:
+    """Apprise has no hooks for its connections. This process does nothing else meanwhile."""
+    before = getattr(owner, name)
+    setattr(owner, name, value)
     try:
-        import requests
-    except ImportError as exc:
-        return str(exc)
-    try:
-        with requests.get(url, timeout=_PING_S, stream=True) as answer:
-            return '' if answer.ok else 'it answers with status %d' % answer.status_code
-    except requests.RequestException as exc:
-        return 'it does not answer (%s)' % type(exc).__name__
+        yield
+    finally:
+        setattr(owner, name, before)
 
 
-def _notify(order: dict[str, str]) -> str:
+def _adopt(variables: dict[str, str]) -> None:
+    """Make requests and smtplib use the proxy and the authorities of the host."""
+    # In memory, because a full disk must be reported too.
+    descriptor = os.memfd_create('authorities')
+    with open(descriptor, 'wb', closefd=False) as bundle:
+        bundle.write(authorities(variables, requests.utils.DEFAULT_CA_BUNDLE_PATH))
+    path = '/proc/self/fd/%d' % descriptor
+    os.environ.update(variables, REQUESTS_CA_BUNDLE=path, SSL_CERT_FILE=path)
+
+
+def _connect_mail(_client: smtplib.SMTP, host: str, port: int, timeout_s: float) -> socket.socket:
+    """Most proxies refuse the ports of mail, so the direct way comes first."""
     try:
-        from apprise import Apprise, NotifyFormat, OverflowMode
-        from apprise.conversion import convert_between
-    except ImportError:
-        return 'Apprise is not installed. Run the playbook join'
-    said = BufferingHandler(1000)
-    said.setLevel(logging.WARNING)
-    logging.getLogger().addHandler(said)
-    service = Apprise.instantiate(order['url'])
-    if service is None or not service.enabled or getattr(service, 'topics', None) == []:
-        # Apprise's reason quotes pieces of the URL.
+        connection = socket.create_connection((host, port), _CONNECT_S)
+    except OSError:
+        url = 'https://%s:%d' % (host, port)
+        proxy = requests.utils.select_proxy(url, requests.utils.get_environ_proxies(url))
+        if not proxy:
+            raise
+        connection = connect_through(proxy, host, port, _CONNECT_S)
+    connection.settimeout(timeout_s)
+    return connection
+
+
+def _try(call: Callable[[], bool], log: SendLog) -> SendResult:
+    send = requests.adapters.HTTPAdapter.send
+
+    def observed(adapter: Any, request: Any, **options: Any) -> Any:
+        log.has_used_proxy = bool(requests.utils.select_proxy(request.url, options.get('proxies')))
+        log.status, log.error = 0, None
+        answer = send(adapter, request, **options)
+        log.status = answer.status_code
+        return answer
+
+    logging.basicConfig(handlers=[log], level=logging.DEBUG, force=True)
+    with _replaced(requests.adapters.HTTPAdapter, 'send', observed), \
+            _replaced(smtplib.SMTP, '_get_socket', _connect_mail):
+        try:
+            if call():
+                return SendResult()
+        except (OSError, ValueError) as exc:
+            log.error = exc
+    return log.failure()
+
+
+def _deliver(call: Callable[[], bool], hide: Callable[[str], str]) -> SendResult:
+    log = SendLog(hide)
+    result = _try(call, log)
+    if not log.has_used_proxy or result.fate in (Fate.SENT, Fate.UNCONFIRMED):
+        return result
+    # Services in the own network are often missing from no_proxy.
+    os.environ['no_proxy'] = '*'
+    direct = _try(call, SendLog(hide))
+    if direct.fate in (Fate.SENT, Fate.UNCONFIRMED) or direct == result:
+        return direct
+    return SendResult(Fate.REFUSED if direct.fate == Fate.REFUSED else result.fate,
+                      'through the proxy of this host, %s. Without the proxy, %s' % (
+                          result.reason, direct.reason))
+
+
+def _ping(url: str) -> bool:
+    with requests.get(url, timeout=_CONNECT_S, stream=True) as answer:
+        return bool(answer.ok)
+
+
+def _advice(apprise: Any, url: str) -> str:
+    """For a URL that Apprise cannot use. Its own reason quotes pieces of the URL."""
+    scheme, plugins = url.partition(':')[0].lower(), apprise.plugins.N_MGR
+    if scheme in ('http', 'https'):
+        return ('Apprise cannot tell which service this is. Begin it with json{0}:// for a '
+                'webhook, or with ntfy{0}:// for ntfy. The address of a monitor belongs in '
+                'ringfleet_ping_url').format('s' if scheme == 'https' else '')
+    if scheme not in plugins:
+        return 'Apprise knows no such service. Check the part before ://'
+    if plugins[scheme].enabled:
         return 'Apprise cannot use it. In a password, write @ as %40, # as %23 and / as %2F'
+    if packages := apprise.plugins.requirements(plugins[scheme])['packages_required']:
+        return ('this service needs the Python package %s. Add it and its dependencies to the '
+                'default of member_notify_packages, and run the playbook join'
+                % ', '.join(packages))
+    return 'this service does not work on a Linux server. Choose another one'
+
+
+def _fitted(apprise: Any, service: Any, order: dict[str, Any]) -> str:
+    """The body within the limits of the service, which would refuse a longer one each time."""
+    plain, title = apprise.NotifyFormat.TEXT, order['title']
+    form, is_ntfy = service.resolve_format(plain), service.service_name == 'ntfy'
+    convert = partial(apprise.conversion.convert_between, plain)
+
+    def escaped(text: str) -> str:
+        if form == plain and str(service.service_name) in _ALWAYS_MARKDOWN:
+            return str(convert(apprise.NotifyFormat.MARKDOWN, as_text(text)))
+        return as_text(text)
+
+    def fits(text: str) -> bool:
+        if 0 < service.body_max_line_count <= text.count('\n'):
+            return False
+        if is_ntfy:
+            return _MARGIN + len(json.dumps([title, convert(form, escaped(text)), service.topics,
+                                             service.attach, service.filename])) < _NTFY_BYTES
+        sent = convert(form, title + escaped(text))
+        size = max(len(sent), len(service.dialect_convert(sent, form)))
+        return bool(_MARGIN + size <= service.body_maxlen)
+
+    if service.overflow_mode == apprise.OverflowMode.SPLIT:
+        if is_ntfy:
+            # Apprise counts characters, and one has up to four bytes.
+            service.body_maxlen = _NTFY_BYTES // 4
+        return escaped(order['body'])
+    service.overflow_mode = apprise.OverflowMode.TRUNCATE
+    return escaped(shortened(order['body'], fits, order['omitted'])[0])
+
+
+def _notify(order: dict[str, Any], hide: Callable[[str], str]) -> SendResult:
+    try:
+        import apprise
+    except ImportError:
+        return SendResult(Fate.UNREACHABLE, 'Apprise is not installed. Run the playbook join')
+    # Only defaults: cto and rto in the URL win. Mail has one timeout for all steps.
+    apprise.URLBase.socket_connect_timeout = _CONNECT_S
+    apprise.URLBase.socket_read_timeout = _ANSWER_S
+    apprise.plugins.N_MGR['mailto'].socket_connect_timeout = _ANSWER_S
+    service = apprise.Apprise.instantiate(order['url'])
+    if service is None or not service.enabled or getattr(service, 'topics', None) == []:
+        return SendResult(Fate.UNREACHABLE, _advice(apprise, order['url']))
+    # The watcher decides about further tries.
+    service.retry = 0
     if order['do'] == 'check':
-        # If one of them failed, the others would get each message again and again.
-        return 'it names several recipients. Give each its own URL' if len(service) > 1 else ''
-    body, form = as_text(order['body']), service.resolve_format(NotifyFormat.TEXT)
-    if form == NotifyFormat.TEXT and str(service.service_name) in _ALWAYS_MARKDOWN:
-        body = convert_between(form, NotifyFormat.MARKDOWN, body)
-    if service.overflow_mode == OverflowMode.UPSTREAM:
-        # Otherwise the service refuses a long message, again and again.
-        service.overflow_mode = OverflowMode.TRUNCATE
-        body = shortened(body, lambda text: service.body_maxlen >= _MARGIN + len(
-            convert_between(NotifyFormat.TEXT, form, order['title'] + text)))
-    if Apprise(service).notify(body, order['title'], order['level'], NotifyFormat.TEXT):
-        return ''
-    return next((each.getMessage() for each in said.buffer), 'Apprise could not send it')
+        if len(service) > 1:
+            # If one of them failed, the others would get each message again and again.
+            return SendResult(Fate.REFUSED, 'it names several recipients. Give each its own URL')
+        return SendResult()
+    body = _fitted(apprise, service, order)
+    return _deliver(lambda: bool(apprise.Apprise(service).notify(
+        body, order['title'], order['level'], apprise.NotifyFormat.TEXT)), hide)
 
 
 def main() -> int:
     """Entry point. Returns the exit status."""
     order = json.load(sys.stdin)
+    variables = order['variables']
+
+    def hide(text: str) -> str:
+        return without_secrets(text, order['url'], *(variables.get(name, '') for name in PROXIES))
+
+    logging.getLogger().addHandler(logging.NullHandler())
     try:
-        failure = _ping(order['url']) if order['do'] == 'ping' else _notify(order)
+        _adopt(variables)
+        if order['do'] == 'ping':
+            result = _deliver(partial(_ping, order['url']), hide)
+        else:
+            result = _notify(order, hide)
     except Exception as exc:  # pylint: disable=broad-except
         # A traceback could show the URL.
-        failure = '%s: %s' % (type(exc).__name__, exc)
-    if failure:
-        sys.stderr.write(without_secrets(failure, order['url']) + '\n')
-    return 1 if failure else 0
+        result = SendResult(Fate.REFUSED, hide('%s: %s' % (type(exc).__name__, exc)))
+    sys.stderr.write(result.reason + '\n')
+    return int(result.fate)
 
 
 if __name__ == '__main__':
