@@ -117,6 +117,8 @@ class HostLoad(FromDict):
     unjudged: str = ''
     containers: int = 0
     problems: tuple = ()
+    # For each of those texts, as in lib/problems/heartbeat.py.
+    problem_fields: tuple = ()
     states: dict = field(default_factory=dict)
     rehearsed: int = 0
     shared: int = 0
@@ -207,6 +209,9 @@ class LoadReport(FromDict):
     rebalance: bool = False
     containers: tuple = ()
     sampled_at: int = 0
+    # When its newest container was created, and whether it has the label ringfleet.standby.
+    deployed_at: int = 0
+    standby: bool = False
 
 
 @dataclass(frozen=True)

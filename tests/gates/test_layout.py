@@ -18,7 +18,7 @@ FILES = sorted(UTILS.rglob("*.py"))
 
 # Lowest level first. A folder may import from itself and from lower levels, but not from other folders on its level.
 LEVELS = (
-    ("errors", "from_dict", "version", "notation", "tunnel_range"),
+    ("errors", "former_texts", "from_dict", "version", "notation", "tunnel_range"),
     ("names", "model"),
     ("settings",),
     ("lib",),
@@ -59,6 +59,7 @@ PURE = (
     "network/surroundings/starters.py", "network/mesh/port_users.py",
     "cluster/ring/view.py", "cluster/ring/splits.py", "failover/drill/result.py", "failover/drill/route.py", "failover/drill/texts.py",
     "failover/drill/application.py", "watcher/notify/journal.py", "data/history/placement.py",
+    "lib/problems/*.py", "watcher/status/causes.py", "watcher/status/host_problems.py", "watcher/status/losses.py",
 )
 # Clocks, randomness and I/O. A pure file receives such values as arguments.
 IMPURE = {"asyncio", "docker", "cassandra", "datetime", "io", "logging", "os", "pathlib", "random", "secrets", "selectors", "signal",

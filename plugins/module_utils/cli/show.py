@@ -5,37 +5,14 @@
 from __future__ import annotations
 
 import contextlib
-import re
 import time
 
 from ..errors import StateRefused
 from . import tables
 
 _POLL_S = 1.0
-_COUNT = re.compile(r'\d+ applications? here')
 # States of applications that should run and do not.
 _TROUBLED = ('exited', 'missing', 'restarting', 'unhealthy', 'unknown')
-
-
-def status(client, arguments):
-    """Show what is wrong, and whether the fleet can lose another host."""
-    deadline = time.monotonic() + arguments.wait
-    while True:
-        answer = client.call('fleet.status', accept=arguments.accept)
-        if not answer['problems'] or time.monotonic() >= deadline:
-            break
-        time.sleep(_POLL_S)
-    count, *notes = sorted(answer.get('notes') or [answer['message']], key=lambda text: not _COUNT.fullmatch(text))
-    notes = [text for text in dict.fromkeys(notes) if not any(_bare(text) in _bare(each) for each in answer['problems'])]
-    lines = [answer['headline'], answer['summary'], *('PROBLEM: %s' % each for each in dict.fromkeys(answer['problems'])), answer['remedy'],
-             *('NOTE: %s' % each for each in notes), tables.dependencies(answer.get('dependencies', {})), answer.get('drill', {}).get('summary'),
-             'Seen by %s, version %s: %s' % (answer['host'], answer['version'], count)]
-    return answer, '\n'.join(filter(None, lines)), not answer['problems']
-
-
-def _bare(text):
-    """Times in two texts about one thing may differ by a second."""
-    return re.sub(r'\d+ (s|min)\b', '', text).lower().rstrip('.')
 
 
 def ps(client, arguments):

@@ -6,6 +6,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
+from ..lib.problems import kinds
+from ..lib.problems.problem import Problem
 from .workload_status import OURS
 from ..engine.labels import contradiction, is_managed, unknown
 from ..errors import LabelError
@@ -23,7 +25,9 @@ def managed_of(summaries, placements):
     found, problems = [], {}
     for summary in summaries:
         if any(summary.name == each.name for each in found):
-            problems[summary.name] = 'There are a container and a Compose project with the name %s, and only one of them is managed. Rename one' % summary.name
+            problems[summary.name] = Problem(
+                kinds.NAME_CONFLICT, 'There are a container and a Compose project with the name %s, and only one of them is managed' % summary.name,
+                'Rename one')
             continue
         if has_leftover_name(summary.name, summary.id):
             found.append(summary)
@@ -36,9 +40,9 @@ def managed_of(summaries, placements):
             if is_managed(summary.labels) or not labelled:
                 found.append(summary)
                 if problem:
-                    problems[summary.name] = problem
+                    problems[summary.name] = Problem(kinds.LABEL_INVALID, problem)
         except LabelError as exc:
-            problems[summary.name] = str(exc)
+            problems[summary.name] = Problem(kinds.LABEL_INVALID, exc.message, exc.remedy)
     return found, problems
 
 
@@ -52,18 +56,18 @@ def with_unknown(problems, summaries):
         containers = () if has_leftover_name(summary.name, summary.id) else summary.containers
         sentences = tuple(each for container in containers for each in unknown(container.name, container.labels))
         if sentences:
-            before = (problems[summary.name].rstrip('.'),) if summary.name in problems else ()
-            found[summary.name] = '; '.join((*before, *sentences))
+            before, text = problems.get(summary.name), '; '.join(sentences)
+            found[summary.name] = Problem(before.kind, '%s; %s' % (str(before).rstrip('.'), text)) if before else Problem(kinds.LABEL_INVALID, text)
     return found
 
 
 @dataclass(frozen=True)
 class Snapshot:
     """``rows`` has all containers of the fleet by name. The other fields are about the containers of this host: ``managed`` has Workloads, ``missing``
-    names, and ``arriving`` names of those that it is about to adopt. ``statuses``, ``problems``, ``pinned`` (why they cannot move) and ``data`` (why a
+    names, and ``arriving`` names of those that it is about to adopt. ``statuses``, ``pinned`` (why they cannot move) and ``data`` (why a
     failover has to wait for this host) have texts by name, and ``devices`` has those that another host must have for them. The workloads named in
     ``uninspected`` are missing in these three until their inspection has ended. ``profiles``: network.surroundings.survey.Profile by name.
-    ``unstored``: why the present version has no stored specification, by name.
+    ``unstored``: why the present version has no stored specification, by name. ``problems``: a Problem by name.
     """
     rows: dict = field(default_factory=dict)
     statuses: dict = field(default_factory=dict)

@@ -10,6 +10,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 
 from ..lib.files.disk import Room
+from ..lib.problems import kinds
+from ..lib.problems.problem import Problem
 
 # A disk counts as nearly full below this share, unless it still has many bytes.
 _SHARE, _MANY = 0.1, 20 << 30
@@ -35,15 +37,15 @@ class FullDisks:
         self._room = room
         self._paths = paths
         self._reserve = reserve
-        self._found: tuple[str, ...] = ()
+        self._found: tuple[Problem, ...] = ()
 
-    def problems(self) -> tuple[str, ...]:
-        """Texts about the disks that are nearly full."""
+    def problems(self) -> tuple[Problem, ...]:
+        """The disks that are nearly full."""
         return self._found
 
     def check(self) -> None:
         """Look at all disks. Raises as ``paths`` does."""
-        found: dict[int, str] = {}
+        found: dict[int, Problem] = {}
         for path in self._paths():
             room = self._room(path)
             if room is None or room.device in found:
@@ -53,9 +55,9 @@ class FullDisks:
                     room.free / (1 << 30),
                     room.total / (1 << 30),
                 )
-                found[room.device] = (
-                    'the disk of %s is nearly full: %s%s. "ringfleet data" shows old copies that '
-                    'you may delete'
-                    % (path, left, ', and few more files fit' if room.entries < _SHARE / 2 else '')
-                )
+                if room.entries < _SHARE / 2:
+                    left += ', and few more files fit'
+                found[room.device] = Problem(
+                    kinds.DISK_FULL, 'the disk of %s is nearly full: %s' % (path, left),
+                    '"ringfleet data" shows old copies that you may delete', subject=path)
         self._found = tuple(found.values())

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from ..lib.problems import kinds
+from ..lib.problems.problem import Problem
 from ..lib.timestamps import time_of
 from .verdict import Kind, Verdict
 
@@ -60,12 +62,14 @@ def against_move(verdict: Verdict, name: str) -> str:
             'To leave it here: ringfleet accept-data %s' % (', '.join(verdict.unused), name))
 
 
-def left_behind(name: str, forks: Mapping[str, int]) -> str:
+def left_behind(name: str, forks: Mapping[str, int]) -> Problem:
     """The problem of an application whose failover may have left writes behind.
 
     :param forks: as in data.entries.Entry.
     """
-    return ('application %s lacks what it wrote on %s after %s, because a failover started its '
-            'copy. That data stays there. When you have what you need of it, run: ringfleet '
-            'accept-data %s' % (name, ' and '.join(sorted(forks)), time_of(min(forks.values())),
-                                name))
+    hosts = tuple(sorted(forks))
+    text = ('application %s lacks what it wrote on %s after %s, because a failover started its '
+            'copy' % (name, ' and '.join(hosts), time_of(min(forks.values()))))
+    remedy = ('That data stays there. When you have what you need of it, run: ringfleet '
+              'accept-data %s' % name)
+    return Problem(kinds.DATA_LEFT_BEHIND, text, remedy, name, peers=hosts)

@@ -8,6 +8,8 @@ what a failover or a move has left behind.
 from __future__ import annotations
 
 from ..cluster.last_pass import LastPass
+from ..lib.problems import kinds
+from ..lib.problems.problem import Problem
 from ..model import WorkloadRow
 from ..names import DRILL
 from ..workloads.local_data import LocalData
@@ -16,8 +18,7 @@ from .entries import Holding
 from .ledger import Ledger
 from .verdict import Kind
 
-_STILL_USED = ('application %s runs on %s, but another container here still mounts its old data in '
-               '%s. Remove that container, and rename or delete the old data')
+_STILL_USED = 'application %s runs on %s, but another container here still mounts its old data in %s'
 
 
 class Upkeep:
@@ -30,11 +31,11 @@ class Upkeep:
         self._last_pass = last_pass
         # {application: its circumstances when it was last in order}
         self._settled: dict[str, object] = {}
-        self._problems: dict[str, str] = {}
+        self._problems: dict[str, Problem] = {}
         # {application: (what its present parts were found from, the parts)}
         self._present: dict[str, tuple[object, tuple[str, ...]]] = {}
 
-    def problems(self) -> list[str]:
+    def problems(self) -> list[Problem]:
         """What a person should know about data that was left behind."""
         return list(self._problems.values())
 
@@ -69,17 +70,21 @@ class Upkeep:
             self._present[name] = signs, self._ledger.observer.present(holding)
         return self._present[name][1]
 
-    def _sync(self, holding: Holding, row: WorkloadRow, is_deployed: bool, is_here: bool) -> str:
-        """Returns the problem of an application, or ''."""
+    def _sync(self, holding: Holding, row: WorkloadRow, is_deployed: bool,
+              is_here: bool) -> Problem | None:
+        """Returns the problem of an application, if it has one."""
         ledger, name = self._ledger, row.name
         forks = ledger.sync(name, is_deployed).forks
         if is_deployed:
-            return texts.left_behind(name, forks) if forks else ''
+            return texts.left_behind(name, forks) if forks else None
         present = ledger.observer.present(holding)
         if not present or ledger.check(name, holding.instance).kind is not Kind.OLDER:
-            return ''
+            return None
         if self._host in forks and not ledger.observer.has_changed(holding, forks[self._host]):
             ledger.dismiss(name, [self._host])
         used = [part for part in present if self._local.is_used(holding.places[part].path)]
         is_stale = used and row.owner and holding.number and not is_here
-        return _STILL_USED % (name, row.owner, ', '.join(used)) if is_stale else ''
+        if not is_stale:
+            return None
+        return Problem(kinds.OLD_DATA_IN_USE, _STILL_USED % (name, row.owner, ', '.join(used)),
+                       'Remove that container, and rename or delete the old data', name)

@@ -168,7 +168,8 @@ class FailoverController:
         reasons = {row.host: {name: wait.lasting_reason for name, wait in waits.items() if wait.host == row.host} for row in mine}
         # For many hosts, or at the end of a long pass, a worker thread writes them.
         is_late = len(reasons) > _FEW_HOSTS or self._clock.monotonic() - self._began >= _LONG_S
-        for_many(self._jobs, 'publish', self._pending_workloads.publish, [reasons], is_late)
+        timed = {name for name, wait in waits.items() if wait.is_timed or wait.kind in (OTHERS, UNDER_WAY)}
+        for_many(self._jobs, 'publish', lambda each: self._pending_workloads.publish(each, timed), [reasons], is_late)
         for name, wait in waits.items():
             if wait.kind in _DECIDED:
                 self._decisions.refuse(request_for(self._settings.host, name, wait.host), wait.reason)

@@ -21,6 +21,8 @@ from ..cluster.membership import Membership
 from ..cluster.scheduler.evacuate import pinned
 from ..cluster.versions import HostVersions
 from ..lib.clock import Clock
+from ..lib.problems import kinds
+from ..lib.problems.problem import Problem
 from ..lib.texts import age, listed
 from ..model import RUNNING, HostRow, WorkloadRow
 from ..moves.giving_away import GivingAway
@@ -113,19 +115,23 @@ class DeadDocker:
             'a dead Docker')
         return '' if wait.kind == UNDER_WAY else str(wait.reason)
 
-    def problems(self) -> Iterator[str]:
+    def problems(self) -> Iterator[Problem]:
         """What happens to the workloads of this host, and how a person prevents it."""
         left_s = self._settings.docker_wait_s - self._engine_watch.silent_s()
         leave, stay = self._leave, self._stay
-        if leave and left_s > 0:
-            yield ('Without Docker, these applications start on other hosts in about %d min: %s. '
-                   'To keep them here, start Docker, or run on %s: ringfleet away --for 1h'
-                   % (max(1, round(left_s / 60)), listed(leave), self._host))
-        elif leave:
-            yield 'Without Docker, these applications start on other hosts now: %s' % listed(leave)
+        if leave:
+            when, remedy = 'now', ''
+            if left_s > 0:
+                when = 'in about %d min' % max(1, round(left_s / 60))
+                remedy = ('To keep them here, start Docker, or run on %s: ringfleet away --for 1h'
+                          % self._host)
+            text = 'Without Docker, these applications start on other hosts %s: %s' % (
+                when, listed(leave))
+            yield Problem(kinds.WITHOUT_DOCKER, text, remedy, subject='leaving')
         for reason in sorted(set(stay.values())):
             names = listed(sorted(name for name in stay if stay[name] == reason))
             if reason == RUNS:
-                yield 'These applications run without Docker and stay on their host: %s' % names
+                text = 'These applications run without Docker and stay on their host: %s' % names
             else:
-                yield 'These applications wait for Docker: %s (%s)' % (names, reason)
+                text = 'These applications wait for Docker: %s (%s)' % (names, reason)
+            yield Problem(kinds.WITHOUT_DOCKER, text, subject='staying')

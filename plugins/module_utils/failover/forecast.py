@@ -24,6 +24,7 @@ from ..names import DRILL
 from ..settings import Settings
 from ..store.interface import Store
 from ..store.partitioner import token_of
+from .obstacles import UNDER_WAY, obstacle
 from .pending import NO_LEASE, STOPPED_BY_USER
 from .rehearsal.refusals import FleetRefusals
 
@@ -83,11 +84,13 @@ class Forecast:
             # For every host of a large fleet the utilisation of all others would be millions of figures.
             shown = rehearsal.before if len(hosts) * len(rehearsal.before) <= _MOST_FIGURES else after
             before = {name: rehearsal.before[name] for name in shown if name != host}
-            found.append(dict(self._of(host, departures), before=before, after=dict(before, **after)))
+            waits = [self._wait(each, reports[host].get(each.name), copies.get(each.name, StandbyCopies()), refusals) for each in departures
+                     if not each.target and not self._is_spare_replica(each.name)]
+            found.append(dict(self._of(host, departures, waits), before=before, after=dict(before, **after)))
         return found
 
-    def _of(self, host, departures):
-        (share, keys, no_quorum, unknown), waits = self._quorums.without(host), self._waits(host, departures)
+    def _of(self, host, departures, waits):
+        (share, keys, no_quorum, unknown), waits = self._quorums.without(host), self._waits(host, waits)
         reasons = list(filter(None, (self.reason, self._majority_without(host), no_quorum)))
         reasons.extend('application %(name)s would stay down: %(reason)s' % each for each in waits if not each['stopped'] and not each['accepted'])
         return {'host': host, 'can_be_lost': not reasons, 'reasons': reasons, 'backups': list(self._backups.get(host, ())),
@@ -96,10 +99,18 @@ class Forecast:
                 'waits': waits,
                 'rows': {'share': share, 'workloads': keys[WorkloadRow], 'hosts': keys[HostRow], 'reason': no_quorum, 'unknown': unknown}}
 
-    def _waits(self, host, departures):
-        found = [{'name': each.name, 'reason': each.reason, 'stopped': False} for each in departures
-                 if not each.target and not self._is_spare_replica(each.name)]
-        found += [{'name': row.name, 'reason': STOPPED_BY_USER, 'stopped': True} for row in self._owned.get(host, ()) if row.desired_state != RUNNING]
+    def _wait(self, departure, report, copies, refusals):
+        """A workload that would stay down."""
+        row, reason = self._rows[departure.name], departure.reason
+        others = [self._hosts[host] for host in copies.hosts if host in self._hosts and host != row.owner]
+        kind = obstacle(row, report, copies, bool(copies.usable(others, report)), refusals.is_awaited(row.name))
+        if report is not None and report.standby and report.data and not report.pinned and (not copies.hosts or kind == UNDER_WAY and departure.pinned):
+            reason = 'no other host has a copy of its present data yet'
+        return {'name': row.name, 'reason': reason, 'stopped': False, 'obstacle': kind}
+
+    def _waits(self, host, running):
+        found = running + [{'name': row.name, 'reason': STOPPED_BY_USER, 'stopped': True, 'obstacle': ''}
+                           for row in self._owned.get(host, ()) if row.desired_state != RUNNING]
         return [dict(each, accepted=any(fnmatchcase(each['name'], glob) for glob in self._accept))
                 for each in sorted(found, key=lambda each: each['name'])]
 

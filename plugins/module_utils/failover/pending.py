@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 
+from .. import former_texts
 from ..cluster.arming import Arming
 from ..cluster.config import ClusterConfig, Waits
 from ..cluster.detector.detector import FailureDetector
@@ -71,11 +72,12 @@ class PendingWorkloads:
         self._store = store
         self._published = {}
 
-    def publish(self, waits):
+    def publish(self, waits, timed=()):
         """Write the reasons that changed. Different numbers in the same text are no change. Raises as the store does.
 
         :param waits: {failed host: {workload: reason}} of all failovers that this host coordinates. The reason '' stands for a failover in
             progress and keeps the reason that was published before.
+        :param timed: the names of the workloads that go on by themselves.
         """
         for host in sorted(set(waits) | set(self._published)):
             before = self._published.get(host, {})
@@ -83,7 +85,7 @@ class PendingWorkloads:
             if _bare(reasons) == _bare(before):
                 continue
             try:
-                self._config.set_waits(host, Waits(self._settings.host, reasons))
+                self._config.set_waits(host, Waits(self._settings.host, reasons, tuple(sorted(reasons.keys() & timed))))
             except Conflict:
                 # Another host took over this failover just now. The next pass sees whose reasons count.
                 continue
@@ -108,10 +110,10 @@ class PendingWorkloads:
         plan = readable_plan(self._store.move(row.move)) if reason else None
         return plan is None or (plan.mode, plan.source) == (FAILOVER, row.owner)
 
-    @staticmethod
-    def is_temporary(reason):
-        """Whether the failover goes on by itself after this reason. Coordinators share only the text."""
-        return reason.startswith((ITS_LEASE, *(text.partition('%')[0] for text in (NEWER_DATA, ROOM_IS_SHORT, PRIORITY_FIRST))))
+    def goes_on(self, pending):
+        """Whether one of these failovers goes on by itself. :param pending: as returned by ``known``."""
+        waits = {host: self._config.waits(host) for host in {each['host'] for each in pending}}
+        return any(each['under_way'] or _is_timed(waits[each['host']], each['name']) for each in pending)
 
     def _reasons(self, row):
         """{workload: reason} of a failed host, from its coordinator. Workloads whose failover is in progress have '' or are missing."""
@@ -128,6 +130,10 @@ def _describe(row, host, reason, moves):
     shown = STOPPED_BY_USER if stopped else MOVING % row.move_to if moves else reason or BEING_PLACED
     return {'name': row.name, 'host': row.owner, 'coordinator': host.coordinator if host.state == DOWN else '', 'reason': shown,
             'under_way': not stopped and (moves or not reason)}
+
+
+def _is_timed(waits, name):
+    return former_texts.is_timed_wait(waits.reasons.get(name, '')) if waits.timed is None else name in waits.timed
 
 
 def _bare(reasons):

@@ -21,6 +21,8 @@ from ..cluster.lookups import Lookups
 from ..cluster.membership import Membership
 from ..errors import EngineUnavailable, NoSuchContainer, RingfleetError, StoreError
 from ..lib.clock import Clock
+from ..lib.problems import kinds
+from ..lib.problems.problem import Problem
 from ..lib.workers import Hurry, Lock, Workers
 from ..moves.migration.controller import MigrationController
 from ..names import (
@@ -308,18 +310,22 @@ class Replicas:
         hosts = self.hosts() if active else Hosts()
         return {name: progress.describe(name, each, hosts) for name, each in active.items()}
 
-    def problems(self) -> Iterator[str]:
+    def problems(self) -> Iterator[Problem]:
         """What is wrong on this host, and with the applications that it coordinates."""
         for name, each in self._applications.items():
             found = self.sets.known.get(name)
             if each.error:
-                yield 'application %s%s %s' % (name, ':' * each.error[0].isupper(), each.error)
+                text = 'application %s%s %s' % (name, ':' * each.error[0].isupper(), each.error)
+                yield Problem(kinds.REPLICA_FAILED, text, application=name)
             if found is not None and self._clock.monotonic() - each.well_at >= _GRACE_S:
                 hosts = self.hosts()
                 if coordinator(found, hosts) == self._host and progress.needs_person(
                         name, found, hosts):
-                    yield 'application %s: %s' % (
+                    text = 'application %s: %s' % (
                         name, progress.describe(name, found, hosts)['message'])
+                    has_failed = progress.failure(name, found)
+                    yield Problem(kinds.REPLICA_UNHEALTHY if has_failed else kinds.TOO_FEW_REPLICAS,
+                                  text, application=name)
 
 
 def _is_scaled_from_one(found: ReplicaSet) -> bool:

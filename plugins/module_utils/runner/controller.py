@@ -19,6 +19,8 @@ from ..lib.backoff import Backoff
 from ..lib.clock import Clock
 from ..lib.notes import Notes
 from ..lib.outcome import Step
+from ..lib.problems import kinds
+from ..lib.problems.problem import Problem
 from ..lib.workers import Workers
 from ..model import RELEASED, WorkloadRow
 from ..names import UP
@@ -65,17 +67,23 @@ class Runner:
         self._refused = Notes()
         self._exclusive: set[str] = set()
 
-    def problems(self) -> dict[str, str]:
+    def problems(self) -> dict[str, Problem]:
         """{container: problem} of ordinary containers that could not be started so far."""
-        return {name: 'Container %s does not start: %s' % (name, reason)
+        return {name: self._problem(name, 'Container %s does not start: %s' % (name, reason))
                 for name, reason in self._reasons.all().items() if name not in self._exclusive}
 
-    def exclusive_problems(self) -> list[str]:
-        """The same for exclusive ones, sorted, also if they only wait."""
+    def _problem(self, container: str, text: str) -> Problem:
+        name = next((workload.name for workload in self._last_pass.view.managed
+                     if any(each.name == container for each in workload.containers)), container)
+        return Problem(kinds.START_FAILED, text, application=name, subject=container)
+
+    def exclusive_problems(self) -> list[Problem]:
+        """The exclusive containers that do not run, sorted, also if they only wait."""
         waiting = {name: 'it waits for %s (depends_on)' % waits
                    for name, waits in self._waiting.all().items()}
-        return ['%s does not run: %s' % (name, reason) for name, reason in sorted(
-            {**waiting, **self._reasons.all()}.items()) if name in self._exclusive]
+        return [self._problem(name, '%s does not run: %s' % (name, reason))
+                for name, reason in sorted({**waiting, **self._reasons.all()}.items())
+                if name in self._exclusive]
 
     def dependents(self) -> set[str]:
         """Names of the exclusive containers that wait for others of their project."""

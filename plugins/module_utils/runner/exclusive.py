@@ -19,6 +19,8 @@ from ..engine.labels import is_exclusive
 from ..errors import ContainerLocked, EngineError, EngineUnavailable, NoSuchContainer
 from ..lib.clock import Clock
 from ..lib.observability.hooks import FENCED, Hooks
+from ..lib.problems import kinds
+from ..lib.problems.problem import Problem
 from ..lib.time_slice import TimeSlice
 from ..model import WorkloadRow
 from ..names import UP
@@ -61,12 +63,14 @@ class LeaseController:
     def problems(self):
         """A list of what is wrong with exclusive workloads, the lease and the guard of this host."""
         found = self._runner.exclusive_problems()
-        return found + sorted(self._refused.values()) + [each for each in (self._lease.problem, self._fencing.problem()) if each]
+        found.extend(Problem(kinds.DOCKER_REFUSES, text, application=name) for name, text in sorted(self._refused.items()))
+        of_host = {kinds.LEASE_NOT_RENEWED: self._lease.problem, kinds.GUARD_SILENT: self._fencing.problem()}
+        return found + [Problem(kind, text) for kind, text in of_host.items() if text]
 
-    def message(self):
-        """The problems as one text, and whether exclusive workloads run without a lease; '' if all is well."""
+    def remarks(self):
+        """A text if exclusive workloads run without a lease."""
         unprotected = self._lease.needed() is False and self._exclusive()
-        return '; '.join((['exclusive applications have no failover: the fleet has too few hosts for leases'] if unprotected else []) + self.problems())
+        return ['exclusive applications have no failover: the fleet has too few hosts for leases'] if unprotected else []
 
     def run(self):
         """Compare the exclusive workloads with what may run, and act. Raises as store and engine do; the next pass then does the rest."""

@@ -26,6 +26,8 @@ from ..lib.clock import Clock
 from ..lib.files.record import RecordFiles
 from ..lib.notes import Notes
 from ..lib.outcome import Step
+from ..lib.problems import kinds
+from ..lib.problems.problem import Problem
 from ..model import RUNNING, WorkloadRow
 from ..store.interface import Store
 from ..workloads.host_files import HostFiles
@@ -89,16 +91,18 @@ class Unhealthy:
         """Containers may have started again without an event."""
         self._became_healthy.clear()
 
-    def problems(self) -> list[str]:
+    def problems(self) -> list[Problem]:
         """What a person should know about restarts."""
-        found = [text for _ident, text in sorted(self._refused.all().items())]
+        found = list(self._refused.all().values())
         for workload in self._view().managed:
             for each in workload.containers:
                 count, _at = self._restarted.get(each.id, (0, 0.0))
                 if count >= _OFTEN:
+                    text = '%s has been restarted %d times because its health check failed' % (
+                        _who(workload, each), count)
+                    remedy = 'To find out why: ringfleet logs %s' % workload.name
                     found.append(
-                        '%s has been restarted %d times because its health check failed. To find '
-                        'out why: ringfleet logs %s' % (_who(workload, each), count, workload.name))
+                        Problem(kinds.RESTARTED_OFTEN, text, remedy, workload.name, each.name))
         return found
 
     def restarted(self, ident: str) -> bool:
@@ -151,8 +155,10 @@ class Unhealthy:
         except RingfleetError as exc:
             reason = str(exc)
         if reason:
-            self._refused.put(ident, '%s is unhealthy and cannot be restarted: %s' % (
-                _who(workload, container), reason))
+            text = '%s is unhealthy and cannot be restarted: %s' % (
+                _who(workload, container), reason)
+            self._refused.put(ident, Problem(kinds.RESTART_FAILED, text, application=workload.name,
+                                             subject=container.name))
 
     def _has_passed(self, inspected: Any) -> bool:
         """Whether the check has passed since the start. Docker's log of checks cannot tell: it has

@@ -13,6 +13,8 @@ from typing import Any
 
 from ..engine.labels import is_exclusive
 from ..errors import ContainerLocked, LabelError, NoSuchContainer
+from ..lib.problems import kinds
+from ..lib.problems.problem import Problem
 from ..names import LABEL_MANAGED, LABEL_MOVE, has_leftover_name, is_one_off
 
 
@@ -44,11 +46,13 @@ class WaitingStarts:
         """The fleet starts what must run."""
         self._found = {}
 
-    def problems(self) -> list[str]:
-        """A text for each application that waits, and how to start it without the ring."""
-        return ['application %s waits for the ring: it ran before this host or Docker restarted, '
-                'and may run on another host by now. If it does not, start it: docker start %s' % (
-                    name, ' '.join(names)) for name, names in sorted(self._found.items())]
+    def problems(self) -> list[Problem]:
+        """The applications that wait, and how to start them without the ring."""
+        return [Problem(kinds.START_WAITS_FOR_RING,
+                        'application %s waits for the ring: it ran before this host or Docker '
+                        'restarted, and may run on another host by now' % name,
+                        'If it does not, start it: docker start %s' % ' '.join(names), name)
+                for name, names in sorted(self._found.items())]
 
     def _stopped(self, workload: Any) -> list[str]:
         names = []

@@ -64,7 +64,7 @@ class Loop:
         self.threads = {}
         self.message = ''
         # The parts of the message, without the errors of tasks.
-        self.notes = ()
+        self.notes = self.remarks = ()
 
     # -- for features -----------------------------------------------------------------------------------------------
 
@@ -83,13 +83,14 @@ class Loop:
         """Repeat ``call`` on a thread of its own, so that slow tasks do not delay it. It returns the seconds until the next run."""
         self.threads[name] = lambda: self._do(name, call, _RETRY_S)
 
-    def status(self, part, bare=lambda text: text):
+    def status(self, part, bare=lambda text: text, is_remark=False):
         """Add a part to the status message.
 
         :param part: returns a list of texts.
         :param bare: removes from a text what changes all the time, such as numbers. The message is logged only when a bare text changes.
+        :param is_remark: no problem says the same, so "ringfleet status" shows it too.
         """
-        self._parts.append((part, bare))
+        self._parts.append((part, bare, is_remark))
 
     def hurry(self, name):
         """Run a task in the next cycle even if it is not due. Thread-safe."""
@@ -167,7 +168,9 @@ class Loop:
 
     def _update_message(self):
         """Rebuild the status message, and log it if it changed."""
-        texts = [(text, bare) for part, bare in self._parts for text in part() if text]
+        found = [(text, bare, is_remark) for part, bare, is_remark in self._parts for text in part() if text]
+        self.remarks = tuple(text for text, _bare, is_remark in found if is_remark)
+        texts = [(text, bare) for text, bare, _is_remark in found]
         self.notes, by_error = tuple(text for text, _bare in texts), {}
         for name, error in sorted(self.failures().items()):
             by_error.setdefault(error, []).append(name)

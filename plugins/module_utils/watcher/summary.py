@@ -17,6 +17,8 @@ from ..cluster.load.engine_watch import EngineWatch
 from ..cluster.membership import Membership
 from ..cluster.snapshot import Snapshot
 from ..cluster.workload_status import OURS
+from ..lib.problems import kinds
+from ..lib.problems.problem import Problem
 from ..lib.timestamps import time_of
 from ..runner.reconcile.controller import Reconciler
 from .loop import Loop
@@ -26,10 +28,14 @@ _OVERDUE_DAYS = 9
 _DAY_MS = 86400 * 1000
 
 
-def of_fleet(members: Membership, config: ClusterConfig) -> Iterator[str]:
-    """Maintenance and pause."""
+def of_maintenance(members: Membership) -> Iterator[str]:
+    """The hosts in maintenance."""
     for row in members.in_maintenance():
         yield 'in maintenance: %s until %s' % (row.host, time_of(row.maintenance_until))
+
+
+def of_pause(config: ClusterConfig) -> Iterator[str]:
+    """Why the fleet is paused."""
     if config.known_pause.reason:
         yield 'the fleet is paused: %s' % config.known_pause.reason
 
@@ -48,21 +54,26 @@ def of_workloads(view: Snapshot, reconciler: Reconciler, why: Mapping[str, str])
     if missing := reconciler.missing():
         yield 'missing: %s' % ', '.join(
             '%s (%s)' % (name, why[name]) if name in why else name for name in missing)
+
+
+def of_foreign(view: Snapshot) -> Iterator[str]:
+    """The applications on this host that it does not own."""
     if others := sorted('%s (%s)' % item for item in view.statuses.items() if item[1] != OURS):
         yield 'not ours: %s' % ', '.join(others)
-    yield from sorted(reconciler.problems().values())
 
 
-def overdue_repair(complete_at: int, now: int) -> Iterator[str]:
+def overdue_repair(complete_at: int, now: int) -> Iterator[Problem]:
     """The problem of a ring node without a repair. Times are wall-clock milliseconds."""
     if complete_at and (days := (now - complete_at) // _DAY_MS) >= _OVERDUE_DAYS:
-        yield ('its ring node was not repaired for %d days. A repair needs all ring nodes, and is '
-               'tried every hour. Check "journalctl -u ringfleet-repair"' % days)
+        yield Problem(kinds.REPAIR_OVERDUE, 'its ring node was not repaired for %d days' % days,
+                      'A repair needs all ring nodes, and is tried every hour. Check "journalctl '
+                      '-u ringfleet-repair"')
 
 
-def unchecked(last_pass: LastPass, loop: Loop, engine_watch: EngineWatch) -> Iterator[str]:
+def unchecked(last_pass: LastPass, loop: Loop, engine_watch: EngineWatch) -> Iterator[Problem]:
     """After a reboot without the ring, this host does not know which applications should run."""
     is_failing = 'workloads' in loop.failures() and not engine_watch.silent_s()
     if last_pass.last_run_at is None and is_failing:
-        yield ('its applications were not checked since its watcher started. Those without a '
-               'restart policy may be down until the ring answers')
+        yield Problem(kinds.START_WAITS_FOR_RING,
+                      'its applications were not checked since its watcher started. Those without '
+                      'a restart policy may be down until the ring answers')

@@ -127,6 +127,8 @@ from ..lib.fingerprint import without_figures
 from ..lib.observability.hooks import FAILOVER_DONE, HOST_RETURNED, Hooks
 from ..lib.observability.own_problems import OwnProblems
 from ..lib.observability.prometheus import Metrics
+from ..lib.problems.heartbeat import encoded
+from ..lib.problems.problem import Problem
 from ..lib.workers import Workers
 from ..model import HostLoad, MovePlan
 from ..moves.balance.api import RebalanceApi
@@ -231,11 +233,12 @@ from .notify.api import NotifyApi
 from .notify.delivery import Delivery
 from .notify.news import Reporter
 from .notify.shared_journal import SharedJournal
-from .notify.survey import survey
+from .notify.survey import Surveyor
 from .outside import Outside
 from .status.api import UNCOPIED, StatusApi
 from .status.fleet_api import FleetApi
 from .status.logs import Logs
+from .status.metric import ProblemMetric
 from .status.page import Page
 from .status.task_failures import TaskFailures
 
@@ -999,8 +1002,8 @@ class Watcher:
         self.notifier = notifier.Notifier(
             clock=self.clock, delivery=delivery, election=self.election, fleet=fleet,
             hook=self.hooks, host=self.host, journal=journal, new_id=self.new_id,
-            look=lambda: survey(self.api, self._uptime_s, sorted(
-                host for host in self._hosts() if self.routes.answers_of(host).error)),
+            look=Surveyor(self.api, self.host_versions, self.members, self.pending_workloads,
+                          self.routes, self._uptime_s).look,
             reporter=Reporter(self.store, self.clock, self.ledger.entry))
         self.notify_api = NotifyApi(
             clock=self.clock, courier=outside.courier, delivery=delivery,
@@ -1210,8 +1213,8 @@ class Watcher:
             {'name': str})
 
     def _register_problems(self) -> None:
-        """Their texts reach every host with the heartbeat, and "ringfleet status" shows them."""
-        checks: list[Callable[[], Iterable[str]]] = [
+        """Their problems reach every host with the heartbeat, and "ringfleet status" shows them."""
+        checks: list[Callable[[], Iterable[Problem]]] = [
             self.ring.problems,
             lambda: summary.overdue_repair(
                 self._outside.ring_node.complete_at(), self.clock.wall()),
@@ -1224,8 +1227,6 @@ class Watcher:
             lambda: self.standby.problems().values(), self.standby.unprotected,
             self.disks.problems, self.rehearsal.creations.problems, self.replicas.problems,
             self.dead_docker.problems, self.power.problems, self.renewed.problems,
-            lambda: ['cannot switch %s off, so check its ringfleet_fence: %s' % each
-                     for each in self.fence_agents.results() if each[1]],
             self.recorder.problems, self.doubts.problems,
             self.drills.problems, self.keeper.problems, self.offsite.problems, self.trials.problems,
             self.auditor.problems, self.replenisher.problems, self.notifier.problems,
@@ -1235,22 +1236,26 @@ class Watcher:
             self.own_problems.watch(check)
 
     def _register_status(self) -> None:
-        status = self.loop.status
-        status(partial(summary.of_fleet, self.members, self.config))
+        status, remark = self.loop.status, partial(self.loop.status, is_remark=True)
+        remark(partial(summary.of_maintenance, self.members))
+        status(partial(summary.of_pause, self.config))
         status(partial(summary.of_liveness, self.detector, self.heartbeats))
-        status(lambda: [self.leases.message()])
+        remark(self.leases.remarks)
+        status(lambda: list(map(str, self.leases.problems())))
         status(lambda: summary.of_workloads(self._view(), self.reconciler, self.missing.reasons()))
-        status(self.mesh.conflicts)
-        status(
+        remark(lambda: summary.of_foreign(self._view()))
+        status(lambda: sorted(map(str, self.reconciler.problems().values())))
+        remark(self.mesh.conflicts)
+        remark(
             lambda: ['moves open: %s' % ', '.join(self.migrations.open)] if self.migrations.open
             else [])
-        status(lambda: [self.images.message()])
-        status(lambda: sorted(self.standby.problems().values()))
+        remark(lambda: [self.images.message()])
+        status(lambda: sorted(map(str, self.standby.problems().values())))
         status(
             lambda: ['pending: %s (%s)' % item for item in sorted(self.failover.pending.items())])
-        status(lambda: [self.drain.message])
+        remark(lambda: [self.drain.message])
         # The numbers of an overloaded host change every round and would fill the log.
-        status(lambda: [self.balance.message], without_figures)
+        remark(lambda: [self.balance.message], without_figures)
 
     def _register_metrics(self) -> None:
         watch = self.metrics.watch
@@ -1270,6 +1275,8 @@ class Watcher:
         watch(partial(gauges.of_replicas, self.replicas))
         watch(partial(gauges.of_failovers, self.failover, self.arming, self._tolerance))
         watch(partial(gauges.of_fence_agents, self.fence_agents))
+        watch(ProblemMetric(self.api, self.clock, self.new_pool('problem metric', 1),
+                            self.metrics, self.own_problems, self.host).gauges)
         watch(partial(gauges.of_watcher, self.loop, self.host, self.version))
 
     # -- tasks that only join parts ---------------------------------------------------------------
@@ -1407,12 +1414,12 @@ class Watcher:
     def _connects_hosts(self) -> bool:
         return bool(self.settings.tunnel_port) and self.host_versions.all_have(_NETWORKS_SINCE)
 
-    def _tunnel_problems(self) -> list[str]:
+    def _tunnel_problems(self) -> list[Problem]:
         found = list(self.tunnel.problems())
         # During an upgrade, the others cannot answer yet.
         return found if found and self.host_versions.all_have(_NETWORKS_SINCE) else []
 
-    def _more_problems(self) -> dict[str, str]:
+    def _more_problems(self) -> dict[str, Problem]:
         return {**self.runner.problems(), **self.duplicates.problems(),
                 **self.replacements.problems()}
 
@@ -1449,8 +1456,9 @@ class Watcher:
         former one. Otherwise the other hosts would remove their helpers and stop encrypting.
         """
         former, tunnel = self.heartbeats.former, self.tunnel
+        texts, fields = encoded(self.own_problems.all())
         load: HostLoad = replace(
-            self.load.host(), problems=self.own_problems.for_heartbeat(),
+            self.load.host(), problems=texts, problem_fields=fields,
             states=self.applications.shared_states(),
             rehearsed=self.rehearsal.number or former.rehearsed,
             shared=self.shared_networks.number or former.shared, replicas=self.sets.announced(),

@@ -63,4 +63,4 @@ def no_quorum(down, copies):
 
 def no_majority(alive, counted):
     """Why ``alive`` hosts out of ``counted`` cannot mark another host down, or ''."""
-    return '%d of %d hosts alive is not a majority' % (alive, counted) if 2 * alive <= counted else ''
+    return 'a majority needs %d hosts, and %d would be alive' % (counted // 2 + 1, alive) if 2 * alive <= counted else ''

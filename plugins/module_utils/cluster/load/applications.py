@@ -8,6 +8,8 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 from ...engine.health import UNHEALTHY, Health
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...lib.texts import age
 from ...model import RUNNING as WANTED
 from .condition import (
@@ -106,39 +108,44 @@ class Applications:
 
     def troubled(self) -> dict[str, str]:
         """{application: its state} of those that are a problem."""
-        names = {name for name, _container, _text in self._problems()}
+        names = {each.application for each in self._problems()}
         return {name: state for name, state in self.states().items() if name in names}
 
-    def problems(self) -> list[str]:
+    def problems(self) -> list[Problem]:
         """What is wrong with the applications of this host, for how long, and what to do."""
-        explained = self._explained()
-        return [text + self._hint(name) for name, container, text in self._problems()
-                if name not in explained and container not in explained]
+        explained, found = self._explained(), []
+        for each in self._problems():
+            if each.application not in explained and each.subject not in explained:
+                hint = self._hint(each.application)
+                found.append(replace(each, remedy='%s. %s' % (each.remedy, hint)) if hint else each)
+        return found
 
-    def _problems(self) -> Iterator[tuple[str, str, str]]:
-        """The application, its container and the text of each problem."""
+    def _problems(self) -> Iterator[Problem]:
         now, conditions = self._clock.monotonic(), self._conditions
         reasons = self._missing_reasons()
         for name, since in self._missing_since.items():
             if now - since >= GRACE_S:
-                yield name, name, _missing_text(name, now - since, reasons.get(name, ''))
+                yield _missing(name, now - since, reasons.get(name, ''))
         rows = self._view().rows
         for name, containers in self._wanted.items():
             for container, ident in containers.items():
                 found = conditions.get(ident)
                 if found is not None and found.is_problem(now) and name in rows \
                         and not rows[name].move:
-                    yield name, container, _text(name, container, found, now)
+                    text, remedy = _in_words(name, container, found, now)
+                    yield Problem(kinds.CONTAINER_DOWN, text, remedy, name, container)
 
 
-def _missing_text(name: str, seconds: float, reason: str) -> str:
-    return ('application %s is missing: Docker has not had its container for %s%s. Deploy it '
-            'again, or give it up: ringfleet release %s' % (
-                name, age(seconds), ', and it cannot be recreated: %s' % reason if reason else '',
-                name))
+def _missing(name: str, seconds: float, reason: str) -> Problem:
+    text = 'application %s is missing: Docker has not had its container for %s' % (
+        name, age(seconds))
+    if reason:
+        text += ', and it cannot be recreated: %s' % reason
+    return Problem(kinds.APPLICATION_MISSING, text,
+                   'Deploy it again, or give it up: ringfleet release %s' % name, name)
 
 
-def _text(name: str, container: str, found: Condition, now: float) -> str:
+def _in_words(name: str, container: str, found: Condition, now: float) -> tuple[str, str]:
     """The problem of one container, and what to do."""
     who = 'application %s' % name
     if container != name:
@@ -146,20 +153,21 @@ def _text(name: str, container: str, found: Condition, now: float) -> str:
     since = age(now - found.troubled_since) if found.troubled_since is not None else ''
     state, logs = found.shown_state(now), 'To find out why: ringfleet logs %s' % name
     if state == UNHEALTHY:
-        return '%s has been unhealthy for %s: its health check fails. %s' % (who, since, logs)
+        return '%s has been unhealthy for %s: its health check fails' % (who, since), logs
     if state == RESTARTING and not since:
-        return '%s has crashed %d times within an hour, at last with exit code %d. %s' % (
-            who, max(CRASHES, len(found.crashes)), found.exit_code, logs)
+        return '%s has crashed %d times within an hour, at last with exit code %d' % (
+            who, max(CRASHES, len(found.crashes)), found.exit_code), logs
     if state == RESTARTING:
-        return '%s has been crashing again and again for %s, at last with exit code %d. %s' % (
-            who, since, found.exit_code, logs)
+        return '%s has been crashing again and again for %s, at last with exit code %d' % (
+            who, since, found.exit_code), logs
     if state == PAUSED:
-        return '%s has been paused for %s. To continue: docker unpause %s' % (who, since, container)
+        return ('%s has been paused for %s' % (who, since),
+                'To continue: docker unpause %s' % container)
     if state == EXITED:
-        return ('%s has not run for %s: it ended with exit code %d. %s. Then start it '
-                '(docker start %s) or remove it (docker rm %s)' % (
-                    who, since, found.exit_code, logs, container, container))
+        return ('%s has not run for %s: it ended with exit code %d' % (who, since, found.exit_code),
+                '%s. Then start it (docker start %s) or remove it (docker rm %s)' % (
+                    logs, container, container))
     if state == CREATED:
-        return '%s was created %s ago and never started. To start it: docker start %s' % (
-            who, since, container)
-    return '%s has been %s for %s. %s' % (who, state, since, logs)
+        return ('%s was created %s ago and never started' % (who, since),
+                'To start it: docker start %s' % container)
+    return '%s has been %s for %s' % (who, state, since), logs

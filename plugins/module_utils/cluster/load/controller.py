@@ -7,6 +7,8 @@ from __future__ import annotations
 from collections import deque
 from dataclasses import replace
 
+from ...engine.labels import standby_s
+from ...errors import LabelError
 from ...model import STOPPED, HostLoad
 from ...names import is_replica
 from ..scheduler.cooldown import ANOMALY
@@ -14,6 +16,14 @@ from ..scheduler.placement_labels import move_options
 from .anomaly import ROUND_S, Trend, Verdict, judge, next_trend
 from .history import GONE, Record, next_record
 from .load_report import combine, completed
+
+
+def _has_standby(labels):
+    try:
+        return bool(standby_s(labels))
+    except LabelError:
+        # The reconciler reports it.
+        return False
 
 
 class LoadMonitor:
@@ -64,6 +74,7 @@ class LoadMonitor:
         # A container without a start time was locked.
         self._incomplete = view.uninspected | {workload.name for workload, parts in found if not all(each.started for each in parts)}
         self._reports = tuple(replace(combine(workload, parts), pinned=view.pinned.get(workload.name, ()), data=view.data.get(workload.name, ()),
+                                      deployed_at=1000 * max(each.created for each in workload.containers), standby=_has_standby(workload.labels),
                                       **move_options(workload.labels, view.devices.get(workload.name, ()), is_replica(workload.name)))
                               for workload, parts in found if parts)
 

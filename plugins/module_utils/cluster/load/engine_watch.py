@@ -8,6 +8,8 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from ...errors import StoreError
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...lib.texts import age, listed
 from ...model import RUNNING, WorkloadRow
 from .condition import GRACE_S
@@ -61,7 +63,7 @@ class EngineWatch:
         is_recent = self._clock.monotonic() - self._failed_at <= _RECENT_S
         return is_recent and self.silent_s() >= wait_s
 
-    def problems(self) -> list[str]:
+    def problems(self) -> list[Problem]:
         """Since when Docker has not answered, and which applications may be down."""
         silent_s = self.silent_s()
         if silent_s < GRACE_S:
@@ -71,5 +73,5 @@ class EngineWatch:
                   if row.owner == self._host and row.desired_state == RUNNING}
         names = sorted(wanted - self.running)
         down = ', so these applications may be down: %s' % listed(names) if names else ''
-        return ['Docker has not answered for %s%s. To find out why: systemctl status docker' % (
-            age(silent_s), down)]
+        text = 'Docker has not answered for %s%s' % (age(silent_s), down)
+        return [Problem(kinds.DOCKER_SILENT, text, 'To find out why: systemctl status docker')]

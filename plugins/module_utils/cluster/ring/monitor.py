@@ -16,6 +16,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Protocol
 
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...lib.texts import listed
 from . import splits
 from .node import Node
@@ -118,27 +120,33 @@ class Monitor:
         """Whether no quorum can count on the node at this address, see splits.apart."""
         return bool(self._apart) and canonical(address) in self._apart
 
-    def problems(self) -> Iterator[str]:
+    def problems(self) -> Iterator[Problem]:
         """What is wrong between the node of this host and the others."""
         split = set(self._report.split)
         closed = split.intersection(self._dead_since).difference(self._open_since)
-        if split - closed:
-            yield ('its ring node takes that of %s for dead, although both run. The fleet restarts '
-                   'one of them if it knows that this costs no quorum. If the problem stays while '
-                   'all nodes run, run "systemctl restart ringfleet-node" on that host'
-                   % self._names(split - closed))
-        if closed:
-            yield ('its ring node cannot reach port %d of %s. Check the network and the firewalls'
-                   % (self._ports.storage, self._names(closed)))
+        if hosts := self._names(split - closed):
+            yield Problem(
+                kinds.RING_SPLIT,
+                'its ring node takes that of %s for dead, although both run' % listed(hosts),
+                'The fleet restarts one of them if it knows that this costs no quorum. If the '
+                'problem stays while all nodes run, run "systemctl restart ringfleet-node" on that '
+                'host', peers=hosts)
+        if hosts := self._names(closed):
+            yield Problem(
+                kinds.RING_PORT_CLOSED,
+                'its ring node cannot reach port %d of %s' % (self._ports.storage, listed(hosts)),
+                'Check the network and the firewalls', peers=hosts)
         if self._own.failures >= _FAILURES:
-            yield ('its ring node does not say which nodes are up. Check /run/ringfleet-ring-view '
-                   'and "systemctl status ringfleet-ring-view"')
+            yield Problem(
+                kinds.RING_UNWATCHED, 'its ring node does not say which nodes are up',
+                'Check /run/ringfleet-ring-view and "systemctl status ringfleet-ring-view"')
         if self._unpublished:
-            yield 'no ring node is restarted while its notice cannot be written: %s' % (
-                self._unpublished)
+            yield Problem(
+                kinds.RING_UNWATCHED, 'no ring node is restarted while its notice cannot be '
+                'written: %s' % self._unpublished, subject='notice')
 
-    def _names(self, addresses: Iterable[str]) -> str:
-        return str(listed(sorted(map(self._peers.name, addresses))))
+    def _names(self, addresses: Iterable[str]) -> tuple[str, ...]:
+        return tuple(sorted(map(self._peers.name, addresses)))
 
     def _current(self, answers: Mapping[str, Report | None]) -> dict[str, Report]:
         """The reports that this host has seen change."""

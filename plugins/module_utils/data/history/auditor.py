@@ -17,6 +17,8 @@ from ...from_dict import FromDict
 from ...lib.backoff import Backoff
 from ...lib.clock import Clock
 from ...lib.files.record import Record
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...lib.texts import listed
 from ...workloads.host_files import HostFiles
 from ..transfer.ssh import SshTransfer
@@ -86,20 +88,24 @@ class Auditor:
         """Whether the last check has found damage."""
         return bool(self._audit.cause)
 
-    def problems(self) -> list[str]:
-        """Sentences for "ringfleet status"."""
+    def problems(self) -> list[Problem]:
+        """What the last check has found, and why a check has failed."""
         audit, found = self._audit, []
         if audit.cause:
-            found.append('%s is damaged: %s. %s' % (PREFIX, (
-                '%s cannot be restored from there' % listed(self.damaged())
-                if audit.broken else audit.cause[:160]), _SEE))
+            harm = ('%s cannot be restored from there' % listed(self.damaged())
+                    if audit.broken else audit.cause[:160])
+            found.append(Problem(kinds.OFFSITE_DAMAGED, '%s is damaged: %s' % (PREFIX, harm), _SEE))
         if audit.gone:
-            found.append('%s has lost %s. Find out what deletes snapshots there. %s' % (
-                PREFIX, listed(sorted(audit.gone)), _SEE))
+            found.append(Problem(
+                kinds.OFFSITE_DAMAGED, '%s has lost %s' % (PREFIX, listed(sorted(audit.gone))),
+                'Find out what deletes snapshots there. %s' % _SEE, subject='lost'))
         if not found and 0 <= self._clock.wall() - audit.mended_at < _DAY_MS:
-            found.append('%s was damaged, and is complete again. Check its storage' % PREFIX)
+            found.append(Problem(
+                kinds.OFFSITE_DAMAGED, '%s was damaged, and is complete again' % PREFIX,
+                'Check its storage', subject='mended'))
         if self._failure and not self._offsite.failure:
-            found.append('%s cannot be checked or mended: %s' % (PREFIX, self._failure))
+            text = '%s cannot be checked or mended: %s' % (PREFIX, self._failure)
+            found.append(Problem(kinds.OFFSITE_FAILED, text, subject='check'))
         return found
 
     def run(self) -> None:

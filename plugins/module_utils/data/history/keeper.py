@@ -21,6 +21,8 @@ from ...errors import HistoryError, RingfleetError, StoreError
 from ...lib.backoff import Backoff
 from ...lib.clock import Clock
 from ...lib.notes import Notes
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...lib.timestamps import time_of
 from ...lib.workers import Workers
 from ...model import RUNNING
@@ -42,6 +44,9 @@ from .writer import MORE_ROOM, Writer
 # The keys of problems that concern no single application. No application has such a name.
 _REPOSITORY, _FULL = ' repository', ' full'
 _ATTENTIVE_S, _SHORTAGE_S, _RETENTION_S, _SHOWN_S = 6.0, 600.0, 3600.0, 86400.0
+_NOT_OPENED = Problem(kinds.REPOSITORY_FAILED, 'its repository of restore points cannot be opened')
+_NOT_PRUNED = Problem(kinds.REPOSITORY_FAILED, 'its restore points cannot be pruned',
+                      subject='prune')
 
 
 class Keeper:
@@ -112,8 +117,8 @@ class Keeper:
 
     def problem(self) -> str:
         """Why the repository cannot be listed, or ''."""
-        return '' if self.repository.is_listed else self._lacks or self._problems.get(
-            _REPOSITORY, '')
+        return '' if self.repository.is_listed else self._lacks or str(
+            self._problems.get(_REPOSITORY, ''))
 
     def has_failed(self, name: str) -> bool:
         """Whether the last attempt to store a point of an application has failed."""
@@ -124,26 +129,29 @@ class Keeper:
         return not self._problems.get(name + ' version') and any(
             each.point.name == name for each in self._timelines.waiting())
 
-    def problems(self) -> list[str]:
-        """Sentences for "ringfleet status"."""
-        found = sorted(self._problems.all().values())
+    def problems(self) -> list[Problem]:
+        """What keeps this host from storing or keeping points."""
+        found = list(self._problems.all().values())
         if self._lacks and (self.newest.all() or self._timelines.waiting()):
-            found.append('it keeps no restore points: %s. Run the playbook ringfleet.core.upgrade, '
-                         'or install restic' % self._lacks)
+            found.append(Problem(kinds.REPOSITORY_FAILED,
+                                 'it keeps no restore points: %s' % self._lacks,
+                                 'Run the playbook ringfleet.core.upgrade, or install restic'))
         if self._shrunk_at is not None and self._clock.monotonic() < self._shrunk_at + _SHOWN_S:
-            found.append('restore points were removed early to make room. %s' % MORE_ROOM)
-        return found + ['the data of %s from %s did not become a restore point. %s'
-                        % (name, time_of(each.taken_at), MORE_ROOM)
-                        for name, each in sorted(self._holds.lost.copy().items())
-                        if self._clock.wall() < each.taken_at + _SHOWN_S * 1000]
+            found.append(Problem(kinds.REPOSITORY_FULL,
+                                 'restore points were removed early to make room', MORE_ROOM))
+        for name, each in sorted(self._holds.lost.copy().items()):
+            if self._clock.wall() < each.taken_at + _SHOWN_S * 1000:
+                text = 'the data of %s from %s did not become a restore point' % (
+                    name, time_of(each.taken_at))
+                found.append(Problem(kinds.REPOSITORY_FULL, text, MORE_ROOM, name))
+        return found
 
     def run(self) -> None:
         """Do all that is due. Raises as store and engine do."""
         self._lacks = self._restic.problem()
         self.keeps_none = bool(self._lacks) and not self.writer.exists()
         if not self._lacks:
-            self._attempt(_REPOSITORY, 'its repository of restore points cannot be opened',
-                          self.writer.open)
+            self._attempt(_REPOSITORY, _NOT_OPENED, self.writer.open)
         self._look_at_copies()
         if self._lacks or not self.repository.is_listed:
             self.room = None
@@ -155,11 +163,12 @@ class Keeper:
                            for each in self._holds.all())
         with self.writer.alone() as is_alone:
             if is_alone and not is_requested:
-                self._attempt(_FULL, 'its restore points cannot be pruned', self._limit)
+                self._attempt(_FULL, _NOT_PRUNED, self._limit)
         for step in self._timelines.waiting():
-            self._attempt(step.point.name + ' version',
-                          'the version of %s cannot be recorded' % step.point.name,
-                          partial(self._store_version, step))
+            name = step.point.name
+            failure = Problem(kinds.VERSION_NOT_RECORDED,
+                              'the version of %s cannot be recorded' % name, application=name)
+            self._attempt(name + ' version', failure, partial(self._store_version, step))
         for line in self._timelines.known.values():
             self._resume_images(line.point)
         if self._holds.all():
@@ -184,16 +193,19 @@ class Keeper:
         try:
             # Without the ring, the Hold stays for the next run.
             with contextlib.suppress(StoreError):
-                self._attempt(name, 'no restore point of %s can be made' % name,
-                              partial(self._store_hold, hold))
+                failure = Problem(kinds.POINT_FAILED, 'no restore point of %s can be made' % name,
+                                  application=name)
+                self._attempt(name, failure, partial(self._store_hold, hold))
         finally:
             del self._storing[name]
 
     def _store_images(self) -> None:
         self._saving = tuple(self._images)
         for key in self._saving:
-            self._attempt(key, 'image %s cannot be stored with its restore points'
-                          % self._images[key][0], partial(self._store_image, key))
+            image = self._images[key][0]
+            failure = Problem(kinds.POINT_FAILED, subject=image,
+                              text='image %s cannot be stored with its restore points' % image)
+            self._attempt(key, failure, partial(self._store_image, key))
         self._saving = ()
 
     def coming(self) -> set[str]:
@@ -201,7 +213,7 @@ class Keeper:
         return {*self._saving, *(each.point.id for each in self._holds.all()
                                  if not self.has_failed(each.point.name))}
 
-    def _attempt(self, key: str, failure: str, step: Callable[[], None]) -> None:
+    def _attempt(self, key: str, failure: Problem, step: Callable[[], None]) -> None:
         if not self._tries.ready(key):
             return
         try:
@@ -210,7 +222,8 @@ class Keeper:
             raise
         except RingfleetError as exc:
             self._tries.failed(key)
-            self._problems.put(key, '%s: %s' % (failure, exc))
+            self._problems.put(key, replace(failure, text='%s: %s' % (failure, exc.message),
+                                            remedy=exc.remedy))
             self._log.warning('%s: %s', failure, exc)
         else:
             self._tries.forget(key)

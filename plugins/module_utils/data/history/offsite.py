@@ -15,6 +15,8 @@ from ...lib.backoff import Backoff
 from ...lib.clock import Clock
 from ...lib.files.record import Record
 from ...lib.notes import Notes
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...lib.workers import Workers
 from ...rpc.registry import method
 from ...workloads.host_files import FOLDER, HostFiles
@@ -72,15 +74,20 @@ class OffsiteCopier:
         """The age of the listing; negative if there is none."""
         return -1.0 if self._listed_at is None else self._clock.monotonic() - self._listed_at
 
-    def problems(self) -> list[str]:
-        """Sentences for "ringfleet status"."""
+    def problems(self) -> list[Problem]:
+        """The worst of what keeps points from reaching or leaving the repository."""
         since = min((each[0] for each in list(self._waiting.values())), default=None)
         if failure := self.failure or min(self._failures.all().values(), default=''):
-            return ['%s gets no restore points: %s' % (PREFIX, failure)]
+            text = '%s gets no restore points: %s' % (PREFIX, failure)
+            return [Problem(kinds.OFFSITE_FAILED, text, subject='copy')]
         if since is not None and self._clock.monotonic() - since > _SLOW_S:
-            return ['%s is slow: a restore point has waited for over two hours' % PREFIX]
-        return ['%s cannot be pruned: %s. If that is intended, set append_only: true' % (
-            PREFIX, self._prune_failure)] if self._prune_failure and self.is_first() else []
+            text = '%s is slow: a restore point has waited for over two hours' % PREFIX
+            return [Problem(kinds.OFFSITE_FAILED, text, subject='copy')]
+        if self._prune_failure and self.is_first():
+            text = '%s cannot be pruned: %s' % (PREFIX, self._prune_failure)
+            remedy = 'If that is intended, set append_only: true'
+            return [Problem(kinds.OFFSITE_FAILED, text, remedy, subject='prune')]
+        return []
 
     def run(self) -> None:
         """Do all that is due."""

@@ -20,6 +20,8 @@ from ...engine.interface import Engine, Event, Inspected
 from ...errors import EngineError, NoSuchContainer, SealError
 from ...lib.clock import Clock
 from ...lib.notes import Notes
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...lib.workers import Lock
 from ...model import WorkloadRow
 from ...names import LABEL_MOVE, UP, application_of, is_replica, selects
@@ -87,10 +89,11 @@ class VersionRecorder:
         # The same for one that lacks containers.
         self._shrunk: dict[str, float] = {}
 
-    def problems(self) -> list[str]:
-        """Sentences for "ringfleet status"."""
-        return ['the version of %s cannot be recorded: %s' % each
-                for each in sorted(self._problems.all().items())]
+    def problems(self) -> list[Problem]:
+        """The applications whose last version is not recorded."""
+        return [Problem(kinds.VERSION_NOT_RECORDED,
+                        'the version of %s cannot be recorded: %s' % (name, why), application=name)
+                for name, why in sorted(self._problems.all().items())]
 
     def _is_recorded(self, name: str) -> bool:
         return bool(self._settings.history_percent and selects('', name) and not is_replica(name))

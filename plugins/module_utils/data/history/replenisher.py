@@ -16,6 +16,8 @@ from ...errors import HistoryError, RingfleetError
 from ...lib.backoff import Backoff
 from ...lib.clock import Clock
 from ...lib.notes import Notes
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...lib.texts import listed
 from ...names import application_of
 from ...rpc.registry import method
@@ -68,8 +70,8 @@ class Replenisher:
         """Seconds between two runs."""
         return 10.0 if self._steps is None else 2.0
 
-    def problems(self) -> list[str]:
-        """Sentences for "ringfleet status"."""
+    def problems(self) -> list[Problem]:
+        """Why points that this host should have are missing here."""
         full, failed, slow, cause = set(), set(), set(), ''
         for gap, since in self._gaps.values():
             age_s = self._clock.monotonic() - since
@@ -80,10 +82,12 @@ class Replenisher:
                 cause = failure
             elif age_s >= _SLOW_S:
                 slow.add(gap.name)
-        return ['restore points of %s are on too few hosts: %s' % (listed(sorted(names)), why)
-                for names, why in ((full, 'this host has no room for them. ' + MORE_ROOM),
-                                   (failed, 'they cannot be copied to this host (%s)' % cause),
-                                   (slow, 'this host is still copying them')) if names]
+        reasons = ((full, 'this host has no room for them', MORE_ROOM),
+                   (failed, 'they cannot be copied to this host (%s)' % cause, ''),
+                   (slow, 'this host is still copying them', ''))
+        text = 'restore points of %s are on too few hosts: %s'
+        return [Problem(kinds.TOO_FEW_PLACES, text % (listed(sorted(names)), why), remedy)
+                for names, why, remedy in reasons if names]
 
     def lost_with(self, host: str, must_answer: bool) -> str:
         """What the exit of a living host would cost, or ''. Asks all hosts."""

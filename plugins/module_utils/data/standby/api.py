@@ -53,7 +53,7 @@ class StandbyApi:
                           'stretched_s': each.stretched_s, 'folder': posixpath.join(root, name, str(each.slot)),
                           'usable': now - each.taken_at <= copies.max_age_s * 1000 and not copies.flaw(each) and host not in witnesses}
                          for host, each in sorted(copies.hosts.items()) if owner not in ('', host))
-        return {'observer': self._host, 'copies': found, 'problems': sorted(self._standby.problems().values())}
+        return {'observer': self._host, 'copies': found, 'problems': sorted(map(str, self._standby.problems().values()))}
 
     @method('standby.use')
     def standby_use(self, name: str, check: bool = False):

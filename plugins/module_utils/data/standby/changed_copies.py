@@ -13,6 +13,8 @@ from collections.abc import Mapping
 
 from ...cluster.standby_copies import StandbyCopies
 from ...engine.interface import Engine
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from .received import ReceivedCopies, folder_of
 
 _PROBLEM = ('somebody has changed the copy of the data of %s in %s. A failover does not use it '
@@ -26,16 +28,18 @@ class ChangedCopies:
         self._engine = engine
         self._host = host
         self._received = received
-        self._problems: list[str] = []
+        self._problems: list[Problem] = []
 
-    def problems(self) -> list[str]:
-        """A sentence about each changed copy, as of the last check."""
+    def problems(self) -> list[Problem]:
+        """The changed copies, as of the last check."""
         return self._problems
 
     def check(self, known: Mapping[str, StandbyCopies]) -> None:
         """Slow with many files. Raises as store and engine do. :param known: by workload."""
         here = {name: copies.hosts[self._host]
                 for name, copies in sorted(known.items()) if self._host in copies.hosts}
-        self._problems = [_PROBLEM % (name, folder_of(self._engine, name, copy.slot))
+        self._problems = [Problem(kinds.COPY_CHANGED,
+                                  _PROBLEM % (name, folder_of(self._engine, name, copy.slot)),
+                                  application=name)
                           for name, copy in here.items()
                           if self._received.mark_if_changed(name, copy)]

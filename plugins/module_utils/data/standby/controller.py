@@ -25,6 +25,8 @@ from ...errors import EngineError, MoveRefused, RingfleetError, StoreError
 from ...lib.clock import STEP_MS, Clock, offset_ms
 from ...lib.files.record import Record
 from ...lib.notes import Notes
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...lib.workers import ForEach, Lock
 from ...model import RUNNING, WorkloadRow
 from ...names import LABEL_MOVE, LABEL_STANDBY_BEFORE, UP
@@ -145,7 +147,7 @@ class StandbyCopier:
         self._ending = False
 
     def problems(self):
-        """{(workload, backup): why the last copy failed}."""
+        """{(workload, backup): the Problem of its last copy}."""
         return self._problems.all()
 
     def outdate(self, name):
@@ -196,9 +198,9 @@ class StandbyCopier:
         return '' if self._host_versions.all_have(SINCE) else 'it is stopped, and a host has a version of ringfleet before %s' % SINCE
 
     def unprotected(self):
-        """A sentence about each workload that has had no backup host for a while."""
+        """A Problem for each workload that has had no backup host for a while."""
         now = self._clock.monotonic()
-        return ['application %s gets no copies and no restore points: %s' % (name, _NO_BACKUP)
+        return [Problem(kinds.NO_BACKUP_HOST, 'application %s gets no copies and no restore points: %s' % (name, _NO_BACKUP), application=name)
                 for name, since in self._alone.items() if now - since >= _ALONE_S]
 
     def forget(self, name):
@@ -266,7 +268,9 @@ class StandbyCopier:
             if not each.error:
                 self._problems.drop((row.name, each.backup.host))
             elif not self._has_other_cause(row):
-                self._problems.put((row.name, each.backup.host), 'the data of %s could not be copied to %s: %s' % (row.name, each.backup.host, each.error))
+                host = each.backup.host
+                text = 'the data of %s could not be copied to %s: %s' % (row.name, host, each.error)
+                self._problems.put((row.name, host), Problem(kinds.COPY_FAILED, text, application=row.name, subject=host, peers=(host,)))
             self._due.put(_key(row, each.backup), self._clock.monotonic() + (_AGAIN_S if each.error else each.wait_s))
         if self._asked.get(row.name) != asked:
             self.hurry(row)

@@ -16,6 +16,8 @@ from ...cluster.load.engine_watch import EngineWatch
 from ...cluster.lookups import Lookups
 from ...errors import Conflict, DrillRefused, EngineError, FilesError
 from ...lib.clock import Clock
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...lib.workers import Hurry, Lock
 from ...names import DRILL
 from ...rpc.registry import method, query
@@ -97,9 +99,9 @@ class Drills:
         """Seconds until the next ``run``."""
         return _BUSY_S if self._stored.is_open else _IDLE_S
 
-    def problems(self) -> list[str]:
+    def problems(self) -> list[Problem]:
         """Why the traces of a drill cannot be removed from this host."""
-        return [self._problem] if self._problem else []
+        return [Problem(kinds.DRILL_LEFTOVERS, self._problem)] if self._problem else []
 
     def run(self) -> None:
         """Take the steps that are possible now. Reads nothing without a drill. Raises as the store

@@ -108,7 +108,7 @@ class Participant:
         ``is_busy``: whether other applications are being copied."""
         failed = self._standby.problems()
         return {'data': self._output(DRILL, application.READ),
-                'copies': {host: text for (name, host), text in failed.items() if name == DRILL},
+                'copies': {host: str(why) for (name, host), why in failed.items() if name == DRILL},
                 'is_busy': any(name != DRILL for name in self._standby.copying.all())}
 
     @method(RETRY)

@@ -30,6 +30,8 @@ from ...cluster.leases.lease_rules import has_lease
 from ...cluster.membership import Membership
 from ...errors import FenceError, StoreError
 from ...lib.clock import Clock
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...lib.workers import Hurry, Workers
 from ...model import FleetRow, HostRow
 from ...store.interface import Store
@@ -107,9 +109,14 @@ class PowerFencing:
         """Seconds until the next run."""
         return _BUSY_S if any(each.row for each in list(self._attempts.values())) else _IDLE_S
 
-    def problems(self) -> Iterator[str]:
-        """What has gone wrong with hosts that are still down."""
-        return (text for _host, text in sorted(self._failures.copy().items()))
+    def problems(self) -> Iterator[Problem]:
+        """What has gone wrong with hosts that are still down, and the agents that fail."""
+        for host, text in sorted(self._failures.copy().items()):
+            yield Problem(kinds.FENCING_FAILED, text, subject=host, peers=(host,))
+        for host, error in self._agents.results():
+            if error:
+                text = 'cannot switch %s off, so check its ringfleet_fence: %s' % (host, error)
+                yield Problem(kinds.FENCE_AGENT_FAILING, text, subject=host, peers=(host,))
 
     def run(self) -> None:
         """Start the steps that are due. Raises as the store does."""

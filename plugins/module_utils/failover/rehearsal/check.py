@@ -8,12 +8,13 @@ from collections.abc import Callable
 from typing import Any
 
 from ...cluster.detector.detector import FailureDetector
-from ...cluster.host_states import DOWN
+from ...cluster.host_states import DOWN, NORMAL
 from ...cluster.membership import Membership
 from ...cluster.spec_store import Spec, kept
 from ...cluster.standby_copies import StandbyCopies, all_copies
 from ...errors import EngineUnavailable, RingfleetError, StoreError
 from ...lib.clock import Clock
+from ...moves.images import prefetch_protocol
 from ...moves.migration.admission import Admission
 from ...moves.migration.controller import MigrationController
 from ...moves.migration.request import failover_plan
@@ -51,6 +52,7 @@ class Check:
     """One pass over many workloads, with the state of this host at its begin.
 
     ``postponed``: the workloads whose containers are still to be created.
+    ``awaiting``: those that only lack images which are being copied here.
     """
 
     def __init__(self, specs: Specs, creations: Creations, *, clock: Clock,
@@ -67,8 +69,10 @@ class Check:
         self._creations = creations
         self._creating_s = 0.0
         self.postponed: set[str] = set()
+        self.awaiting: set[str] = set()
         self._specs = specs
         self._copies: dict[str, StandbyCopies] | None = None
+        self._failed_images: dict[str, set[str]] = {}
         self._admission = new_admission()
 
     def reasons(self, row: Any, has_copy: bool) -> list[str] | None:
@@ -97,12 +101,26 @@ class Check:
             # It puts the data of a leftover copy aside.
             request = dict(spec.request, data=[]) if former else spec.request
             plan = failover_plan(spec, row, None, copy, id='')
-            found: list[str] = admission.reasons_against(plan, request, leftovers)
-            return found + self._create(row, spec)
+            coming = self._coming(row.owner, admission.missing_images(plan))
+            found: list[str] = admission.reasons_against(plan, request, leftovers, coming=coming)
+            found += self._create(row, spec)
+            if coming and len(found) == len(coming):
+                self.awaiting.add(row.name)
+            return found
         except (StoreError, EngineUnavailable):
             raise
         except RingfleetError as exc:
             return [str(exc)]
+
+    def _coming(self, owner: str, missing: list[str]) -> set[str]:
+        """Those of the missing images that their host copies to this one."""
+        row = self._members.of(owner)
+        if not missing or row is None or row.state != NORMAL:
+            return set()
+        if owner not in self._failed_images:
+            self._failed_images[owner] = prefetch_protocol.failed_on(self._store, owner, self._host)
+        is_backup = self._host in self._detector.backups().get(owner, ())
+        return set(missing) - self._failed_images[owner] if is_backup else set()
 
     def _create(self, row: Any, spec: Spec) -> list[str]:
         began, reason = self._clock.monotonic(), None

@@ -66,6 +66,7 @@ class Rehearsal:
         # {workload: its row when it was checked}, and the reasons that were found.
         self._checked: dict[str, tuple[str, ...]] = {}
         self._found: dict[str, list[str]] = {}
+        self._awaiting: set[str] = set()
         self._view: Any = None
         self._all_at: float | None = None
         self._backups: tuple[float, dict[str, tuple[str, ...]]] | None = None
@@ -111,12 +112,14 @@ class Rehearsal:
             check = self._new_check(self._specs, self.creations)
             found = {row.name: check.reasons(row, row.name in copies) for row in due}
             self._found.update((name, each or []) for name, each in found.items())
+            self._awaiting = self._awaiting.difference(found) | check.awaiting
             self._checked.update((row.name, () if row.name in check.postponed else _state_of(row))
                                  for row in due)
         if is_complete:
             self._all_at, self._view = now, view
         self._checked = {name: each for name, each in self._checked.items() if name in rows}
         self._found = {name: each for name, each in self._found.items() if each and name in rows}
+        self._awaiting.intersection_update(self._found)
         self._specs.retain(rows)
         self.creations.retain(rows, {row.name for row in single if row.owner})
         self._publish(tuple(sorted(
@@ -163,10 +166,11 @@ class Rehearsal:
 
     def _publish(self, accepted: tuple[str, ...]) -> None:
         before = self._result or Refusals()
-        if self.number and accepted == before.accepted \
+        awaiting = tuple(sorted(self._awaiting))
+        if self.number and (accepted, awaiting) == (before.accepted, before.awaiting) \
                 and _bare(self._found) == _bare(before.reasons):
             return
-        result = Refusals(before.number + 1, dict(self._found), accepted)
+        result = Refusals(before.number + 1, dict(self._found), accepted, awaiting)
         try:
             self._refusals.values.write(self._host, result)
         except Conflict:

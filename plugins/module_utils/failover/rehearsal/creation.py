@@ -21,6 +21,8 @@ from ...errors import EngineError, EngineUnavailable, FilesError, NoSuchContaine
 from ...lib.clock import Clock
 from ...lib.files.record import Record
 from ...lib.notes import Notes
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...names import LABEL_HELPER, REHEARSAL
 from ...store.encryption import spec_hash
 from ...workloads.host_files import HostFiles
@@ -64,9 +66,10 @@ class Creations:
         self._failed = Notes()
         self._is_tidy = False
 
-    def problems(self) -> list[str]:
-        """A text for each workload whose containers cannot be created here."""
-        return ['it cannot take %s over: %s' % (name, reason)
+    def problems(self) -> list[Problem]:
+        """The workloads whose containers cannot be created here."""
+        return [Problem(kinds.REHEARSAL_FAILED, 'it cannot take %s over: %s' % (name, reason),
+                        application=name)
                 for name, (_version, _at, reason) in sorted(self._failed.all().items())]
 
     def retain(self, checked: Collection[str], known: Collection[str]) -> None:

@@ -22,11 +22,13 @@ class Refusals(FromDict):
     """The result of the rehearsals of one host.
 
     ``reasons``: {workload: why the host could not start it}. ``accepted``: names of the workloads
-    that it could start although it is no backup of their host.
+    that it could start although it is no backup of their host. ``awaiting``: names of those that
+    only lack images which are being copied to it.
     """
     number: int = 0
     reasons: dict[str, list[str]] = field(default_factory=dict)
     accepted: tuple[str, ...] = ()
+    awaiting: tuple[str, ...] = ()
 
 
 class KnownRefusals:
@@ -53,6 +55,10 @@ class KnownRefusals:
             reasons.update((host, [_UNCHECKED]) for host, each in self.hosts.items()
                            if host not in reasons and name not in each.accepted)
         return reasons
+
+    def is_awaited(self, name: str) -> bool:
+        """Whether a host could start a workload once its images have arrived."""
+        return any(name in self.hosts[host].awaiting for host in self._by_name.get(name, ()))
 
     def refused_by_all(self, name: str, backups: Iterable[str]) -> bool:
         """Whether all of these backups refuse a workload."""

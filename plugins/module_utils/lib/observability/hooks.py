@@ -45,6 +45,8 @@ class Event:
     reason: str = ''
     told_by: str = ''
     told_at: int = 0
+    # That of a problem.
+    code: str = ''
 
     def environment(self):
         """The fields as environment variables RINGFLEET_*."""
@@ -75,7 +77,7 @@ class Hooks:
         self._queues = {kind: deque() for kind in KINDS}
         self._reasons = {}
 
-    def tell(self, kind, host, container='', target='', reason=''):
+    def tell(self, kind, host, container='', target='', reason='', code=''):
         """Run the command for an event. Any thread may call."""
         queue = self._queues[kind]
         if not self._command or container == DRILL:
@@ -83,7 +85,7 @@ class Hooks:
         if len(queue) >= _QUEUED:
             self._log.warning('the hook is not run for %s of %s: %d events are queued already', kind, container or host, len(queue))
             return
-        queue.append(Event(kind, host, container, target, reason, self._host, self._clock.wall()))
+        queue.append(Event(kind, host, container, target, reason, self._host, self._clock.wall(), code))
         # Start at once and not in the next pass: this host may fail too.
         self._start(kind, queue)
 

@@ -3,19 +3,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What a host finds wrong with itself.
 
-watcher/wiring.py adds the checks of all parts. The heartbeat carries the texts, so that
+watcher/wiring.py adds the checks of all parts. The heartbeat carries the problems, so that
 ``ringfleet status`` shows them on every host.
 """
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 
-# Every host reads the heartbeats of all hosts every 2 s, so they must stay small.
-MOST_TEXTS = 12
-MOST_CHARACTERS = 300
+from ..problems.problem import Problem
+
 _PERIOD_S = 1.0
 
-Check = Callable[[], Iterable[str]]
+Check = Callable[[], Iterable[Problem]]
 
 
 class OwnProblems:
@@ -23,10 +22,10 @@ class OwnProblems:
 
     def __init__(self) -> None:
         self._checks: list[Check] = []
-        self._found: dict[Check, tuple[str, ...]] = {}
+        self._found: dict[Check, tuple[Problem, ...]] = {}
 
     def watch(self, check: Check) -> None:
-        """Add a check, which returns short texts: object, problem, cause, remedy.
+        """Add a check.
 
         It runs every second on a thread of its own and must not call the store or the engine.
         """
@@ -35,7 +34,7 @@ class OwnProblems:
     def update(self) -> float:
         """Run all checks. Returns the seconds until the next run.
 
-        A check that raises keeps its last texts. The others run first, then the error is raised.
+        A check that raises keeps its last result. The others run first, then the error is raised.
         """
         errors = []
         for check in self._checks:
@@ -47,18 +46,11 @@ class OwnProblems:
             raise errors[0]
         return _PERIOD_S
 
+    def all(self) -> list[Problem]:
+        """All problems, in a stable order."""
+        problems = {each for found in list(self._found.values()) for each in found}
+        return sorted(problems, key=lambda each: (each.key, each.text))
+
     def texts(self) -> tuple[str, ...]:
-        """All problems, sorted."""
-        return tuple(sorted({text for found in list(self._found.values()) for text in found}))
-
-    def for_heartbeat(self) -> tuple[str, ...]:
-        """The problems, limited in number and length."""
-        texts = self.texts()
-        if len(texts) > MOST_TEXTS:
-            left = len(texts) - MOST_TEXTS + 1
-            texts = (*texts[:-left], '%d more problems: run "ringfleet status" on this host' % left)
-        return tuple(_shortened(text) for text in texts)
-
-
-def _shortened(text: str) -> str:
-    return text if len(text) <= MOST_CHARACTERS else text[:MOST_CHARACTERS - 3] + '...'
+        """Their texts, sorted, without work that is under way."""
+        return tuple(sorted({str(each) for each in self.all() if not each.is_under_way}))

@@ -39,6 +39,7 @@ class Metrics:
         prometheus_client.disable_created_metrics()
         self.registry = prometheus_client.CollectorRegistry()
         self.store_answers = True
+        self.scrapes = 0
         self._sources = []
         self._gauges = ()
         self._cycles = self._made(prometheus_client.Histogram, 'loop_seconds', 'Duration of a cycle of the loop.', buckets=_LOOP_S)
@@ -105,6 +106,7 @@ class Metrics:
 
     def collect(self):
         """The gauges, as the registry collects them at a scrape."""
+        self.scrapes += 1
         yield GaugeMetricFamily('ringfleet_store_up', 'Whether the last call to the store was answered.', self.store_answers)
         for each in self._gauges:
             family = GaugeMetricFamily(each.name, each.about, labels=each.labels)

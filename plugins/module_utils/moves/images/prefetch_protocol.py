@@ -112,3 +112,10 @@ def prefetched_on(store, owner, backups):
             for name in image.containers if key in has else ():
                 found[name] = (*found.get(name, ()), backup)
     return found
+
+
+def failed_on(store, owner, backup):
+    """Names of the images of the owner that a backup cannot take now."""
+    move = row_of(store, owner, backup)
+    lacks = replied(move).lacks
+    return {image.name for key, image in offered(move).items() if key in lacks}

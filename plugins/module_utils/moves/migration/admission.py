@@ -85,10 +85,11 @@ class Admission:
         self._arrived.retain(arrived)
         return [*self._reserved.values(), *arrived.values()]
 
-    def reasons_against(self, plan, request, leftovers, listed=None):
+    def reasons_against(self, plan, request, leftovers, listed=None, coming=()):
         """Why this host cannot take a workload now. Rehearsals of failovers ask here too, so it changes nothing.
 
         :param request: the creation request of the workload. :param leftovers: its leftover copies on this host. :param listed: as for ``capacity``.
+        :param coming: names of the images that are being copied here.
         """
         found = [*reasons_to_decline(plan, self.capacity(leftovers, plan.id, listed)), *self.workloads.conflicts(request),
                  *self._shared_networks.conflicts(plan.name, plan.source), *self._surroundings.conflicts(plan.name, plan.mode == FAILOVER, not plan.id)]
@@ -98,11 +99,14 @@ class Admission:
         found.extend(self._shared_networks.cut_off(plan.name, plan.source) if plan.mode != FAILOVER else ())
         found.extend('%s has no address %s, on which a port is published: publish it on all addresses' % (self._host, address)
                      for address in sorted({port.rpartition(':')[0] for port in plan.ports}) if not self._mesh.has_address(address))
-        for name, image in sorted(plan.images.items()) if plan.mode == FAILOVER and not plan.source_lives else ():
-            # Nobody can send the image while its host is down.
-            if not image['digest'] and not ref_of(self.engine, name, image['id'], image['layers']):
-                found.append('image %s is not on %s, and no registry has it: load it there' % (name, self._host))
-        return found
+        return found + [('image %s is still being copied to %s' if name in coming else 'image %s is not on %s, and no registry has it: load it there')
+                        % (name, self._host) for name in self.missing_images(plan)]
+
+    def missing_images(self, plan):
+        """Names of the images that a failover would lack. Nobody can send an image while its host is down."""
+        if plan.mode != FAILOVER or plan.source_lives:
+            return []
+        return [name for name, image in sorted(plan.images.items()) if not image['digest'] and not ref_of(self.engine, name, image['id'], image['layers'])]
 
     def renamed_leftovers(self, plan):
         """The stopped leftover copies of a workload that were renamed to make room for a move."""

@@ -35,6 +35,8 @@ from ...lib.backoff import Backoff
 from ...lib.clock import Clock
 from ...lib.files.record import Record
 from ...lib.notes import Notes
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...model import WorkloadRow
 from ...names import UP
 from ...store.interface import Store
@@ -63,7 +65,7 @@ _OLD = (
 )
 _FAILED = (
     'The new version of application %s did not replace the one on %s, which goes on with its data: '
-    '%s. Deploy it here again'
+    '%s'
 )
 _BY_HAND = 'Remove this one, run "ringfleet move %s %s", and deploy again'
 
@@ -101,23 +103,24 @@ class Replacements:
         self._listed: set[str] = set()
         self._backoff = Backoff(clock.monotonic, _FIRST_S, _LONGEST_S)
 
-    def problems(self) -> dict[str, str]:
+    def problems(self) -> dict[str, Problem]:
         """{workload: what its new version here waits for}."""
-        found: dict[str, str] = self._problems.all()
+        found: dict[str, Problem] = self._problems.all()
         return found
 
-    def before_stop(self, workload: Workload, row: Any) -> str:
+    def before_stop(self, workload: Workload, row: Any) -> Problem | None:
         """Note that the user has started a new version of a workload with data here, which is about
-        to be stopped. Returns what the user needs to know; '' if it must not replace the old one.
+        to be stopped. Returns what the user must know; None if it must not replace the old one.
         """
         if not self._may_replace(workload):
-            return ''
+            return None
         newest_s = max(each.created for each in workload.containers)
         if self._clock.wall() / 1000 - newest_s > _NEW_S:
             # It may have run while the owner was down. Only its user knows which data is right.
-            return _OLD % (workload.name, row.owner, row.owner)
+            return Problem(kinds.NAME_CONFLICT, _OLD % (workload.name, row.owner, row.owner),
+                           application=workload.name)
         self._note(workload, row)
-        return _WAITS % (workload.name, row.owner, _SOON)
+        return _under_way(workload.name, row.owner, _SOON)
 
     def _may_replace(self, workload: Workload) -> bool:
         return bool(replaces(workload.labels)) and self._host_versions.all_have(REPLACES_SINCE)
@@ -156,7 +159,7 @@ class Replacements:
         entry = self._record.entries().get(name)
         if entry is None or 'replaces' in entry or self._has_ended(name, entry):
             return ''
-        return '. To run the version before it again: ringfleet move %s --undo' % name
+        return 'To run the version before it again: ringfleet move %s --undo' % name
 
     def _has_ended(self, name: str, entry: dict[str, Any]) -> bool:
         """Whether nobody will undo a replacement any more."""
@@ -181,26 +184,26 @@ class Replacements:
             # Without the ring nothing is decided. The last problem is still true.
             return
         except RingfleetError as exc:
-            problem = _WAITS % (name, entry['owner'], exc)
+            problem = _blocked(name, entry['owner'], exc)
             self._backoff.failed(name)
         if problem:
             self._problems.put(name, problem)
         else:
             self._problems.drop(name)
 
-    def _next(self, name: str, entry: dict[str, Any]) -> str:
-        """Take the next step. Returns what is wrong; '' if the replacement has ended."""
+    def _next(self, name: str, entry: dict[str, Any]) -> Problem | None:
+        """Take the next step. Returns what it waits for; None if the replacement has ended."""
         # First: if it has ended, the row is final.
         move = self._store.move(entry['move']) if entry['move'] else None
         row = self._store.read(WorkloadRow, name)
         if row is None or row.owner in ('', self._host):
             self._end(name, entry, row)
-            return ''
+            return None
         is_ours = bool(row.move) and row.move == entry['move']
         is_asked = move is not None and move.source_step not in SOURCE_ENDS
         if is_ours or is_asked and row.owner == entry['owner']:
             self._list(move, row)
-            return _WAITS % (name, row.owner, _ON_THE_WAY)
+            return _under_way(name, row.owner, _ON_THE_WAY)
         here = next((each for each in self._workloads.list() if each.id == entry['instance']), None)
         if here is None:
             return self._failure(name, entry, row, move)
@@ -208,17 +211,17 @@ class Replacements:
             # Keep the reason until the next attempt.
             self._put(name, entry, move='')
             self._backoff.failed(name)
-            return _WAITS % (name, row.owner, move.source_note)
+            return _blocked(name, row.owner, move.source_note)
         if row.instance != entry['replaces'] and row.moved_for:
             # It has only moved.
             entry = self._put(name, entry, owner=row.owner, replaces=row.instance)
         reason = self._reason_to_wait(here, entry, row)
         if reason:
-            return _WAITS % (name, row.owner, reason)
+            return _blocked(name, row.owner, reason)
         if not self._backoff.ready(name):
-            return self._problems.get(name) or _WAITS % (name, row.owner, _SOON)
+            return self._problems.get(name) or _under_way(name, row.owner, _SOON)
         self._ask(here, entry, row)
-        return _WAITS % (name, row.owner, _ON_THE_WAY)
+        return _under_way(name, row.owner, _ON_THE_WAY)
 
     def _end(self, name: str, entry: dict[str, Any], row: Any) -> None:
         """The workload is on this host now, or on none. Remember if it is the new version."""
@@ -236,14 +239,15 @@ class Replacements:
             self._store.index_move(row.owner, move.id, row.name)
             self._listed.add(move.id)
 
-    def _failure(self, name: str, entry: dict[str, Any], row: Any, move: Any) -> str:
+    def _failure(self, name: str, entry: dict[str, Any], row: Any, move: Any) -> Problem | None:
         """What to say about a replacement whose containers are gone."""
         is_old = self._clock.wall() - entry['at'] > _SHOWN_MS
         if move is None or is_old or row.instance != entry['replaces']:
             # The user has removed them, or has deployed or moved the workload since.
             self._record.drop(name)
-            return ''
-        return _FAILED % (name, row.owner, move.source_note.rstrip('.'))
+            return None
+        return Problem(kinds.REPLACEMENT_BLOCKED, _FAILED % (name, row.owner, move.source_note),
+                       'Deploy it here again', name)
 
     def _ask(self, here: Workload, entry: dict[str, Any], row: Any) -> None:
         """Request the move. :raises RingfleetError: the new version cannot have the data."""
@@ -292,3 +296,12 @@ class Replacements:
             # Otherwise its user has just deployed another version.
             self._record.put(name, found)
         return found
+
+
+def _blocked(name: str, owner: str, reason: object) -> Problem:
+    return Problem(kinds.REPLACEMENT_BLOCKED, _WAITS % (name, owner, reason), application=name,
+                   peers=(owner,))
+
+
+def _under_way(name: str, owner: str, step: str) -> Problem:
+    return Problem(kinds.REPLACEMENT_UNDER_WAY, _WAITS % (name, owner, step), application=name)

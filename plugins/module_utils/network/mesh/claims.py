@@ -9,6 +9,8 @@ from dataclasses import replace
 from ...cluster.workload_status import OURS
 from ...engine.labels import is_true
 from ...errors import Conflict, ContainerLocked, NoSuchContainer
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...lib.time_slice import TimeSlice
 from ...model import RELEASED
 from ...names import LABEL_MESH, same_application
@@ -40,11 +42,12 @@ class Claims:
         self._rivals = {}
 
     def problems(self):
-        """A text for each port that a workload of this host and another application both publish."""
+        """A Problem for each port that a workload of this host and another application both publish."""
         now = self._clock.monotonic()
-        return ['%s and %s on %s both publish port %s, and the other hosts lead it to %s. Publish another port, or set the label %s=false on %s' % (
-            name, other.name, other.owner, port, other.name, LABEL_MESH, name)
-            for (name, port), (other, first, last) in sorted(self._rivals.items()) if last - first >= _RIVAL_S and now - last < _RIVAL_S]
+        return [Problem(kinds.PORT_CONFLICT,
+                        '%s and %s on %s both publish port %s, and the other hosts lead it to %s' % (name, other.name, other.owner, port, other.name),
+                        'Publish another port, or set the label %s=false on %s' % (LABEL_MESH, name), name, port)
+                for (name, port), (other, first, last) in sorted(self._rivals.items()) if last - first >= _RIVAL_S and now - last < _RIVAL_S]
 
     def run(self):
         """Claim the ports of new workloads, and release those that are no longer published. Raises as store and engine do."""

@@ -25,6 +25,8 @@ from ...cluster.membership import Membership
 from ...engine.interface import Engine
 from ...errors import EngineError, NetworkError, NoSuchContainer
 from ...lib.clock import Clock
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...lib.workers import ForEach, Hurry, Lock
 from ...model import HostRow
 from ...settings import Settings
@@ -106,9 +108,9 @@ class SharedNetworks:
         """The number of the last Book, 0 before it."""
         return self._books.mine.number if self._books.mine else 0
 
-    def problems(self) -> list[str]:
+    def problems(self) -> list[Problem]:
         """Why containers of other hosts cannot be reached, or an empty list."""
-        return [self._problem] if self._problem else []
+        return [Problem(kinds.SHARED_NETWORK_FAILED, self._problem)] if self._problem else []
 
     def conflicts(self, application: str, source: str) -> list[str]:
         """Why an application cannot use its shared networks on this host.

@@ -14,6 +14,8 @@ from ipaddress import ip_address
 from typing import Any, Protocol
 
 from ...errors import NetworkError
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...lib.texts import listed
 from ...model import HostRow
 from .paths import Path, after
@@ -131,29 +133,35 @@ class Tunnel:
             return _AGAIN_S
         return _PERIOD_S
 
-    def problems(self) -> Iterable[str]:
+    def problems(self) -> Iterable[Problem]:
         """Why nothing is encrypted, or why applications do not see the addresses of clients. One
         host of a pair reports it."""
         if self._plain:
-            yield 'the connections to the other hosts are not encrypted: %s' % self._plain
+            yield Problem(kinds.NOT_ENCRYPTED,
+                          'the connections to the other hosts are not encrypted: %s' % self._plain)
         if not self._fleet.ports():
             return
         seen = "applications see the address of a host instead of the client's"
         if self._error:
-            yield '%s does not work, so %s: %s' % (OWN_PROBLEM, seen, self._error)
+            yield Problem(kinds.TUNNEL_FAILED,
+                          '%s does not work, so %s: %s' % (OWN_PROBLEM, seen, self._error))
         elif self._filtered:
-            yield ('%s is closed, so %s: the firewall has rules for packets '
-                   'that come in through %s. Add the same rules for the interface %s'
-                   % (OWN_PROBLEM, seen, listed(self._filtered), DEVICE))
+            yield Problem(kinds.TUNNEL_FAILED,
+                          '%s is closed, so %s: the firewall has rules for packets that come in '
+                          'through %s' % (OWN_PROBLEM, seen, listed(self._filtered)),
+                          'Add the same rules for the interface %s' % DEVICE)
         else:
             troubled = self._fleet.troubled()
             closed = [each.host for each in self._peers if self._is_closed(each)
                       if each.host > self._me.host and each.host not in troubled]
             if closed:
                 ports = ['%d/udp' % each for each in (self._port, self._encryption_port) if each]
-                yield ('the tunnel to %s does not let packets of %d bytes pass in both directions, '
-                       'so %s. Open port%s %s between them, or set ringfleet_tunnel_port to 0'
-                       % (listed(closed), self.mtu, seen, 's' * (len(ports) - 1), listed(ports)))
+                yield Problem(kinds.TUNNEL_BLOCKED,
+                              'the tunnel to %s does not let packets of %d bytes pass in both '
+                              'directions, so %s' % (listed(closed), self.mtu, seen),
+                              'Open %s %s between them, or set ringfleet_tunnel_port to 0' % (
+                                  'ports' if len(ports) > 1 else 'port', listed(ports)),
+                              peers=tuple(closed))
 
     @property
     def refuses(self) -> bool:

@@ -12,9 +12,10 @@ from ...cluster.detector.heartbeats import Heartbeats
 from ...cluster.host_states import LEFT
 from ...cluster.last_pass import LastPass
 from ...cluster.membership import Membership
+from ...lib.problems import kinds
+from ...lib.problems.heartbeat import decoded
 from ...model import Heartbeat, HostRow
 from ...settings import Settings
-from .controller import OWN_PROBLEM
 
 
 class KnownFleet:
@@ -49,7 +50,8 @@ class KnownFleet:
         silent = (row.host for row in self.hosts() if not self._detector.judgement(row).alive)
         loads = ((host, heartbeat.load) for host, heartbeat in self._reports())
         return {*silent, *(host for host, load in loads if load.refuses_tunnel or any(
-            OWN_PROBLEM in text for text in load.problems))}
+            each.kind == kinds.TUNNEL_FAILED
+            for each in decoded(load.problems, load.problem_fields)))}
 
     def _reports(self) -> Iterable[tuple[str, Heartbeat]]:
         found = ((row.host, self._heartbeats.heartbeat_of(row.host)) for row in self.hosts())

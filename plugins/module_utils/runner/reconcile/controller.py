@@ -20,6 +20,8 @@ from ...data import texts
 from ...engine.interface import STATE
 from ...engine.labels import is_exclusive, standby_s
 from ...errors import ContainerLocked, EngineError, EngineUnavailable, LabelError
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...lib.time_slice import TimeSlice
 from ...model import RELEASED, RUNNING, STOPPED, HostRow, Placement, WorkloadRow
 from ...moves.migration.state_machine import took_effect
@@ -35,8 +37,7 @@ _CREATED_S = 5.0
 _REFUSED_S = 10.0
 # Whether a workload is a stray copy takes four reads of the ring, so the answer counts for so long.
 _STRAY_S = 5.0
-_MISSING = ('Application %s lacks its service %s: Docker has no container for it, for example after a prune%s. Run "ringfleet compose up -d", or take '
-            'the service out of the Compose file')
+_MISSING = 'Application %s lacks its service %s: Docker has no container for it, for example after a prune%s'
 
 
 class Reconciler:
@@ -136,7 +137,7 @@ class Reconciler:
                 if isinstance(exc, EngineUnavailable) and not isinstance(exc, ContainerLocked):
                     raise
                 # One container about which Docker refuses something must not keep the others from being adopted and released.
-                problems[summary.name] = str(exc)
+                problems[summary.name] = Problem(kinds.LABEL_INVALID if isinstance(exc, LabelError) else kinds.DOCKER_REFUSES, exc.message, exc.remedy)
                 self._refused_until = self._clock.monotonic() + _REFUSED_S
         self._created = {ident: due for ident, due in self._created.items() if ident in {each.id for each in managed}}
         self._strays = {name: each for name, each in self._strays.items() if statuses.get(name) == STRAY}
@@ -170,7 +171,7 @@ class Reconciler:
                 stray = self._stray(local, summary, rows[name])
                 self._strays[name] = ((summary, rows[name]), self._clock.monotonic() + _STRAY_S, stray)
             if stray:
-                status, problems[name] = STRAY, stray
+                status, problems[name] = STRAY, Problem(kinds.NAME_CONFLICT, stray)
         if status in (ADOPT, VERSION, REPLACES):
             # Store the creation request before the row names the workload. If this host died in between, no other host could create it.
             found = self._inspector.of(summary)
@@ -190,9 +191,10 @@ class Reconciler:
         if status == OURS:
             self._update(local, summary, rows, problems)
         elif status == DUPLICATE and (self._inspector.knows_rival(rows[name]) or self.time.take()):
-            problems.setdefault(name, advice(local, summary, rows[name], self._inspector.rival(rows[name]), self._has_own_data(summary, rows[name])))
+            text = advice(local, summary, rows[name], self._inspector.rival(rows[name]), self._has_own_data(summary, rows[name]))
+            problems.setdefault(name, Problem(kinds.NAME_CONFLICT, text))
         elif status == REFUSED:
-            problems[name] = adoption.REFUSAL % (name, self._host, self._host)
+            problems[name] = Problem(kinds.NOT_ADOPTED, adoption.REFUSAL % (name, self._host, self._host))
 
     def _update(self, local, summary, rows, problems):
         """Update the row of a workload of this host: its label ``ringfleet.exclusive``, desired state and creation request."""
@@ -200,11 +202,13 @@ class Reconciler:
         # During a move the copy has a temporary restart policy, which must not get into the stored creation request.
         found = self._inspector.of(summary, row.spec_hash) if not row.move else None
         if found is not None and found.missing:
-            problems.setdefault(local.name, _MISSING % (local.name, ', '.join(found.missing), ', and its data is not copied' if found.unstored else ''))
+            text = _MISSING % (local.name, ', '.join(found.missing), ', and its data is not copied' if found.unstored else '')
+            problems.setdefault(local.name, Problem(kinds.SERVICE_MISSING, text, 'Run "ringfleet compose up -d", or take the service out of the Compose file'))
         elif found is not None and (found.replaced or found.rebuilt):
-            problems.setdefault(local.name, found.replaced or found.rebuilt)
+            problems.setdefault(local.name, Problem(kinds.WRONG_DATA, found.replaced) if found.replaced else Problem(kinds.IMAGE_REBUILT, found.rebuilt))
         elif found is not None and found.unstored and not found.waits_for_upgrade and standby_s(summary.labels):
-            problems.setdefault(local.name, 'Application %s gets no copies and no restore points of its present version: %s' % (local.name, found.unstored))
+            text = 'Application %s gets no copies and no restore points of its present version: %s' % (local.name, found.unstored)
+            problems.setdefault(local.name, Problem(kinds.COPY_IMPOSSIBLE, text))
         started = (row.desired_state == STOPPED and local.running) or any(each.name in row.stopped and each.state in UP for each in summary.containers)
         is_new = found is not None and found.spec_hash not in ('', row.spec_hash)
         if not (started or is_new or local.exclusive != row.exclusive) or not self.time.take():
@@ -239,7 +243,7 @@ class Reconciler:
         """Whether an exclusive workload waits for lease or guard. It is adopted after them: without an owner no host takes it over."""
         reason = self._gate.admit(local.name, local.instance) if local.exclusive else ''
         if reason:
-            problems[local.name] = 'Application %s is exclusive and not adopted yet: %s' % (local.name, reason)
+            problems[local.name] = Problem(kinds.NOT_ADOPTED, 'Application %s is exclusive and not adopted yet: %s' % (local.name, reason))
             self._last_pass.dirty = True
         return bool(reason)
 
@@ -269,7 +273,8 @@ class Reconciler:
         move = self._store.move(local.move)
         if move is None and local.running:
             # After the loss of the ring, it may be the real one.
-            problems[local.name] = 'Application %s also runs here, although %s owns it. Remove the one that has the older data' % (local.name, row.owner)
+            problems[local.name] = Problem(kinds.NAME_CONFLICT, 'Application %s also runs here, although %s owns it' % (local.name, row.owner),
+                                           'Remove the one that has the older data')
         return LEFTOVER if move is not None and took_effect(move) else COPY
 
     def _lost_its_first(self, summary, row):
@@ -365,8 +370,9 @@ class Reconciler:
         return tuple(name for name in self._last_pass.view.missing if not self._pending_removals.removing(name, self._last_pass.view.rows[name].instance))
 
     def problems(self):
-        """{workload: problem} for all workloads that need attention."""
-        return {name: text for name, text in {**self._last_pass.view.problems, **self._more_problems()}.items() if selects('', name)}
+        """{workload: Problem} for all workloads that need attention."""
+        found = {name: replace(each, application=name) for name, each in self._last_pass.view.problems.items()}
+        return {name: each for name, each in {**found, **self._more_problems()}.items() if selects('', name)}
 
     def settled(self):
         """Whether all events so far were handled."""

@@ -21,6 +21,8 @@ from ...cluster.workload_status import DUPLICATE, STRAY
 from ...data.ledger import Ledger
 from ...errors import NoSuchContainer
 from ...lib.clock import Clock
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...model import WorkloadRow
 from ...names import UP, workload_of
 from ...store.interface import Store
@@ -40,10 +42,11 @@ class Duplicates:
     """Stops each duplicate in a job of its own. Its containers and volumes stay.
 
     :param jobs: as lib.workers.Workers.
-    :param before_stop: is called with (Workload, row) before a duplicate is stopped. Returns what to tell its user about it, or ''.
+    :param before_stop: is called with (Workload, row) before a duplicate is stopped. Returns the Problem to show about it, or None.
     """
 
-    def __init__(self, jobs, *, before_stop: Callable[[Workload, WorkloadRow], str], clock: Clock, host: str, key: bytes, last_pass: LastPass, ledger: Ledger,
+    def __init__(self, jobs, *, before_stop: Callable[[Workload, WorkloadRow], Problem | None],
+                 clock: Clock, host: str, key: bytes, last_pass: LastPass, ledger: Ledger,
                  log: Logger, replica_check: ReplicaCheck, stops: Stops, store: Store, workloads: Workloads):
         self._before_stop = before_stop
         self._clock = clock
@@ -123,8 +126,9 @@ class Duplicates:
         except NoSuchContainer:
             # Its user removed it meanwhile.
             return
-        self._stopped[workload.name] = problem or (
-            'Application %s was stopped here, because %s owns it and has its data. Deploy on %s, and remove this copy' % (workload.name, owner, owner))
+        self._stopped[workload.name] = problem or Problem(
+            kinds.NAME_CONFLICT, 'Application %s was stopped here, because %s owns it and has its data' % (workload.name, owner),
+            'Deploy on %s, and remove this copy' % owner, workload.name)
         self._log.warning('%s', self._stopped[workload.name])
         self._last_pass.dirty = True
 

@@ -18,6 +18,8 @@ from ...data import texts
 from ...engine.labels import is_exclusive
 from ...errors import EngineError, EngineUnavailable, FilesError, NetworkError, NoSuchContainer, NoSuchImage, SpecTooLarge, StoreError
 from ...lib.notes import Notes
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...model import WorkloadRow
 from ...moves.migration.planner import LACKS_DATA, pinned
 from ...names import LABEL_PROJECT, is_replica
@@ -99,8 +101,9 @@ class Inspector:
         self._failures = Notes()
 
     def problems(self):
-        """A sentence about each workload that Docker keeps from being inspected. A new one is not adopted meanwhile."""
-        return ['application %s cannot be inspected, so other hosts cannot start its present version: %s' % (name, error)
+        """A Problem for each workload that Docker keeps from being inspected. A new one is not adopted meanwhile."""
+        return [Problem(kinds.DOCKER_REFUSES, 'application %s cannot be inspected, so other hosts cannot start its present version: %s' % (name, error),
+                        application=name)
                 for name, (first, last, error) in self._failures.all().items() if last - first >= _FAILING_S]
 
     def rival(self, row):

@@ -15,6 +15,8 @@ from dataclasses import replace
 from ...cluster.host_states import PARTING
 from ...cluster.locks.lock import lock_of
 from ...cluster.takeover import in_words, is_down, is_replacing
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...lib.time_slice import TimeSlice
 from ...model import WorkloadRow, HostRow, Placement
 from ...names import UP
@@ -77,7 +79,8 @@ class Takeovers:
             return REPLACES
         waits = waits or self._waits_for(local, row)
         if waits:
-            problems[local.name] = 'Application %s here waits to replace the one on %s: %s' % (local.name, row.owner, waits)
+            text = 'Application %s here waits to replace the one on %s: %s' % (local.name, row.owner, waits)
+            problems[local.name] = Problem(kinds.REPLACEMENT_BLOCKED, text, peers=(row.owner,))
             return REPLACES
         # Write the index before the owner, but without the instance: with it, a crash in between would leave this workload as a leftover copy.
         self._store.put_placement(Placement(self._host, local.name, '', row.epoch + 1))

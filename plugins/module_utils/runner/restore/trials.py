@@ -26,6 +26,8 @@ from ...data.history.timelines import Timelines
 from ...errors import EngineUnavailable, HistoryError, RingfleetError, StoreError
 from ...lib.clock import Clock
 from ...lib.files.record import Record
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...lib.texts import listed
 from ...store.interface import Store
 from ...workloads.host_files import HostFiles
@@ -94,10 +96,12 @@ class Trials:
         """The last Trial of each application on this host."""
         return {name: Trial.from_dict(each) for name, each in self._record.entries().items()}
 
-    def problems(self) -> list[str]:
-        """Sentences for "ringfleet status"."""
-        return ['restore point %s of %s has failed its trial: %s. To try again: ringfleet restore '
-                '%s --try' % (each.point, name, each.reason.rstrip('.')[:170], name)
+    def problems(self) -> list[Problem]:
+        """The applications whose last trial has failed."""
+        return [Problem(kinds.TRIAL_FAILED,
+                        'restore point %s of %s has failed its trial: %s' % (
+                            each.point, name, each.reason[:170]),
+                        'To try again: ringfleet restore %s --try' % name, name)
                 for name, each in sorted(self.results().items()) if each.outcome == FAILED]
 
     def run(self) -> None:

@@ -14,6 +14,8 @@ from ...cluster.last_pass import LastPass
 from ...cluster.lookups import Lookups
 from ...cluster.spec_store import kept
 from ...errors import EngineError, StateRefused
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...model import WorkloadRow
 from ...rpc.registry import method
 from ...store.interface import Store
@@ -36,11 +38,11 @@ class RenewedFiles:
         self._store = store
         self._files = files
         self._record = workloads.files.outside
-        self._problems: dict[str, str] = {}
+        self._problems: dict[str, Problem] = {}
 
-    def problems(self) -> list[str]:
-        """A text for each application that lacks changes, as of the last ``check``."""
-        return sorted(self._problems.values())
+    def problems(self) -> list[Problem]:
+        """The applications that lack changes, as of the last ``check``."""
+        return list(self._problems.values())
 
     def check(self) -> None:
         """Compare the files with those that their applications have taken along."""
@@ -49,9 +51,10 @@ class RenewedFiles:
             row = rows.get(name)
             changed = self._changed(row) if row and row.owner not in ('', host) else {}
             if changed:
-                found[name] = ('%s has changed since %s left for %s. To bring it there, run on %s: '
-                               'ringfleet send-files %s'
-                               % (', '.join(changed), name, rows[name].owner, host, name))
+                found[name] = Problem(
+                    kinds.FILES_NOT_SENT, '%s has changed since %s left for %s' % (
+                        ', '.join(changed), name, rows[name].owner),
+                    'To bring it there, run on %s: ringfleet send-files %s' % (host, name), name)
         self._problems = found
 
     @method('compose.send_renewed')
@@ -81,7 +84,7 @@ class RenewedFiles:
         if not check:
             self._record.put(row.name, {path: {**its, **changed.get(path, {})}
                                         for path, its in known.items()})
-            self._problems = {name: text for name, text in self._problems.items()
+            self._problems = {name: each for name, each in self._problems.items()
                               if name != row.name}
         return list(found.write)
 

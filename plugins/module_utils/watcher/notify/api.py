@@ -46,7 +46,7 @@ class NotifyApi:
         journal = self._journal.now
         return {'observer': self._host, 'sender': self._election.sender,
                 'urls': len(self._receivers.urls),
-                'failures': self._delivery.problems(journal, 60.0),
+                'failures': list(map(str, self._delivery.problems(journal, 60.0))),
                 'hosts': sorted({self._host, *(row.host for row in self._members.hosts()
                                                if row.state != LEFT)}),
                 'open': sorted(each.text for each in journal.open_problems().values()),

@@ -8,9 +8,11 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from .journal import FLAP_S, Journal
 from .news import News
-from .survey import Survey
+from .survey import FleetState
 
 # A problem must last this long to be told, and so must its end.
 HOLD_S = 60.0
@@ -22,9 +24,9 @@ _AFTERMATH_S = 25.0
 
 @dataclass(frozen=True)
 class Batch:
-    """The content of one message. ``begun`` and ``ended``: {key: text}. ``news`` by their ids."""
+    """The content of one message. Problems are by their keys, ``news`` by their ids."""
 
-    begun: Mapping[str, str]
+    begun: Mapping[str, Problem]
     ended: Mapping[str, str]
     news: Mapping[str, News]
 
@@ -40,7 +42,7 @@ class Batcher:
         self._due_since: float | None = None
         self.lasting: frozenset[str] = frozenset()
 
-    def due(self, found: Survey, news: Mapping[str, News], journal: Journal,
+    def due(self, found: FleetState, news: Mapping[str, News], journal: Journal,
             now: float) -> Batch | None:
         """What to tell now. The caller must note it in the journal."""
         told = journal.open_problems()
@@ -49,10 +51,14 @@ class Batcher:
         self._heard = {ident: self._heard.get(ident, now) for ident in news}
         self._missed = {key: self._missed.get(key, now) for key in told
                         if key not in found.problems and not found.hides(key)}
-        self.lasting = frozenset(key for key in found.problems
-                                 if key in told or now - self._seen[key][0] >= HOLD_S)
+        urgent = {each.key for key, each in found.problems.items()
+                  if key not in told and _is_urgent(each, now - self._seen[key][0])}
+        self.lasting = frozenset(
+            key for key, each in found.problems.items()
+            if key in told or now - self._seen[key][0] >= HOLD_S or each.key in urgent or (
+                each.kind == kinds.NO_TOLERANCE and each.cause in urgent))
         batch = Batch(
-            {key: text for key, text in found.problems.items()
+            {key: each for key, each in found.problems.items()
              if key in self.lasting and key not in told},
             {key: told[key].text for key, since in self._missed.items()
              if now - since >= (FLAP_S if told[key].is_flapping else HOLD_S)}, news)
@@ -63,7 +69,14 @@ class Batcher:
         is_changing = any([found.is_changing, len(self.lasting) < len(found.problems),
                            *(now - since < HOLD_S for since in self._missed.values()),
                            *(now - since < _AFTERMATH_S for since in self._heard.values())])
-        if is_changing and now - self._due_since < LONGEST_WAIT_S:
+        if is_changing and not urgent and now - self._due_since < LONGEST_WAIT_S:
             return None
         self._due_since = None
         return batch
+
+
+def _is_urgent(problem: Problem, seen_s: float) -> bool:
+    """A lost host is told at once. Without the ring, one failed probe does not prove that."""
+    if problem.kind == kinds.FLEET_UNKNOWN:
+        return bool(problem.peers) and seen_s > 0
+    return problem.kind == kinds.HOST_DOWN

@@ -12,6 +12,8 @@ from typing import NamedTuple
 from ...lib.backoff import Backoff
 from ...lib.clock import Clock
 from ...lib.notes import Notes
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...lib.workers import ForEach
 from .journal import Journal
 from .receivers import PING, Courier, Receivers
@@ -93,14 +95,18 @@ class Delivery:
         found = [self._failure(self._receivers.name(url)) for url in self._receivers.urls]
         return bool(found) and all(each and each.at - each.since >= _CUT_OFF_S for each in found)
 
-    def problems(self, journal: Journal, after_s: float = _PROBLEM_S) -> list[str]:
+    def problems(self, journal: Journal, after_s: float = _PROBLEM_S) -> list[Problem]:
         """The URLs that have failed for this long, also for former senders."""
         ping, now = self._failure(PING), self._clock.wall()
         names = [self._receivers.name(url) for url, digest in self._digests.items() if any(
             digest not in each.reached and now - each.at >= after_s * 1000
             for _ident, each in journal.waiting())]
         names += [PING] if ping and ping.at - ping.since >= after_s else []
-        return ['%s cannot be reached: %s. To try it: ringfleet notify --test' % (
-            name.partition(' (')[0],
-            found.why.rstrip('.') if (found := self._failure(name)) else 'messages wait for it')
-            for name in names]
+        return [self._problem(name) for name in names]
+
+    def _problem(self, name: str) -> Problem:
+        failure, url = self._failure(name), name.partition(' (')[0]
+        return Problem(
+            kinds.PING_FAILED if name == PING else kinds.NOTIFICATION_FAILED,
+            '%s cannot be reached: %s' % (url, failure.why if failure else 'messages wait for it'),
+            'To try it: ringfleet notify --test', subject=url)

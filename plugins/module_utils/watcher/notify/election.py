@@ -15,6 +15,8 @@ KEY = 'notify'
 PERIOD_S = 10.0
 # A guard goes on serving the notice of a watcher that has died.
 _SILENT_S = 45.0
+# If its guard does not answer either, the host is down, which must be told within a minute.
+_UNANSWERED_S = 15.0
 # Until a new watcher has heard from the others.
 _WARM_UP_S = 25.0
 # Shorter failures of tasks are common, and must not change the sender.
@@ -83,10 +85,11 @@ class Election:
             self._is_mute = True
 
     def _living(self) -> list[Candidate]:
-        now = self._now()
-        for host, notice in self._notices().items():
+        now, notices = self._now(), self._notices()
+        for host, notice in notices.items():
             if KEY in notice:
                 found = Candidate.from_dict(notice[KEY])
                 if host not in self._heard or self._heard[host][0] != found:
                     self._heard[host] = found, now
-        return [each for each, at in self._heard.values() if now - at < _SILENT_S]
+        return [each for each, at in self._heard.values()
+                if now - at < (_SILENT_S if notices.get(each.host) else _UNANSWERED_S)]

@@ -23,7 +23,7 @@ _WAIT_MS = 7 * 86400 * 1000
 
 
 @dataclass(frozen=True)
-class Problem(FromDict):
+class ToldProblem(FromDict):
     """A problem whose beginning was told. ``at``: when that or its end was told."""
 
     text: str
@@ -53,7 +53,7 @@ class Journal(FromDict):
     """
 
     since: int = 0
-    problems: Mapping[str, Problem] = field(default_factory=dict)
+    problems: Mapping[str, ToldProblem] = field(default_factory=dict)
     events: Mapping[str, int] = field(default_factory=dict)
     messages: Mapping[str, Message] = field(default_factory=dict)
 
@@ -61,11 +61,12 @@ class Journal(FromDict):
     def from_dict(cls, data: dict[str, Any]) -> Journal:
         """The Journal that ``to_dict`` has written."""
         return cls(data.get('since', 0),
-                   {key: Problem.from_dict(each) for key, each in data.get('problems', {}).items()},
+                   {key: ToldProblem.from_dict(each)
+                    for key, each in data.get('problems', {}).items()},
                    data.get('events', {}),
                    {key: Message.from_dict(each) for key, each in data.get('messages', {}).items()})
 
-    def open_problems(self) -> dict[str, Problem]:
+    def open_problems(self) -> dict[str, ToldProblem]:
         """Those whose end was not told."""
         return {key: each for key, each in self.problems.items() if each.is_open}
 

@@ -5,20 +5,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from dataclasses import replace
 
 from ...lib.clock import Clock
 from ...lib.observability import hooks
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem, code_and_host
 from . import wording
 from .batching import Batch, Batcher
 from .delivery import Delivery
 from .election import Election
-from .journal import FLAP_S, Journal, Problem
+from .journal import FLAP_S, Journal, ToldProblem
 from .news import Reporter
-from .receivers import PING
 from .shared_journal import SharedJournal
-from .survey import Survey
+from .survey import FleetState
 
 PERIOD_S = 15.0
 _MINUTE_S = 60.0 - PERIOD_S / 2
@@ -27,11 +28,12 @@ _KEPT_CHARACTERS = 200
 
 
 class Notifier:
-    """:param fleet: its name in messages. :param look: returns the present Survey."""
+    """:param fleet: its name in messages. :param look: as Surveyor.look."""
 
     def __init__(self, *, clock: Clock, delivery: Delivery, election: Election, fleet: str,
-                 hook: hooks.Hooks, host: str, journal: SharedJournal, look: Callable[[], Survey],
-                 new_id: Callable[[], str], reporter: Reporter) -> None:
+                 hook: hooks.Hooks, host: str, journal: SharedJournal,
+                 look: Callable[[Collection[str]], FleetState], new_id: Callable[[], str],
+                 reporter: Reporter) -> None:
         self._clock = clock
         self._delivery = delivery
         self._election = election
@@ -56,31 +58,35 @@ class Notifier:
             return
         if not self._journal.now.since:
             self._journal.put(replace(self._journal.now, since=self._clock.wall()))
-        found, journal = self._look(), self._journal.now
+        journal = self._journal.now
+        found = self._look(journal.open_problems())
         batch = self._batcher.due(found, self._reporter.untold(journal), journal, now)
         if batch is not None:
             self._tell(batch, found)
         # A failed ping is a problem too, but must not stop further pings.
-        is_well = all(key in found.risks or PING in key for key in self._batcher.lasting)
-        if is_well and found.first and now >= self._ping_due:
+        is_well = all(each.is_risk or each.kind == kinds.PING_FAILED
+                      for key, each in found.problems.items() if key in self._batcher.lasting)
+        if is_well and not found.is_blind and now >= self._ping_due:
             self._ping_due = now + _MINUTE_S
             self._delivery.ping()
         self._journal.put(self._delivery.send(self._journal.now))
 
-    def problems(self) -> list[str]:
-        """Sentences for "ringfleet status"."""
+    def problems(self) -> list[Problem]:
+        """The URLs that keep failing, if this host is the sender."""
         is_sender = self._election.sender == self._host
         return self._delivery.problems(self._journal.now) if is_sender else []
 
-    def _tell(self, batch: Batch, found: Survey) -> None:
+    def _tell(self, batch: Batch, found: FleetState) -> None:
         now = self._clock.wall()
         journal = _noted(self._journal.now, batch, now)
         message = wording.message(batch, found, journal, self._fleet, self._host, now)
         self._journal.put(replace(journal, messages={**journal.messages, self._new_id(): message}))
-        for text in batch.begun.values():
-            self._hook.tell(hooks.PROBLEM_BEGAN, _host_in(text), reason=wording.with_remedy(text))
-        for text in batch.ended.values():
-            self._hook.tell(hooks.PROBLEM_ENDED, _host_in(text), reason=wording.line(text))
+        for problem in batch.begun.values():
+            self._hook.tell(hooks.PROBLEM_BEGAN, problem.host, code=problem.kind.code,
+                            reason=wording.with_remedy(problem))
+        for key, text in batch.ended.items():
+            code, host = code_and_host(key)
+            self._hook.tell(hooks.PROBLEM_ENDED, host, code=code, reason=wording.line(text))
         for each in batch.news.values():
             self._hook.tell(each.kind, each.host, each.name, each.target, wording.line(each.text))
 
@@ -88,16 +94,11 @@ class Notifier:
 def _noted(journal: Journal, batch: Batch, now: int) -> Journal:
     """The times of a problem rise even if a clock goes back, or a merge would undo the change."""
     problems = dict(journal.problems)
-    for key, text in batch.begun.items():
+    for key, problem in batch.begun.items():
         before = problems[key].at if key in problems else 0
-        problems[key] = Problem(text[:_KEPT_CHARACTERS].partition('. ')[0], max(now, before + 1),
-                                is_flapping=now - before < FLAP_S * 1000)
+        problems[key] = ToldProblem(problem.text[:_KEPT_CHARACTERS], max(now, before + 1),
+                                    is_flapping=now - before < FLAP_S * 1000)
     for key in batch.ended:
         problems[key] = replace(problems[key], at=max(now, problems[key].at + 1), is_open=False)
     return replace(journal, problems=problems, events={
         **journal.events, **{ident: each.at for ident, each in batch.news.items()}})
-
-
-def _host_in(text: str) -> str:
-    start = text.partition(': ')[0].split()
-    return start[1] if len(start) == 2 and start[0] == 'host' else ''

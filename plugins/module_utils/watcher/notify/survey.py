@@ -1,132 +1,136 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The problems of "ringfleet status", under keys that are the same on every host."""
+"""The problems of "ringfleet status", and which ones the sender cannot see now."""
 
 from __future__ import annotations
 
-import re
-from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass
-from typing import Any
+from collections.abc import Callable, Collection, Iterable, Mapping
+from dataclasses import dataclass, replace
 
-from ...cluster.detector import liveness
+from ... import former_texts
+from ...cluster.detector.probes import Routes
+from ...cluster.host_states import LEFT
+from ...cluster.membership import Membership
 from ...cluster.scheduler.cooldown import DOWN
+from ...cluster.versions import HostVersions
 from ...errors import RingfleetError
 from ...failover.pending import PendingWorkloads
-from ...lib.observability.own_problems import MOST_TEXTS
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem, code_and_host
 from ...lib.texts import listed
 from ...rpc.registry import Registry
-from ..status.problems import AskedOnce, examine
-from .receivers import PING
+from ..status.host_problems import OF_LIVENESS, is_reporting
+from ..status.problems import AskedOnce, examine, while_unknown
 
-UNKNOWN = 'the state of the fleet is unknown'
-_HOST = re.compile(r'host [^\s:]+: ')
-_CLAUSE_END = re.compile(r'[:.;] | \(')
-# Not the digits in names such as h2, web-2 or shop:42. Ports are part of a problem's identity.
-_FIGURE = re.compile(
-    r'(?<![\w.@:/-])(?<!port )\d+([-:.]\d+)*( ?(m?s|min|h|days?|%|[KMGT]i?B|bytes))?(?![\w/-])')
-# One fault has several texts in these families. The group is its key.
-_FAMILY = re.compile('|'.join((
-    r'((?:container \S+ of )?application \S+) (?:has been|has crashed|has not run|was created) ',
-    r'(pending: \S+) ', r'(Docker has not answered)', r'restore point \S+ (of \S+ has failed)',
-    r'(if host \S+ is lost), \d+ more', r'if .* is lost, (no failover is possible)',
-    r'(failover is disabled)')))
-# Whichever host is the sender reports these.
-_OF_THE_SENDER = re.compile(r'(URL \d+ of ringfleet_notify|%s) cannot be reached' % PING)
-_LIVENESS = re.compile(r'host \S+ (%s)' % '|'.join((
-    liveness.DOWN, liveness.WATCHER_DOWN, liveness.NODE_DOWN, liveness.UNREACHABLE,
-    liveness.IN_MAINTENANCE, liveness.UNJUDGED)))
+# The first version whose problems have keys.
+_SINCE = '1.13.0'
 # A new watcher needs some minutes to find the problems of its host again.
 _YOUNG_S = 180.0
+# Whichever host is the sender reports these.
+_OF_THE_SENDER = (kinds.NOTIFICATION_FAILED, kinds.PING_FAILED)
+# The sender sees these without a report of their host.
+_OBSERVED = frozenset(each.code for each in (
+    kinds.FAILOVER_PENDING, kinds.LEASE_EXPIRED, kinds.CLOCK_OFF))
+_RISKS = frozenset(code for code, each in kinds.BY_CODE.items() if each.severity == kinds.RISK)
 
 
 @dataclass(frozen=True)
-class Survey:
-    """``problems``: {key: text}. ``risks``: the keys of those that only a further loss would cause.
+class FleetState:
+    """What the sender sees."""
 
-    ``unseen``: the beginnings of keys whose problems may last although they are missing.
-    ``heard``: those of the hosts whose heartbeats arrive.
-    ``is_changing``: failovers go on by themselves. ``first`` and ``last``: lines of ``status``.
-    """
-
-    problems: Mapping[str, str]
-    risks: frozenset[str] = frozenset()
-    unseen: tuple[str, ...] = ()
-    heard: tuple[str, ...] = ()
+    # By their keys in the journal.
+    problems: Mapping[str, Problem]
+    # It sees only its own host.
+    is_blind: bool = False
+    # Hosts whose heartbeats do not arrive, and hosts that may not report all their problems.
+    silent: frozenset[str] = frozenset()
+    unseen: frozenset[str] = frozenset()
+    knows_risks: bool = True
+    # Failovers go on by themselves.
     is_changing: bool = False
+    # The first and the last lines of ``status``.
     first: tuple[str, ...] = ()
     last: tuple[str, ...] = ()
 
     def hides(self, key: str) -> bool:
         """Whether a problem that is missing may still last."""
-        is_back = key.startswith(self.heard) and _LIVENESS.match(key)
-        return key.startswith(self.unseen) and not is_back
+        code, host = code_and_host(key)
+        if self.is_blind:
+            return True
+        if code in _RISKS:
+            return not self.knows_risks
+        if code in OF_LIVENESS:
+            return host in self.silent
+        return host in self.unseen and code not in _OBSERVED
 
 
-def key_of(text: str) -> str:
-    """A problem's host and its first clauses, without figures. What follows them changes often."""
-    host = found.group() if (found := _HOST.match(text)) else ''
-    if found := _OF_THE_SENDER.match(text, len(host)):
-        return found.group()
-    if found := _FAMILY.match(text, len(host)):
-        return host + found[found.lastindex or 0]
-    words: list[str] = []
-    for clause in _CLAUSE_END.split(text[len(host):][:250]):
-        words += _FIGURE.sub('N', clause).split()
-        if len(words) >= 3:
-            break
-    return host + ' '.join(words)
+class Surveyor:
+    """:param uptime_s: returns that of the watcher of a host."""
 
+    def __init__(self, api: Registry, versions: HostVersions, members: Membership,
+                 pending: PendingWorkloads, routes: Routes,
+                 uptime_s: Callable[[str], float]) -> None:
+        self._api = api
+        self._versions = versions
+        self._members = members
+        self._pending = pending
+        self._routes = routes
+        self._uptime_s = uptime_s
 
-def survey(api: Registry, uptime_s: Callable[[str], float], unanswered: list[str]) -> Survey:
-    """What is wrong now.
+    def look(self, told: Collection[str]) -> FleetState:
+        """:param told: the keys of the open problems in the journal."""
+        try:
+            return self._look(AskedOnce(self._api), told)
+        except RingfleetError as exc:
+            return self._blind(while_unknown(self._api.call('watcher.status'), [str(exc)]), told)
 
-    :param uptime_s: of the watcher of a host. :param unanswered: hosts whose guards do not answer.
-    """
-    once = AskedOnce(api)
-    try:
-        status = examine(once, is_for_all=True)
-    except RingfleetError as exc:
-        return _blind(api.call('watcher.status'), [str(exc)], unanswered)
-    if status['failures']:
-        return _blind(status, status['failures'].values(), unanswered)
-    hosts = [each for each in once.call('host.info')['hosts'] if each['state'] != 'left']
-    unseen = ['host %s: ' % each['host'] for each in hosts
-              if uptime_s(each['host']) < _YOUNG_S or not _reports_all(each)]
-    if not once.call('failover.plan', accept=[])['armed']:
-        unseen += ['if ', 'no failover']
-    moves = once.call('move.info', open=True)['moves']
-    is_changing = any(each['trigger'] == DOWN for each in moves) or any(
-        each['under_way'] or PendingWorkloads.is_temporary(each['reason'])
-        for each in once.call('fleet.info')['failover']['pending'])
-    return Survey(
-        _by_key(status['problems']), frozenset(map(key_of, status['risks'])), tuple(unseen),
-        tuple('host %s: ' % each['host'] for each in hosts if not each['heartbeat']['silent']),
-        is_changing, (status['headline'], status['summary']), (status['remedy'],))
+    def _look(self, api: AskedOnce, told: Collection[str]) -> FleetState:
+        status = examine(api)
+        problems = [Problem.from_dict(each) for each in status['problem_details']]
+        if status['failures']:
+            return self._blind(problems, told)
+        answer = api.call('host.info')
+        hosts = {each['host']: each for each in answer['hosts'] if each['state'] != LEFT}
+        # While failure detection is suspended, no host counts as silent.
+        silent = {name for name, each in hosts.items()
+                  if not is_reporting(each) or answer['detector_suspended']}
+        unseen = silent.union(
+            (name for name in hosts if self._uptime_s(name) < _YOUNG_S),
+            (each.host for each in problems
+             if each.kind in (kinds.DOCKER_SILENT, kinds.MORE_PROBLEMS)))
+        moves = api.call('move.info', open=True)['moves']
+        is_changing = any(each['trigger'] == DOWN for each in moves) or self._pending.goes_on(
+            api.call('fleet.info')['failover']['pending'])
+        return FleetState(
+            self._by_key(problems, told), silent=frozenset(silent), unseen=frozenset(unseen),
+            knows_risks=api.call('failover.plan', accept=[])['armed'] and not status['under_way'],
+            is_changing=is_changing, first=(status['headline'], status['summary']),
+            last=(status['remedy'],))
 
+    def _blind(self, problems: list[Problem], told: Collection[str]) -> FleetState:
+        """Without the ring, only the guards show which hosts are gone."""
+        hosts = [row.host for row in self._members.hosts() if row.state != LEFT]
+        gone = tuple(sorted(host for host in hosts if self._routes.answers_of(host).error))
+        if gone:
+            remedy = 'No answer from %s. Check the power and the network there.' % listed(gone)
+            # After the loss of one host of three, tasks fail for a moment only.
+            peers = gone if len(gone) > 1 or len(hosts) < 3 else ()
+            problems = [replace(each, remedy=remedy, peers=peers)
+                        if each.kind == kinds.FLEET_UNKNOWN else each for each in problems]
+        return FleetState(self._by_key(problems, told), is_blind=True)
 
-def _reports_all(host: Mapping[str, Any]) -> bool:
-    if host['heartbeat']['silent'] or not host['load']:
-        return False
-    problems = host['load']['problems']
-    return len(problems) < MOST_TEXTS and not any(
-        each.startswith('Docker has not answered') for each in problems)
-
-
-def _blind(watcher: Mapping[str, Any], errors: Iterable[str], unanswered: list[str]) -> Survey:
-    """Without the ring, dozens of tasks fail. That is one problem."""
-    silent = ' No answer from %s.' % listed(unanswered) if unanswered else ''
-    causes = {key_of(each): each for each in sorted(errors)}
-    return Survey({
-        UNKNOWN: '%s.%s On %s: %s' % (UNKNOWN, silent, watcher['host'],
-                                      ' '.join(list(causes.values())[:2])),
-        **_by_key('host %s: %s' % (watcher['host'], each) for each in watcher['own_problems']
-                  if not each.startswith('watcher task '))}, unseen=('',))
-
-
-def _by_key(texts: Iterable[str]) -> dict[str, str]:
-    found: dict[str, list[str]] = {}
-    for text in dict.fromkeys(texts):
-        found.setdefault(key_of(text), []).append(text)
-    return {key: '; '.join(each) for key, each in found.items()}
+    def _by_key(self, problems: Iterable[Problem], told: Collection[str]) -> dict[str, Problem]:
+        """Older hosts share the journal. Under a new key, a problem would end and begin again."""
+        found: dict[str, Problem] = {}
+        has_older = self._versions.has_older(_SINCE)
+        for each in problems:
+            key = (replace(each, host='') if each.kind in _OF_THE_SENDER else each).key
+            former = former_texts.key_of_problem(each.text)
+            if key not in told and (has_older or former in told):
+                key = former
+            if key in found:
+                found[key] = replace(each, text='%s; %s' % (found[key], each.text))
+            elif not each.is_under_way:
+                found[key] = each
+        return found

@@ -5,34 +5,17 @@
 
 from __future__ import annotations
 
-import re
-
-from ...cluster.detector import liveness
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...lib.texts import listed
 from ...lib.timestamps import time_of
 from ...model import FAILOVER
 from .batching import Batch
 from .journal import Journal, Message
-from .survey import UNKNOWN, Survey
+from .survey import FleetState
 
 _MOST_CHARACTERS, _LONGEST_LINE = 10000, 600
 _FLAPPING = ' (It comes and goes. Its end is told after an hour without it.)'
-# For the problems whose text has no remedy.
-_REMEDIES = {
-    ': %s$' % liveness.DOWN: 'Check its power and network. It rejoins by itself.',
-    '[:,] %s(,|$)' % liveness.WATCHER_DOWN: 'Run "journalctl -u ringfleet-watcher" there.',
-    '[:,] %s(,|$)' % liveness.NODE_DOWN: 'Run "journalctl -u ringfleet-node" there.',
-    ': %s$' % liveness.UNREACHABLE: 'Check ringfleet-guard there, and its port in the firewall.',
-    ': %s' % liveness.IN_MAINTENANCE: 'If it will not return, end that with "ringfleet back".',
-    '^the clock of ': 'Synchronise the clocks, for example with systemd-timesyncd.',
-    '^the lease of ': 'Unless that host is down, check ringfleet-watcher and ringfleet-node there.',
-    '^the fleet was paused ': 'To end that: ringfleet resume',
-    '^failure detection ': 'Check ringfleet-node and the load of that host.',
-    '^failover is disabled|no failover is possible': 'Bring hosts back, or add one.',
-    '^pending: ': 'Remove that reason. "ringfleet why" shows more.',
-    '^move ': '"ringfleet moves" shows more.',
-    '^%s' % UNKNOWN: 'Nothing moves or fails over meanwhile.',
-}
 
 
 def line(text: str) -> str:
@@ -41,33 +24,50 @@ def line(text: str) -> str:
     return text if len(text) <= _LONGEST_LINE else text[:_LONGEST_LINE - 3] + '...'
 
 
-def with_remedy(text: str) -> str:
-    """A problem, and what to do about it."""
-    remedy = next((each for pattern, each in _REMEDIES.items() if re.search(pattern, text)), '')
-    return '%s. %s' % (line(text).rstrip('.'), remedy) if remedy else line(text)
+def with_remedy(problem: Problem) -> str:
+    """A problem as one line. A long text does not push out its remedy."""
+    return str(Problem(problem.kind, line(problem.text), line(problem.remedy)))
 
 
-def message(batch: Batch, found: Survey, journal: Journal, fleet: str, host: str,
+def message(batch: Batch, found: FleetState, journal: Journal, fleet: str, host: str,
             now: int) -> Message:
     """:param journal: with the batch noted. :param now: wall-clock milliseconds."""
-    begun = {key: 'PROBLEM: ' + with_remedy(text) + _FLAPPING * journal.problems[key].is_flapping
-             for key, text in batch.begun.items()}
-    of_hosts = [key for key in begun if re.fullmatch(r'host \S+ down|%s' % UNKNOWN, key)]
+    begun = batch.begun.values()
     news = sorted(batch.news.values(), key=lambda each: (each.kind, each.name, each.at))
     # Services cut long messages, so the most important lines come first.
-    lines = [*(begun[key] for key in of_hosts),
-             *(text for key, text in begun.items() if key not in of_hosts),
+    lines = [*_problem_lines(batch, journal),
              *('%s: %s' % ('FAILOVER' if each.kind == FAILOVER else 'RESTORE', line(each.text))
                for each in news),
              *('OVER: ' + line(text) for text in batch.ended.values())]
     shown = _limited(lines)
-    body = [*map(line, found.first), *shown, *(found.last if found.risks & set(begun) else ()),
+    has_risks = any(each.is_risk and each.application and not each.cause for each in begun)
+    body = [*map(line, found.first), *shown, *(found.last if has_risks else ()),
             'Seen by %s at %s. For the present state, run "ringfleet status".' % (
                 host, time_of(now))]
-    is_bad = set(begun) - found.risks or any(each.kind == FAILOVER for each in news)
-    return Message(now, line('%s: %s' % (fleet, _title(batch, of_hosts))),
+    is_bad = any(not each.is_risk for each in begun) or any(each.kind == FAILOVER for each in news)
+    return Message(now, line('%s: %s' % (fleet, _title(batch))),
                    '\n'.join(filter(None, body)),
                    'failure' if is_bad else 'warning' if begun else 'info' if news else 'success')
+
+
+def _problem_lines(batch: Batch, journal: Journal) -> list[str]:
+    """A consequence is below its cause, unless an earlier message had the cause."""
+    groups: dict[str, list[str]] = {each.key: [] for each in _causes(batch)}
+    for key, each in batch.begun.items():
+        text = with_remedy(each) + (_FLAPPING if journal.problems[key].is_flapping else '')
+        if each.key in groups:
+            groups[each.key].append('PROBLEM: %s [%s]' % (text, each.kind.code))
+        else:
+            groups[each.cause].append('  - %s' % text)
+    return [text for group in groups.values() for text in group]
+
+
+def _causes(batch: Batch) -> list[Problem]:
+    """The new problems that no other new one explains, the most severe first."""
+    keys = {each.key for each in batch.begun.values()}
+    return sorted((each for each in batch.begun.values() if each.cause not in keys),
+                  key=lambda each: (each.kind != kinds.HOST_DOWN,
+                                    each.kind.severity != kinds.CRITICAL))
 
 
 def _limited(lines: list[str]) -> list[str]:
@@ -79,13 +79,14 @@ def _limited(lines: list[str]) -> list[str]:
     return lines
 
 
-def _title(batch: Batch, of_hosts: list[str]) -> str:
+def _title(batch: Batch) -> str:
     """Has no text of applications, because services do not escape a title."""
-    if UNKNOWN in of_hosts:
-        return UNKNOWN
-    down = [key.split()[1].rstrip(':') for key in of_hosts]
+    causes = _causes(batch)
+    if any(each.kind == kinds.FLEET_UNKNOWN for each in causes):
+        return 'the state of the fleet is unknown'
+    down = [each.host for each in causes if each.kind == kinds.HOST_DOWN]
     failovers = sum(each.kind == FAILOVER for each in batch.news.values())
-    counts = ((0 if down else len(batch.begun), 'new problem%s'), (failovers, 'failover%s'),
+    counts = ((0 if down else len(causes), 'new problem%s'), (failovers, 'failover%s'),
               (len(batch.news) - failovers, 'restore%s'), (len(batch.ended), 'problem%s over'))
     parts = ['%s %s down' % (listed(down), 'is' if len(down) == 1 else 'are')] if down else []
     return ', '.join(parts + ['%d %s' % (count, what % ('s' * (count > 1)))

@@ -19,6 +19,7 @@ from ...cluster.locks.lock import lock_of, released
 from ...cluster.lookups import Lookups
 from ...cluster.membership import Membership
 from ...cluster.spec_store import kept_host_names
+from ...cluster.workload_status import OURS
 from ...data.transfer.ssh import SshTransfer
 from ...engine.create_request import masked
 from ...errors import EngineError, EngineUnavailable, NoSuchContainer, ProtocolError
@@ -40,8 +41,9 @@ from ...store import last_repair
 from ...store.interface import Store
 from ...workloads.workloads import Workloads
 from ..loop import Loop
+from . import host_problems
 from .devices import hosts_with_devices
-from .problems import examine, host_problems
+from .problems import examine
 from .workload_states import state_of, states_by_host
 
 # The method of the owner behind workload.uncopied.
@@ -121,7 +123,7 @@ class StatusApi:
                 'load': heartbeat.load.to_dict() if heartbeat else None})
         answer = {'observer': self._settings.host, 'suspects': list(detector.suspects()), 'detector_suspended': detector.detector_suspended(),
                   'hosts': found}
-        return dict(answer, problems=host_problems(answer))
+        return dict(answer, problems=[str(each) for each in host_problems.observed(answer)])
 
     def _clock_of(self, host):
         """The difference between a host's clock and this host's clock."""
@@ -206,7 +208,7 @@ class StatusApi:
             if status:
                 data['requests'] = self._masked(view, row.name)
             found.append(data)
-        return {'observer': self._settings.host, 'workloads': found, 'problems': self._reconciler.problems(),
+        return {'observer': self._settings.host, 'workloads': found, 'problems': {key: str(each) for key, each in self._reconciler.problems().items()},
                 **({'replicas': replicas} if replicas else {})}
 
     @query('workload.uncopied')
@@ -254,6 +256,8 @@ class StatusApi:
     def watcher_status(self):
         """This watcher: version, status message and problems. Works even when the ring is out of reach."""
         return {'host': self._settings.host, 'version': self._version, 'message': self._loop.message,
-                'notes': list(self._loop.notes),
-                'exclusive': self._leases.problems(), 'failures': self._loop.failures(), 'registered': self._members.registered,
+                'notes': list(self._loop.notes), 'remarks': list(self._loop.remarks),
+                'applications': sum(status == OURS for status in self._last_pass.view.statuses.values()),
+                'own_problem_details': [each.to_dict() for each in self._own_problems.all()],
+                'exclusive': [str(each) for each in self._leases.problems()], 'failures': self._loop.failures(), 'registered': self._members.registered,
                 'own_problems': list(self._own_problems.texts()), 'docker_silent_s': int(self._engine_watch.silent_s())}

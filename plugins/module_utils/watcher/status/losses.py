@@ -4,8 +4,11 @@
 """The part of ``ringfleet status`` about the loss of another host. It uses only the answer of failover.plan, so that the two always agree. Pure."""
 from __future__ import annotations
 
-# Per host, at most this many workloads are shown with their reason. The others are only named.
-_SHOWN = 3
+from ...failover import obstacles
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
+
+_KINDS = {obstacles.PINNED: kinds.FAILOVER_PINNED, obstacles.NO_PLACE: kinds.FAILOVER_IMPOSSIBLE, obstacles.UNDER_WAY: kinds.FAILOVER_IN_PREPARATION}
 
 
 def summary(tolerance, plan):
@@ -22,27 +25,33 @@ def summary(tolerance, plan):
         hosts, '' if hosts == 1 else 's', ', but not of %s' % ' or '.join(unable) if unable else '')
 
 
-def problems(tolerance, plan):
-    """Texts about why hosts cannot be lost. Empty if failover is disabled: ``ringfleet status`` shows that separately."""
+def problems(tolerance, plan, unprotected):
+    """Why hosts cannot be lost. Empty if failover is disabled: ``ringfleet status`` shows that separately.
+
+    :param unprotected: names of the workloads for which no work is under way, because their copies fail.
+    """
     if not plan['armed']:
         return []
     found, ring = [], [each['host'] for each in plan['hosts'] if len(each['reasons']) > len(_left_down(each))]
     if ring:
         which = 'another host' if len(ring) == len(plan['hosts']) else ' or '.join(ring)
-        found.append('if %s is lost, no failover is possible: %s' % (which, '; '.join(tolerance['reasons'])))
+        found.append(Problem(kinds.NO_TOLERANCE, 'if %s is lost, no failover is possible: %s' % (which, '; '.join(tolerance['reasons']))))
     for each in plan['hosts']:
-        waits = _left_down(each)
-        found.extend('if host %s is lost, application %s stays down: %s' % (each['host'], wait['name'], wait['reason']) for wait in waits[:_SHOWN])
-        names = [wait['name'] for wait in waits[_SHOWN:]]
-        if names:
-            found.append('if host %s is lost, %d more application%s down: %s' % (
-                each['host'], len(names), ' stays' if len(names) == 1 else 's stay', ', '.join(names)))
+        for wait in _left_down(each):
+            name, kind = wait['name'], _KINDS[wait['obstacle']]
+            if kind == kinds.FAILOVER_IN_PREPARATION and name in unprotected:
+                kind = kinds.FAILOVER_IMPOSSIBLE
+            if kind == kinds.FAILOVER_IN_PREPARATION:
+                text = 'application %s is being copied to other hosts, and cannot fail over until then' % name
+            else:
+                text = 'if host %s is lost, application %s stays down: %s' % (each['host'], name, wait['reason'])
+            found.append(Problem(kind, text, application=name, host=each['host']))
     return found
 
 
-def remedy(plan):
-    """What to do about workloads that would stay down, or ''."""
-    names = sorted(wait['name'] for each in plan['hosts'] for wait in _left_down(each)) if plan['armed'] else []
+def remedy(found):
+    """What to do about workloads that would stay down and have no other problem to explain it, or ''. :param found: Problems with their causes."""
+    names = [each.application for each in found if each.is_risk and each.application and not each.cause]
     if not names:
         return ''
     return ('Remove the reasons above. To accept that these applications stay down until their host returns, run: '

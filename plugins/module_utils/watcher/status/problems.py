@@ -8,8 +8,11 @@ It is computed from the answers of the other queries, so that all of them agree.
 from __future__ import annotations
 
 from ...lib import texts
+from ...lib.fingerprint import without_figures
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...names import application_of
-from . import losses
+from . import causes, host_problems, losses
 from .workload_states import TROUBLED
 
 
@@ -26,61 +29,63 @@ class AskedOnce:
         return self._answers[key]
 
 
-def examine(api, accept=(), is_for_all=False):
-    """The answer of watcher.status with more keys: ``headline``, what is down and what is done about it; ``problems``, a list of texts; ``risks``, those
-    of them that only the loss of another host would cause; ``summary`` and ``remedy`` about that loss; ``tolerance`` as in fleet.info; ``drill``, the
-    ``outcome`` and the ``summary`` of the last one; ``dependencies`` as in failover.plan.
+def examine(api, accept=()):
+    """The answer of watcher.status with more keys: ``headline``, what is down and what is done about it; ``problem_details`` and ``under_way``, Problems
+    as dictionaries; ``problems``, the texts of the first; ``risks``, those of them that only the loss of another host would cause; ``summary`` and
+    ``remedy`` about that loss; ``tolerance`` as in fleet.info; ``drill``, the ``outcome`` and the ``summary`` of the last one; ``dependencies`` as in
+    failover.plan.
 
     :param api: rpc.registry.Registry, or an object with the same ``call``. :param accept: as in failover.plan.
-    :param is_for_all: word the problems of this host as the other hosts do.
     """
     watcher = api.call('watcher.status')
-    problems = ['%s: %s' % item for item in sorted(watcher['failures'].items())]
-    found = dict(watcher, headline='', problems=problems + _own(watcher, problems), risks=[], summary='', remedy='', tolerance=None,
-                 drill={'outcome': '', 'summary': ''}, dependencies={})
+    found = dict(watcher, summary='', remedy='', tolerance=None, drill={'outcome': '', 'summary': ''}, dependencies={})
     if watcher['failures']:
-        return dict(found, headline=_unknown(watcher))
+        found.update(_lists(while_unknown(watcher, watcher['failures'].values())), headline=_unknown(watcher))
+        return dict(found, problems=['%s: %s' % item for item in sorted(watcher['failures'].items())] + [
+            str(each) for each in _own(watcher) if each.kind != kinds.TASK_FAILING and not each.is_under_way])
     hosts, workloads, fleet = api.call('host.info'), api.call('workload.info', prefetched=False), api.call('fleet.info')
     plan, tolerance = api.call('failover.plan', accept=list(accept)), fleet['failover']['tolerance']
-    problems = hosts['problems'] + reported(hosts)
-    if not is_for_all:
-        problems.extend('application %s is missing here' % each['name'] for each in workloads['workloads']
-                        if each['missing'] and not each['removed']
-                        if not any('application %s is missing' % each['name'] in text for text in watcher['own_problems']))
-        problems.extend('application %s: %s' % item for item in sorted(workloads['problems'].items()))
-    problems.extend('move %s of application %s has been %s' % (each['id'], each['name'], texts.stuck(each))
-                    for each in api.call('move.info', open=True)['moves'] if each['stuck_s'])
-    problems.extend('the lease of host %s has expired: other hosts take over its exclusive applications' % each['host']
-                    for each in hosts['hosts'] if each['lease']['expired'])
-    if not is_for_all:
-        problems.extend('exclusive: %s' % each for each in watcher['exclusive'])
-        problems.extend(api.call('standby.info')['problems'])
-    problems.extend(_own(watcher, () if is_for_all else problems))
-    risks = losses.problems(tolerance, plan)
-    problems.extend(_failover_problems(fleet) + risks)
+    own = _own(watcher)
+    problems = [*host_problems.observed(hosts), *host_problems.reported(hosts), *_missing(workloads, own), *_stuck(api.call('move.info', open=True)),
+                *host_problems.expired_leases(hosts), *own, *_failover_problems(fleet)]
+    unprotected = {each.application for each in causes.with_causes(problems) if each.kind in causes.AGAINST_COPIES}
+    problems = causes.with_causes(problems + losses.problems(tolerance, plan, unprotected))
     drill = {key: value for key, value in api.call('drill.info').items() if key in found['drill']}
-    return dict(found, headline=_headline(hosts, workloads, fleet, problems, drill), problems=problems, risks=risks, drill=drill,
-                summary=losses.summary(tolerance, plan), remedy=losses.remedy(plan), tolerance=tolerance, dependencies=plan['dependencies'])
+    return dict(found, **_lists(problems), headline=_headline(hosts, workloads, fleet, problems, drill), drill=drill,
+                summary=losses.summary(tolerance, plan), remedy=losses.remedy(problems), tolerance=tolerance, dependencies=plan['dependencies'])
 
 
-def host_problems(answer):
-    """Texts about hosts that are not alive and about clocks that are off. :param answer: the answer of host.info."""
-    found = []
-    for each in answer['hosts']:
-        liveness = each['liveness']['status']
-        # While failure detection is suspended no host is judged. The line about that, below, is enough.
-        if each['state'] != 'left' and liveness != 'alive' and not (liveness == 'not judged' and answer['detector_suspended']):
-            found.append('host %s: %s' % (each['host'], texts.liveness(each) if liveness == 'in maintenance' else liveness))
-    found.extend(texts.clock_off(each) for each in answer['hosts'] if each['clock']['skewed'])
-    if answer['detector_suspended'] and any(each['host'] != answer['observer'] and each['state'] != 'left' for each in answer['hosts']):
-        found.append('failure detection on this host is suspended: %s' % answer['detector_suspended'])
-    return found
+def while_unknown(watcher, errors):
+    """The Problems while this watcher cannot see the fleet. Without the ring or Docker, dozens of tasks fail. That is one problem."""
+    found = [each for each in _own(watcher) if each.kind != kinds.TASK_FAILING]
+    if not any(each.kind == kinds.DOCKER_SILENT for each in found):
+        distinct = list({without_figures(each): each for each in sorted(errors)}.values())
+        tasks = ' (failing: %s)' % texts.listed(sorted(watcher['failures']), 3) if watcher['failures'] else ''
+        found.insert(0, Problem(kinds.FLEET_UNKNOWN, 'the state of the fleet is unknown. On %s%s: %s' % (watcher['host'], tasks, ' '.join(distinct[:2]))))
+    return causes.with_causes(found)
 
 
-def _own(watcher, problems):
-    """What this host finds wrong with itself, without what the problems already contain. :param watcher: the answer of watcher.status."""
-    return ['host %s: %s' % (watcher['host'], text) for text in watcher['own_problems']
-            if not any(text in each or each in text for each in problems)]
+def _lists(found):
+    problems = [each for each in found if not each.is_under_way]
+    return {'problems': [str(each) for each in problems], 'risks': [str(each) for each in problems if each.is_risk],
+            'problem_details': [each.with_remedy().to_dict() for each in problems], 'under_way': [each.to_dict() for each in found if each.is_under_way]}
+
+
+def _own(watcher):
+    """What this host finds wrong with itself. :param watcher: the answer of watcher.status."""
+    return [Problem.from_dict(each).reported_by(watcher['host']) for each in watcher['own_problem_details']]
+
+
+def _missing(workloads, own):
+    """This host shows its missing applications at once, before it reports them to the others."""
+    reported = {each.application for each in own if each.kind == kinds.APPLICATION_MISSING}
+    return [Problem(kinds.APPLICATION_MISSING, 'application %s is missing here' % each['name'], application=each['name'], host=workloads['observer'])
+            for each in workloads['workloads'] if each['missing'] and not each['removed'] and each['name'] not in reported]
+
+
+def _stuck(moves):
+    return [Problem(kinds.MOVE_STUCK, 'move %s of application %s has been %s' % (each['id'], each['name'], texts.stuck(each)),
+                    application=each['name'], subject=each['id'], peers=(each['source'], each['target'])) for each in moves['moves'] if each['stuck_s']]
 
 
 def _unknown(watcher):
@@ -92,21 +97,15 @@ def _unknown(watcher):
         watcher['host'], '' if watcher['own_problems'] else ' Applications keep running.')
 
 
-def reported(answer):
-    """What the other hosts find wrong with themselves. The last report of a host that is silent is out of date. :param answer: the answer of host.info."""
-    return ['host %s: %s' % (each['host'], text) for each in answer['hosts']
-            if each['host'] != answer['observer'] and each['state'] != 'left' and each['load'] and not each['heartbeat']['silent']
-            for text in each['load']['problems']]
-
-
 def _failover_problems(fleet):
-    """Texts about workloads that wait for a new host, and about a failover that is paused or impossible. :param fleet: the answer of fleet.info."""
+    """Workloads that wait for a new host, and a failover that is paused or impossible. :param fleet: the answer of fleet.info."""
     pause, failover = fleet['pause'], fleet['failover']
-    found = ['pending: %s (%s)' % (each['name'], each['reason']) for each in failover['pending']]
+    found = [Problem(kinds.FAILOVER_PENDING, 'pending: %s (%s)' % (each['name'], each['reason']), application=each['name'], host=each['host'])
+             for each in failover['pending']]
     if pause['reason']:
-        found.append('the fleet was paused by %s %d min ago: %s' % (pause['by'], pause['age_s'] // 60, pause['reason']))
+        found.append(Problem(kinds.FLEET_PAUSED, 'the fleet was paused by %s %d min ago: %s' % (pause['by'], pause['age_s'] // 60, pause['reason'])))
     elif not failover['armed']:
-        found.append('failover is disabled: %s' % failover['reason'])
+        found.append(Problem(kinds.FAILOVER_DISABLED, 'failover is disabled: %s' % failover['reason']))
     return found
 
 
@@ -145,9 +144,12 @@ def _headline(hosts, workloads, fleet, problems, drill):
         found.append('%s %s being drained.' % (texts.listed(leaving), 'is' if len(leaving) == 1 else 'are'))
     if found:
         return ' '.join(found)
-    if problems:
-        return '%d problem%s.' % (len(problems), '' if len(problems) == 1 else 's')
+    count = sum(not each.cause and not each.is_under_way for each in problems)
+    if count:
+        return '%d problem%s.' % (count, '' if count == 1 else 's')
     if drill['outcome'] == 'failed':
         return 'All applications run, but the last drill has failed.'
+    if problems:
+        return 'No problems, but work is under way.'
     count = len({application_of(each['name']) for each in workloads['workloads'] if each['owner']})
     return 'All is well: %d application%s on %d hosts.' % (count, '' if count == 1 else 's', sum(each['state'] != 'left' for each in hosts['hosts']))

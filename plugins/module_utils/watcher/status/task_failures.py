@@ -7,6 +7,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
+
 # Most failures end by themselves with the next run.
 _GRACE_S = 60.0
 
@@ -25,11 +28,12 @@ class TaskFailures:
         self._clock = clock
         self._since: dict[str, float] = {}
 
-    def problems(self) -> list[str]:
+    def problems(self) -> list[Problem]:
         """The tasks that have failed for a while, with their errors."""
         failures, now = self._failures(), self._clock.monotonic()
         self._since = {task: self._since.get(task, now) for task in failures}
         if self._docker_silent_s():
             return []
-        return ['watcher task %s: %s' % (task, failures[task])
+        return [Problem(kinds.TASK_FAILING, 'watcher task %s: %s' % (task, failures[task]),
+                        subject=task)
                 for task, since in self._since.items() if now - since >= _GRACE_S]

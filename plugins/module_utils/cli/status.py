@@ -1,0 +1,67 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The command ``ringfleet status``."""
+
+from __future__ import annotations
+
+import time
+from argparse import Namespace
+from collections.abc import Iterator
+from typing import Any
+
+from ..lib.problems import kinds
+from ..lib.problems.problem import Problem
+from ..rpc.client import Client
+from . import tables
+
+_POLL_S = 1.0
+# Of the applications that would stay down with one host, so many are shown with their reasons.
+_SHOWN = 3
+
+
+def status(client: Client, arguments: Namespace) -> tuple[dict[str, Any], str, bool]:
+    """Show what is wrong, and whether the fleet can lose another host."""
+    deadline = time.monotonic() + arguments.wait
+    while True:
+        answer = client.call('fleet.status', accept=arguments.accept)
+        # People wait before they take a host away, so the copies must be complete.
+        is_well = not answer['problems'] and not (arguments.wait and answer.get('under_way'))
+        if is_well or time.monotonic() >= deadline:
+            break
+        time.sleep(_POLL_S)
+    lines = [answer['headline'], answer['summary'], *_lines(_problems(answer)), answer['remedy'],
+             *('UNDER WAY: %s' % each['text'] for each in answer.get('under_way', ())),
+             *('NOTE: %s' % each for each in answer.get('remarks', ())),
+             tables.dependencies(answer.get('dependencies', {})),
+             answer.get('drill', {}).get('summary'), _seen_by(answer)]
+    return answer, '\n'.join(filter(None, lines)), is_well
+
+
+def _problems(answer: dict[str, Any]) -> list[Problem]:
+    """During an upgrade, the watcher may still be older than this command."""
+    if 'problem_details' not in answer:
+        return [Problem(kinds.UNCLASSIFIED, text) for text in answer['problems']]
+    return [Problem.from_dict(each) for each in answer['problem_details']]
+
+
+def _lines(problems: list[Problem]) -> Iterator[str]:
+    alike: dict[tuple[str, str, str], list[str]] = {}
+    for each in problems:
+        if each.is_risk and each.application:
+            alike.setdefault((each.kind.code, each.host, each.cause), []).append(each.application)
+    for each in problems:
+        more, text = alike.get((each.kind.code, each.host, each.cause), [])[_SHOWN:], str(each)
+        if len(more) > 1 and each.application in more:
+            if each.application != more[0]:
+                continue
+            text = 'if host %s is lost, %d more applications stay down: %s' % (
+                each.host, len(more), ', '.join(more))
+        yield '  - %s' % text if each.cause else 'PROBLEM: %s [%s]' % (text, each.kind.code)
+
+
+def _seen_by(answer: dict[str, Any]) -> str:
+    count, here = answer.get('applications'), answer['message']
+    if count is not None:
+        here = '%d application%s here' % (count, '' if count == 1 else 's')
+    return 'Seen by %s, version %s: %s' % (answer['host'], answer['version'], here)

@@ -1,0 +1,34 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What kind of thing would keep an application down after the loss of its host. Pure."""
+
+from __future__ import annotations
+
+from ..cluster.standby_copies import StandbyCopies
+from ..model import LoadReport, WorkloadRow
+
+# No other host could ever start it; none can now; one can when the fleet has copied something.
+PINNED, NO_PLACE, UNDER_WAY = 'pinned', 'no place', 'under way'
+_OVERDUE_S = 900
+# A copy over a slow line is not overdue yet.
+_BYTES_PER_S = 2 << 20
+
+
+def obstacle(row: WorkloadRow, report: LoadReport | None, copies: StandbyCopies,
+             has_usable_copy: bool, awaits_images: bool) -> str:
+    """PINNED, NO_PLACE or UNDER_WAY, for an application that no other host could start now."""
+    if report is None:
+        return UNDER_WAY if awaits_images else NO_PLACE
+    if report.pinned or report.data and not (report.standby or copies.hosts):
+        return PINNED
+    newest = copies.newest
+    if report.data and not has_usable_copy:
+        is_coming = report.standby and (
+            newest is None or newest.is_superseded or newest.deployment != copies.deployment)
+    else:
+        is_coming = awaits_images
+    # Both times are of one clock. A report of former containers is from before the deployment.
+    is_present = report.instance == row.instance
+    age_s = (report.sampled_at - report.deployed_at) / 1000 if is_present else 0
+    return UNDER_WAY if is_coming and age_s < _OVERDUE_S + copies.size / _BYTES_PER_S else NO_PLACE
