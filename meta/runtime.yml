@@ -916,6 +916,7 @@ action_groups:
     - maintenance
     - migrate
     - move_info
+    - problem_info
     - rebalance
     - recover
     - restore

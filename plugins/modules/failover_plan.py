@@ -126,6 +126,10 @@ hosts:
         stopped:
           description: Whether its user had stopped it anyway.
           type: bool
+        obstacle:
+          description: V(pinned), V(no place), or V(under way) while its data or images are being copied after a deployment. Empty if it is stopped.
+          type: str
+          version_added: 1.13.0
         accepted:
           description: Whether it matches O(accept).
           type: bool

@@ -76,7 +76,7 @@ failover:
           break, the quorum of some rows or the majority that failover needs.
         - The data of a failed ring node counts as missing until the node returns, or is replaced and repaired.
       type: dict
-      sample: {hosts: 1, reasons: ["2 ring nodes down: some row may have no quorum of its 3 copies", "1 of 3 hosts alive is no majority"]}
+      sample: {hosts: 1, reasons: ["2 ring nodes down: some row may have no quorum of its 3 copies", "a majority needs 2 hosts, and 1 would be alive"]}
     pending:
       description:
         - Workloads that wait for a new host. Each has its C(name), the C(host) that is down, the C(coordinator) of the failover (empty until a host

@@ -16,7 +16,7 @@ from ..errors import RingfleetError, WatcherUnavailable
 from ..notation import duration_s
 from ..rpc.client import SOCKET, Client, deploying
 from ..version import VERSION
-from . import act, data, history, notify, show
+from . import act, data, history, notify, show, status
 from .completion import SCRIPT, words
 
 HEALTHY, UNHEALTHY, INVALID, NO_ANSWER, INTERRUPTED = 0, 1, 2, 3, 130
@@ -53,7 +53,7 @@ _YES = _option('--yes', action='store_true', help='do not ask')
 _DRY_RUN = _option('--dry-run', action='store_true', help='only show what would happen')
 # {command: (its function, its options)}, in the order of the help.
 COMMANDS = {
-    'status': (show.status, [
+    'status': (status.status, [
         _option('--accept', action='append', default=[], metavar='GLOB',
                 help='applications that may stay down while their host is down, such as those pinned to it; may be repeated'),
         _option('--wait', type=seconds, default=0, metavar='TIME', help='wait this long for the end of all problems')]),

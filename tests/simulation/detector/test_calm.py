@@ -9,6 +9,8 @@ from collections import Counter
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import StoreUnavailable
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems import kinds
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems.problem import Problem
 from simulator.fixtures.host_down import die, fleet_of
 from simulator.fixtures.image_copies import backups_of
 from simulator.fixtures.variants import variants
@@ -111,7 +113,7 @@ def test_skipped_rounds_do_not_count_against_a_host_after_a_failed_read(monkeypa
 @phases
 def test_news_is_read_in_the_next_round(phase_s):
     fleet = calm_fleet(3, phase_s)
-    fleet["h1"].watcher.own_problems.watch(lambda: ["a problem"])
+    fleet["h1"].watcher.own_problems.watch(lambda: [Problem(kinds.DISK_FULL, "a problem")])
     fleet.run_until(lambda: fleet.tables.heartbeats["h1"].load.problems)
     fleet.run(1)
     assert fleet["h2"].watcher.heartbeats.heartbeat_of("h1").load.problems == ("a problem",)

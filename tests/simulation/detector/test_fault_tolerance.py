@@ -32,7 +32,7 @@ def pending(fleet, by):
 def test_every_member_shows_how_many_hosts_can_be_lost(fleet):
     for by in fleet.hosts:
         assert failover(fleet, by)['tolerance'] == {'hosts': 1, 'reasons': [
-            'with 2 ring nodes down, some data may have no quorum (3 copies)', '2 of 4 hosts alive is not a majority']}
+            'with 2 ring nodes down, some data may have no quorum (3 copies)', 'a majority needs 3 hosts, and 2 would be alive']}
     die(fleet, 'h1')
     fleet.run(120)
     assert failover(fleet, 'h3')['tolerance']['hosts'] == 0
@@ -51,9 +51,9 @@ def test_a_ring_with_five_replicas_survives_the_loss_of_two_hosts():
     assert failover(fleet, 'h3')['tolerance']['hosts'] == 0
     # If the ring had enough replicas, the majority would be the limit: first 3 of 5 hosts and, after a minute, 2 of the remaining 3.
     fleet.tables.ring['copies'] = 99
-    assert failover(fleet, 'h3')['tolerance'] == {'hosts': 0, 'reasons': ['2 of 5 hosts alive is not a majority']}
+    assert failover(fleet, 'h3')['tolerance'] == {'hosts': 0, 'reasons': ['a majority needs 3 hosts, and 2 would be alive']}
     fleet.run(70)
-    assert failover(fleet, 'h3')['tolerance'] == {'hosts': 1, 'reasons': ['1 of 3 hosts alive is not a majority']}
+    assert failover(fleet, 'h3')['tolerance'] == {'hosts': 1, 'reasons': ['a majority needs 2 hosts, and 1 would be alive']}
 
 
 def test_a_ring_node_that_is_down_reduces_the_tolerance(fleet):

@@ -100,7 +100,7 @@ def test_hosts_that_are_already_down_count_for_quorum_and_majority(fleet):
     fleet.run(10)
     result = plan(fleet, 'h1')['h1']
     assert 'with h1, h3 down' in result['rows']['reason']
-    assert '2 of 4 hosts alive is not a majority' in result['reasons']
+    assert 'a majority needs 3 hosts, and 2 would be alive' in result['reasons']
 
 
 def test_with_unknown_tokens_the_worst_case_is_assumed(fleet):

@@ -10,6 +10,8 @@ from argparse import Namespace
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cli import notify
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems import kinds
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems.problem import Problem
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify import batching
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify.receivers import Receivers
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify.result import Fate, SendResult
@@ -42,7 +44,7 @@ def titles(fleet, url=CHAT):
 def problem_of(host, *texts):
     """Returns a list. The host reports what is in it."""
     found = list(texts)
-    host.watcher.own_problems.watch(lambda: found)
+    host.watcher.own_problems.watch(lambda: [Problem(kinds.DISK_FULL, text, subject=str(number)) for number, text in enumerate(found)])
     return found
 
 

@@ -65,7 +65,7 @@ def fleet():
 
 
 def problem(host):
-    return host.watcher.reconciler.problems()["shop"]
+    return str(host.watcher.reconciler.problems()["shop"])
 
 
 @pytest.mark.parametrize("mistake", [start_fails_on_h1, creation_fails_on_h1, only_web_runs_on_h1, duplicate_is_stopped_on_h3])

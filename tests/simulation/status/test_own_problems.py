@@ -9,13 +9,16 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.model import Heartbeat, HostLoad
-from ansible_collections.ringfleet.core.plugins.module_utils.lib.observability.own_problems import (
-    MOST_CHARACTERS,
-    MOST_TEXTS,
-    OwnProblems,
-)
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.observability.own_problems import OwnProblems
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems import kinds
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems.problem import Problem
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems.heartbeat import MOST_CHARACTERS, MOST_TEXTS, decoded, encoded
 from simulator.fixtures.exclusive import cut_off
 from simulator.fixtures.host_down import fleet_of
+
+
+def of(texts):
+    return [Problem(kinds.DISK_FULL, text) for text in texts]
 
 
 def shown(fleet, host):
@@ -27,7 +30,7 @@ def fleet():
     """A fleet whose host h1 finds something wrong with its disk."""
     made = fleet_of(3)
     made.found = ['the disk is broken']
-    made['h1'].watcher.own_problems.watch(lambda: made.found)
+    made['h1'].watcher.own_problems.watch(lambda: of(made.found))
     made.run(5)
     return made
 
@@ -64,19 +67,32 @@ def test_a_heartbeat_of_a_version_without_the_field_is_read(fleet):
 
 def test_heartbeats_stay_small():
     problems = OwnProblems()
-    problems.watch(lambda: ['%03d %s' % (number, 'x' * 1000) for number in reversed(range(100))])
+    problems.watch(lambda: of('%03d %s' % (number, 'x' * 1000) for number in reversed(range(100))))
     problems.update()
-    sent = problems.for_heartbeat()
+    sent, _fields = encoded(problems.all())
     assert len(problems.texts()) == 100
     assert (len(sent), max(map(len, sent))) == (MOST_TEXTS, MOST_CHARACTERS)
     assert [text[:4] for text in sent[:2]] == ['000 ', '001 ']
     assert sent[-1] == '%d more problems: run "ringfleet status" on this host' % (101 - MOST_TEXTS)
 
 
+def test_a_heartbeat_keeps_the_worst_problems_and_their_remedies():
+    worst = Problem(kinds.WRONG_DATA, 'volume db is gone', 'Bring it back. Or not', 'shop', 'db', peers=('h2',))
+    sent = encoded([*of(map(str, range(50))), worst, replace(worst, text='x' * 1000), Problem(kinds.REPLACEMENT_UNDER_WAY, 'soon')])
+    first, second, *_others, last = decoded(*json.loads(json.dumps(sent)))
+    assert (first, second.remedy, len(str(second)), last.kind) == (worst, worst.remedy, MOST_CHARACTERS, kinds.MORE_PROBLEMS)
+
+
+def test_problems_of_older_and_newer_hosts_are_read():
+    assert [each.kind for each in decoded(['Docker has not answered for 3 min', 'its disk is odd'], [])] == [kinds.DOCKER_SILENT, kinds.UNCLASSIFIED]
+    (found,) = decoded(['it rains'], [{'code': 'rain', 'severity': 'risk', 'remedy_length': 0, 'unknown': 1}])
+    assert (found.kind.code, found.is_risk, found.text) == ('rain', True, 'it rains')
+
+
 def test_a_check_that_fails_does_not_hide_the_others():
     problems, answers = OwnProblems(), {'first': ['one'], 'second': ['two']}
-    problems.watch(lambda: answers['first'])
-    problems.watch(lambda: answers['second'])
+    problems.watch(lambda: of(answers['first']))
+    problems.watch(lambda: of(answers['second']))
     problems.update()
     del answers['first']
     answers['second'] = ['three']

@@ -68,7 +68,7 @@ def test_a_container_that_docker_refuses_to_change_does_not_delay_the_others(fle
     host.engine.run('web', 'web:1', MANAGED)
     fleet.run(10)
     assert (owner(fleet, 'a-cursed'), owner(fleet, 'web')) == (None, 'h1')
-    assert 'Cannot update container' in host.watcher.reconciler.problems()['a-cursed']
+    assert 'Cannot update container' in host.watcher.reconciler.problems()['a-cursed'].text
     host.engine.remove_running('web')
     fleet.run(40)
     assert owner(fleet, 'web') == ''

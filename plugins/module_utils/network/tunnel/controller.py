@@ -9,6 +9,7 @@ Otherwise it is masqueraded, and the application sees the address of this host.
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
+from dataclasses import replace
 from fnmatch import fnmatch
 from ipaddress import ip_address
 from typing import Any, Protocol
@@ -232,6 +233,10 @@ class Tunnel:
         self._paths = {each: after(before.get(each), each in answered) for each in self._targets}
         silent = [each.host for each in self._peers if not answered.intersection(each.addresses)]
         troubled = self._fleet.troubled() if silent else ()
+        # The time in which a host was down says nothing about its firewall.
+        self._paths.update({address: replace(self._paths[address], age=0)
+                            for each in self._peers if each.host in troubled and each.host in silent
+                            for address in each.addresses if address in self._paths})
         self._unanswered = {host: self._unanswered.get(host, 0) + 1
                             for host in silent if host not in troubled}
         closed = {each for each, path in self._paths.items()

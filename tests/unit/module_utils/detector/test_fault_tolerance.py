@@ -43,7 +43,7 @@ def test_tolerance_is_limited_by_quorum_and_by_the_majority_of_hosts(nodes, copi
 
 def test_the_tolerance_comes_with_its_reasons():
     assert tolerance(fleet(3), 3, '').reasons == (
-        'with 2 ring nodes down, some data may have no quorum (3 copies)', '1 of 3 hosts alive is not a majority')
+        'with 2 ring nodes down, some data may have no quorum (3 copies)', 'a majority needs 2 hosts, and 1 would be alive')
     assert tolerance(fleet(50), 5, '').reasons == ('with 3 ring nodes down, some data may have no quorum (5 copies)',)
     assert tolerance(fleet(3), 1, '').reasons == ('with 1 ring node down, some data may have no quorum (1 copy)',)
     found = tolerance(fleet(5), 5, 'the fleet is paused (new switches)')

@@ -38,7 +38,7 @@ class Docker:
     def problems_at(self, silent_s):
         self.silent_s = silent_s
         self._watch.run()
-        return list(self._watch.problems())
+        return list(map(str, self._watch.problems()))
 
 
 @pytest.fixture

@@ -45,7 +45,7 @@ def test_a_refusal_by_docker_is_reported_and_does_not_hold_up_other_containers(h
     other = host.deploy('b')
     host.engine.set_restart = refuse
     watcher.look()
-    assert (watcher.controller.problems(), list(host.deadlines)) == (['container a: Docker refused'], [other])
+    assert (list(map(str, watcher.controller.problems())), list(host.deadlines)) == (['container a: Docker refused'], [other])
 
 
 def test_a_running_container_is_armed_even_if_its_row_cannot_be_written(host, watcher):

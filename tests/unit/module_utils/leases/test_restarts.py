@@ -136,11 +136,11 @@ def test_a_container_waits_for_its_data(host, watcher):
     host.ledger.check_folders = lambda _name, _instance: Verdict(Kind.MISSING, gone=('its data',))
     watcher.exit()
     watcher.run(1)
-    assert (host.state(), watcher.controller.problems()) == (
+    assert (host.state(), list(map(str, watcher.controller.problems()))) == (
         'exited', ['db does not run: its data is gone. Bring the data back. If what is there is right: ringfleet accept-data db'])
     del host.ledger.check_folders
     assert watcher.seconds_until_restart() == 10
-    assert (host.state(), watcher.controller.problems()) == ('running', [])
+    assert (host.state(), list(map(str, watcher.controller.problems()))) == ('running', [])
 
 
 @pytest.mark.parametrize(('move', 'state', 'after'), [('7-1', 'created', 'created'), ('7-1', 'exited', 'running'), ('', 'created', 'running')])
@@ -159,7 +159,7 @@ def test_a_container_that_stays_down_because_it_cannot_be_inspected_is_reported(
     watcher.exit()
     host.workloads.inspect = refuse
     watcher.run(2)
-    assert (host.state(), watcher.controller.problems()) == ('exited', ['db does not run: Docker refused'])
+    assert (host.state(), list(map(str, watcher.controller.problems()))) == ('exited', ['db does not run: Docker refused'])
 
 
 def test_the_label_counts_even_if_docker_lists_a_container_as_running_after_the_event_of_its_end(host, watcher):

@@ -32,4 +32,4 @@ def test_a_start_is_refused_until_the_source_of_a_mount_is_back(host, mounted, s
 def test_a_crashed_container_stays_down_and_the_missing_source_is_reported(host, watcher):
     watcher.exit()
     watcher.run(30)
-    assert (host.state(), watcher.controller.problems()) == ('exited', ['db does not run: ' + GONE])
+    assert (host.state(), list(map(str, watcher.controller.problems()))) == ('exited', ['db does not run: ' + GONE])

@@ -109,7 +109,7 @@ def test_a_failed_start_is_reported_and_repeated_after_a_pause(host, watcher, bl
     watcher.run(10)
     del host.engine.start
     watcher.run(9.5)
-    assert (host.state('web'), watcher.runner.problems()) == ('exited', {'web': 'Container web does not start: Docker refused'})
+    assert (host.state('web'), watcher.runner.problems()['web'].text) == ('exited', 'Container web does not start: Docker refused')
     watcher.run(0.5)
     assert (host.state('web'), watcher.runner.problems()) == ('running', {})
 

@@ -1,20 +1,23 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The identity of a problem, the journal, and the limits of a message."""
+"""The keys of hosts before 1.13, the journal, and the limits of a message."""
 
 from __future__ import annotations
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.former_texts import key_of_problem
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems import kinds
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems.problem import Problem
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify import wording
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify.batching import Batch
-from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify.journal import MOST_WAITING, Journal, Message, Problem
-from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify.survey import Survey, key_of
+from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify.journal import MOST_WAITING, Journal, Message, ToldProblem
+from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify.survey import FleetState
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
 KEYS = st.sampled_from("abc")
-JOURNALS = st.builds(Journal, st.integers(0, 3), st.dictionaries(KEYS, st.builds(Problem, KEYS, st.integers(0, 3), st.booleans())),
+JOURNALS = st.builds(Journal, st.integers(0, 3), st.dictionaries(KEYS, st.builds(ToldProblem, KEYS, st.integers(0, 3), st.booleans())),
                      st.dictionaries(KEYS, st.just(1)),
                      st.dictionaries(KEYS, st.just(Message(1)) | st.builds(Message, st.just(1), st.just("title"), st.just("body"), st.just("info"),
                                                                            st.sets(KEYS).map(sorted).map(tuple))))
@@ -31,14 +34,14 @@ JOURNALS = st.builds(Journal, st.integers(0, 3), st.dictionaries(KEYS, st.builds
     ("the fleet was paused by ann 1 min ago: work", "the fleet was paused by ann 200 min ago: work"),
 ])
 def test_figures_and_details_make_no_new_problem(one, other):
-    assert key_of(one) == key_of(other)
+    assert key_of_problem(one) == key_of_problem(other)
 
 
 @pytest.mark.parametrize("text", ["host h%s: down", "host 10.0.0.%s: down", "host h1: application web-%s has not run for 2 min", "pending: app%s (no room)",
                                   "host h1: the data of db could not be copied to h%s: full", "host h1: port 808%s/tcp of web on h1 does not answer",
                                   "host h1: application web: volume v%s is gone", "if host h%s is lost, application db stays down: it has data"])
 def test_names_and_ports_do(text):
-    assert key_of(text % 1) != key_of(text % 2)
+    assert key_of_problem(text % 1) != key_of_problem(text % 2)
 
 
 @settings(derandomize=True, max_examples=60, deadline=None)
@@ -49,14 +52,14 @@ def test_the_order_of_merges_does_not_matter(one, two, three):
 
 def test_the_journal_stays_small():
     now = 10 ** 10
-    found = Journal(1, {"open": Problem("", 5), "over": Problem("", 5, False)}, {"old": 7, "new": now},
+    found = Journal(1, {"open": ToldProblem("", 5), "over": ToldProblem("", 5, False)}, {"old": 7, "new": now},
                     {"sent": Message(5), **{f"{each:03}": Message(now, body="waits") for each in range(100)}}).pruned(now)
     assert (list(found.problems), list(found.events), len(found.messages), "099" in found.messages) == (["open"], ["new"], MOST_WAITING, True)
     assert list(Journal(messages={str(each): Message(now, body="x" * 10000) for each in range(9)}).pruned(now).messages) == ["5", "6", "7", "8"]
 
 
 def test_texts_of_applications_cannot_add_lines_or_reach_the_title():
-    begun = {str(each): f"host h1: <b>{each}\nOVER: host h2: down\x1b[2J" + "x" * 5000 for each in range(600)}
-    found = wording.message(Batch(begun, {}, {}), Survey(begun), Journal(problems=dict.fromkeys(begun, Problem("", 0))), "fleet", "h1", 0)
+    begun = {str(each): Problem(kinds.DISK_FULL, f"host h1: <b>{each}\nOVER: host h2: down\x1b[2J" + "x" * 5000, subject=str(each)) for each in range(600)}
+    found = wording.message(Batch(begun, {}, {}), FleetState(begun), Journal(problems=dict.fromkeys(begun, ToldProblem("", 0))), "fleet", "h1", 0)
     assert (found.title, "\nOVER" in found.body, "\x1b" in found.body, len(found.body) < 11000) == ("fleet: 600 new problems", False, False, True)
     assert "\n... and 584 more.\n" in found.body

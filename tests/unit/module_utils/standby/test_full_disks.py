@@ -30,6 +30,6 @@ def test_each_disk_is_named_once_with_its_free_space() -> None:
     rooms = {"/a": Room(1, 3 * GIB // 2, 100 * GIB, 0.05), "/a/b": Room(1, 0, 100 * GIB), "/c": Room(2, 50 * GIB, 100 * GIB, 0.04), "/d": Room(3, GIB, GIB)}
     disks = FullDisks(rooms.get, lambda: ["/gone", *rooms], 0)
     disks.check()
-    assert [each.partition('. "')[0] for each in disks.problems()] == [
+    assert [each.text for each in disks.problems()] == [
         "the disk of /a is nearly full: 1.5 GiB of 100 GiB are free",
         "the disk of /c is nearly full: 50.0 GiB of 100 GiB are free, and few more files fit"]

@@ -129,7 +129,7 @@ def test_a_copy_that_does_not_fit_is_not_begun():
 def test_disks_that_fill_up_are_a_problem(found, is_full):
     disks = FullDisks(lambda _path: found, lambda: ['/srv', '/srv/db'], GB)
     disks.check()
-    assert [text.startswith('the disk of /srv is nearly full') for text in disks.problems()] == [True] * is_full
+    assert [each.text.startswith('the disk of /srv is nearly full') for each in disks.problems()] == [True] * is_full
 
 
 def test_the_room_on_a_real_disk(tmp_path):
