@@ -18,7 +18,8 @@ from .entries import Holding
 from .ledger import Ledger
 from .verdict import Kind
 
-_STILL_USED = 'application %s runs on %s, but another container here still mounts its old data in %s'
+_STILL_USED = ('application %s runs on %s, but another container here still mounts its old data in '
+               '%s')
 
 
 class Upkeep:

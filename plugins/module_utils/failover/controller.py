@@ -162,14 +162,17 @@ class FailoverController:
             self._due = now
         self._publish(pending, mine)
 
+    def timed(self):
+        """The names of the workloads that wait, and will go on by themselves."""
+        return {name for name, wait in self._waits.items() if wait.is_timed or wait.kind == OTHERS}
+
     def _publish(self, waits, mine):
         """Keep the Waits, share their reasons with the other hosts, and record those that are decisions. ``mine``: HostRows coordinated here."""
         self._waits = waits
         reasons = {row.host: {name: wait.lasting_reason for name, wait in waits.items() if wait.host == row.host} for row in mine}
         # For many hosts, or at the end of a long pass, a worker thread writes them.
         is_late = len(reasons) > _FEW_HOSTS or self._clock.monotonic() - self._began >= _LONG_S
-        timed = {name for name, wait in waits.items() if wait.is_timed or wait.kind in (OTHERS, UNDER_WAY)}
-        for_many(self._jobs, 'publish', lambda each: self._pending_workloads.publish(each, timed), [reasons], is_late)
+        for_many(self._jobs, 'publish', self._pending_workloads.publish, [reasons], is_late)
         for name, wait in waits.items():
             if wait.kind in _DECIDED:
                 self._decisions.refuse(request_for(self._settings.host, name, wait.host), wait.reason)

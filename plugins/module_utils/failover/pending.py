@@ -59,26 +59,30 @@ class PendingWorkloads:
     """Shares the reasons of the failovers that this host coordinates, and reads those of the other coordinators.
 
     :param own_reasons: returns {workload: reason} of the failovers that this host coordinates.
+    :param own_timed: returns the names of those that go on by themselves.
     """
 
     def __init__(self, *, arming: Arming, config: ClusterConfig, detector: FailureDetector, members: Membership, own_reasons: Callable[[], Mapping[str, str]],
-                 settings: Settings, store: Store):
+                 own_timed: Callable[[], set[str]], settings: Settings, store: Store):
         self._arming = arming
         self._config = config
         self._detector = detector
         self._members = members
         self._own_reasons = own_reasons
+        self._own_timed = own_timed
         self._settings = settings
         self._store = store
         self._published = {}
+        self._timed = set()
 
-    def publish(self, waits, timed=()):
+    def publish(self, waits):
         """Write the reasons that changed. Different numbers in the same text are no change. Raises as the store does.
 
         :param waits: {failed host: {workload: reason}} of all failovers that this host coordinates. The reason '' stands for a failover in
             progress and keeps the reason that was published before.
-        :param timed: the names of the workloads that go on by themselves.
         """
+        in_progress = {name for its in waits.values() for name, text in its.items() if not text}
+        self._timed = timed = self._own_timed() | self._timed & in_progress
         for host in sorted(set(waits) | set(self._published)):
             before = self._published.get(host, {})
             reasons = {name: text or before.get(name, '') for name, text in waits.get(host, {}).items() if text or name in before}
@@ -110,10 +114,12 @@ class PendingWorkloads:
         plan = readable_plan(self._store.move(row.move)) if reason else None
         return plan is None or (plan.mode, plan.source) == (FAILOVER, row.owner)
 
-    def goes_on(self, pending):
-        """Whether one of these failovers goes on by itself. :param pending: as returned by ``known``."""
-        waits = {host: self._config.waits(host) for host in {each['host'] for each in pending}}
-        return any(each['under_way'] or _is_timed(waits[each['host']], each['name']) for each in pending)
+    def going_on(self, pending):
+        """The names of the workloads whose failover goes on by itself. :param pending: as returned by ``known``."""
+        timed = set()
+        for host, coordinator in {(each['host'], each['coordinator']) for each in pending}:
+            timed.update(self._own_timed() if coordinator == self._settings.host else _timed_in(self._config.waits(host), coordinator))
+        return {each['name'] for each in pending if each['under_way'] or each['name'] in timed}
 
     def _reasons(self, row):
         """{workload: reason} of a failed host, from its coordinator. Workloads whose failover is in progress have '' or are missing."""
@@ -132,8 +138,10 @@ def _describe(row, host, reason, moves):
             'under_way': not stopped and (moves or not reason)}
 
 
-def _is_timed(waits, name):
-    return former_texts.is_timed_wait(waits.reasons.get(name, '')) if waits.timed is None else name in waits.timed
+def _timed_in(waits, coordinator):
+    if waits.by != coordinator:
+        return ()
+    return [name for name, reason in waits.reasons.items() if former_texts.is_timed_wait(reason)] if waits.timed is None else waits.timed
 
 
 def _bare(reasons):

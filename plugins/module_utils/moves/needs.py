@@ -57,5 +57,5 @@ class Pending(Protocol):
     def known(self) -> Sequence[Mapping[str, object]]:
         """The applications of failed hosts, and what they wait for."""
 
-    def is_temporary(self, reason: str) -> bool:
-        """Whether a failover goes on by itself after this reason."""
+    def going_on(self, pending: list[dict[str, Any]]) -> set[str]:
+        """The names of those whose failover goes on by itself."""

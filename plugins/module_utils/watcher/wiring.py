@@ -780,6 +780,7 @@ class Watcher:
             members=self.members, migrations=self.migrations, records=self.records,
             refusals=self.refusals, settings=self.settings, store=self.store)
         self.pending_workloads = PendingWorkloads(
+            own_timed=lambda: self.failover.timed(),
             own_reasons=lambda: self.failover.reasons, arming=self.arming, config=self.config,
             detector=self.detector, members=self.members, settings=self.settings, store=self.store)
         self.early_plans, self.room = EarlyPlans(

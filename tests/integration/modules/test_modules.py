@@ -18,7 +18,7 @@ from integration.fleet import unique_name
 
 MODULES = pathlib.Path(__file__).resolve().parents[3] / 'plugins' / 'modules'
 ALWAYS = {'changed', 'failed', 'output', 'diff', 'invocation', 'ansible_facts', 'warnings'}
-INFO_MODULES = ['host_info', 'load_info', 'workload_info', 'move_info', 'event_info', 'decision_info', 'fleet_info']
+INFO_MODULES = ['host_info', 'load_info', 'workload_info', 'move_info', 'event_info', 'decision_info', 'fleet_info', 'problem_info']
 
 
 def documented(module):

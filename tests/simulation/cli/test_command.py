@@ -84,7 +84,7 @@ def test_the_status_shows_how_many_hosts_can_be_lost(fleet, ask):
     fleet.run(60)
     code, text = ask('status')
     assert (code, 'Cannot tolerate the loss of another host.' in text) == (1, True)
-    assert 'PROBLEM: if another host is lost, no failover is possible: with 2 ring nodes down, some data may have no quorum (3 copies)' in text
+    assert '  - if another host is lost, no failover is possible: with 2 ring nodes down, some data may have no quorum (3 copies)' in text
 
 
 def test_the_status_names_a_container_that_would_stay_down_after_a_loss(fleet, ask):
@@ -167,7 +167,7 @@ def test_every_host_shows_containers_that_wait_for_a_failover(fleet, ask):
     fleet['h3'].alive = False
     fleet.run(60)
     coordinator = fleet['h1'].call('fleet.info')['failover']['pending'][0]['coordinator']
-    assert 'PROBLEM: pending: pinned (it cannot run elsewhere (' in ask('status')[1]
+    assert '  - pending: pinned (it cannot run elsewhere (' in ask('status')[1]
     other = {'h1': 'h2', 'h2': 'h1'}[coordinator]
     assert fleet[other].watcher.failover.pending == {}
     assert fleet[other].call('fleet.info')['failover']['pending'] == fleet[coordinator].call('fleet.info')['failover']['pending']
@@ -251,7 +251,7 @@ def test_an_open_move_without_progress_is_stuck_and_a_problem(fleet, ask):
     fleet.run(240)
     code, text = ask('moves')
     assert (code, 'stuck for 4 min, waits for: the source to clean up' in text) == (1, True)
-    assert 'PROBLEM: move %s of application api has been stuck for 4 min, waits for: the source to clean up' % ident in ask('status')[1]
+    assert '  - move %s of application api has been stuck for 4 min, waits for: the source to clean up' % ident in ask('status')[1]
     # Hosts without a part in the move show the same.
     assert fleet['h3'].call('move.info', id=ident)['moves'][0]['stuck_s'] > 240
     assert [each['stuck_s'] > 240 for each in json.loads(ask('--json', 'moves')[1])['moves']] == [True]

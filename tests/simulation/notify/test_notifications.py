@@ -5,11 +5,14 @@
 
 from __future__ import annotations
 
+import hashlib
 from argparse import Namespace
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cli import notify
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.leases import lease_rules
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
+from ansible_collections.ringfleet.core.plugins.module_utils.failover import copy_delay
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems import kinds
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems.problem import Problem
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify import batching
@@ -84,9 +87,66 @@ def test_a_failover_of_a_database_says_what_it_lost(delay_s):
     history.write(fleet["h1"], "not copied")
     power_off(fleet["h1"])
     fleet.run(500)
-    (message,) = told(fleet)
+    first, message = told(fleet)
+    assert first.title == "ringfleet: h1 is down"
     assert f"FAILOVER: shop went from h1 to {fleet.row('shop').owner}, without what it wrote after 20" in message.body
     assert "ringfleet accept-data shop" in message.body
+
+
+@pytest.mark.parametrize(("lost", "delay_s"), [(["h1"], 0), (["h1"], 7), (["h3"], 3), (["h1", "h2"], 0)])
+def test_that_a_host_is_down_is_told_within_a_minute(lost, delay_s):
+    fleet = notifying()
+    fleet.run(delay_s)
+    for name in lost:
+        power_off(fleet[name])
+    if len(lost) > 1:
+        cut_off(fleet["h3"], alone=False)
+    fleet.run(60)
+    (message,) = told(fleet)
+    assert ("No answer from h1 and h2" if len(lost) > 1 else f"host {lost[0]}: down") in message.body
+
+
+def bad_day():
+    """Who was told what, and when, apart from the texts of the problems."""
+    fleet, seen = notifying(history.fleet_with_history(), urls=(CHAT, MAIL)), []
+    fleet["h2"].engine.run("crashes", "web:1", {"ringfleet.managed": "true"}, {"Test": ["CMD", "false"]}, ALWAYS)
+    for step, seconds in ((lambda: None, 200), (lambda: power_off(fleet["h1"]), 330), (lambda: power_on(fleet["h1"]), 200),
+                          (lambda: [cut_off(each, alone=False) for each in fleet.hosts.values()], 120),
+                          (lambda: [reconnect(each) for each in fleet.hosts.values()], 120)):
+        step()
+        fleet.run(seconds)
+        seen.append([(each["key"], each["cause"]) for each in fleet["h3"].call("fleet.status")["problem_details"]])
+    hooks = [(event["event"], event["host"], event["code"]) for host in fleet.hosts.values() for _argv, event, _environment in host.hook.runs]
+    return seen, hooks, [(url, host, each and (each.at, each.title, each.level)) for url, host, each in fleet.services.got], told(fleet)
+
+
+def test_other_words_change_no_behaviour(monkeypatch):
+    *expected, messages = bad_day()
+    create = Problem.__init__
+
+    def reworded(self, kind, text, remedy="", *more, **named):
+        create(self, kind, hashlib.sha256(text.encode()).hexdigest(), remedy[::-1], *more, **named)
+
+    monkeypatch.setattr(Problem, "__init__", reworded)
+    monkeypatch.setattr(lease_rules, "in_words", lambda _seconds: "warten")
+    monkeypatch.setattr(copy_delay, "NEWER_DATA", "noch %d")
+    *found, others = bad_day()
+    assert found == expected
+    assert (len(messages) >= 6, "host h1: down" in str(messages), "host h1: down" in str(others)) == (True, True, False)
+
+
+def test_an_upgrade_neither_ends_nor_repeats_a_problem():
+    fleet = notifying()
+    heartbeats = fleet["h3"].watcher.heartbeats
+    version, heartbeats._version = heartbeats._version, "1.12.1"
+    texts = problem_of(fleet["h2"], "the disk of /srv is nearly full: 3 GiB are free")
+    fleet.run(100)
+    assert "host h2: the disk of /srv is nearly full" in fleet["h1"].watcher.notifier._journal.now.problems
+    heartbeats._version = version
+    fleet.run(150)
+    texts.clear()
+    fleet.run(100)
+    assert titles(fleet) == ["1 new problem", "1 problem over"]
 
 
 def test_a_rollback_is_told():

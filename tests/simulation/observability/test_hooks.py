@@ -45,7 +45,8 @@ def test_a_loss_its_failover_and_the_return_run_the_hook_once_each(fleet):
     fleet.run_until(lambda: fleet.row('web').owner != 'h1' and runs(fleet, 'web'))
     fleet.run(30)
     by, owner = coordinator_of(fleet, 'h1').name, fleet.row('web').owner
-    assert hook_runs(fleet) == [(by, 'host_down', 'h1', '', ''), (by, 'failover_done', 'h1', 'web', owner)]
+    assert [each for each in hook_runs(fleet) if each[0] == by] == [(by, 'host_down', 'h1', '', ''), (by, 'failover_done', 'h1', 'web', owner)]
+    assert [each[1] for each in hook_runs(fleet) if each[0] != by] == ['problem_began', 'failover']
     argv, event, environment = fleet[by].hook.runs[0]
     assert argv == tuple(COMMAND)
     assert event['reason'].startswith('h1 is down: no heartbeat, ')

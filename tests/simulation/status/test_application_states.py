@@ -44,7 +44,7 @@ def test_docker_does_not_answer():
     stop_docker(fleet['h1'])
     fleet.run(200)
     answer = fleet['h2'].call('fleet.status')
-    assert answer['headline'] == '2 problems.'
+    assert answer['headline'] == '1 problem.'
     assert 'host h1: Docker has not answered for' in answer['problems'][0]
     assert 'these applications may be down: web' in answer['problems'][0]
     assert 'these applications start on other hosts in about 2 min: web' in answer['problems'][1]
@@ -110,7 +110,7 @@ def test_docker_has_lost_the_container():
     assert [each.partition(' for ')[0] for each in problems] == [
         'host h1: application web is missing: Docker has not had its container',
         'if host h1 is lost, application web stays down: application web: no host can take it; '
-        'h2: image web:1 is not on h2, and no registry has it: load it there; h3: image web:1 is not on h3, and no registry has it: load it there']
+        'h2: image web:1 is not on h2, and no registry has it: h1 has not sent it yet; h3: image web:1 is not on h3, and no registry has it: h1 has not sent it yet']
     assert state(fleet, 'web') == 'missing'
 
 

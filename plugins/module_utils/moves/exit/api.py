@@ -127,9 +127,11 @@ class ExitApi:
         if row.state != DOWN:
             raise ExitRefused('Host %s is %s, not down' % (row.host, describe(row)),
                               remedy_if_away(self._members, row) or 'Run this again without ringfleet_dead: the host is then drained first.')
-        reasons = {each['name']: each['reason'] for each in self._pending_workloads.known() if not each['under_way']}
+        pending = self._pending_workloads.known()
+        going_on = self._pending_workloads.going_on(pending)
+        reasons = {each['name']: each['reason'] for each in pending if not each['under_way']}
         unfinished = sorted({name for name in owned if name not in reasons} | self._unfinished(row.host, rows))
-        unfinished += ['%s (%s)' % (name, reasons[name]) for name in owned if name not in unfinished and self._pending_workloads.is_temporary(reasons[name])]
+        unfinished += ['%s (%s)' % (name, reasons[name]) for name in owned if name not in unfinished and name in going_on]
         if unfinished:
             raise ExitRefused('The failover of %s is not finished: %s' % (row.host, ', '.join(unfinished)), 'Wait for it; see fleet_info.')
         if owned and not abandon:

@@ -99,8 +99,8 @@ class Admission:
         found.extend(self._shared_networks.cut_off(plan.name, plan.source) if plan.mode != FAILOVER else ())
         found.extend('%s has no address %s, on which a port is published: publish it on all addresses' % (self._host, address)
                      for address in sorted({port.rpartition(':')[0] for port in plan.ports}) if not self._mesh.has_address(address))
-        return found + [('image %s is still being copied to %s' if name in coming else 'image %s is not on %s, and no registry has it: load it there')
-                        % (name, self._host) for name in self.missing_images(plan)]
+        return found + ['image %s is not on %s, and no registry has it: %s' % (
+            name, self._host, '%s has not sent it yet' % plan.source if name in coming else 'load it there') for name in self.missing_images(plan)]
 
     def missing_images(self, plan):
         """Names of the images that a failover would lack. Nobody can send an image while its host is down."""

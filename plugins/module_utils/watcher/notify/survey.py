@@ -100,8 +100,8 @@ class Surveyor:
             (each.host for each in problems
              if each.kind in (kinds.DOCKER_SILENT, kinds.MORE_PROBLEMS)))
         moves = api.call('move.info', open=True)['moves']
-        is_changing = any(each['trigger'] == DOWN for each in moves) or self._pending.goes_on(
-            api.call('fleet.info')['failover']['pending'])
+        going_on = self._pending.going_on(api.call('fleet.info')['failover']['pending'])
+        is_changing = bool(going_on) or any(each['trigger'] == DOWN for each in moves)
         return FleetState(
             self._by_key(problems, told), silent=frozenset(silent), unseen=frozenset(unseen),
             knows_risks=api.call('failover.plan', accept=[])['armed'] and not status['under_way'],

@@ -36,7 +36,7 @@ def test_a_reason_to_wait_is_recorded_and_shared(core, host, row, kind, reason):
     core.workload(**row)
     core.failover.run()
     assert (core.failover.kinds, core.decided, core.requests()) == ({'web': kind}, [('web', reason)], [])
-    assert (core.config.waits('h1'), core.config.waits('h4')) == (Waits('h2', {'web': reason}, ()), Waits())
+    assert (core.config.waits('h1'), core.config.waits('h4')) == (Waits('h2', {'web': reason}, ('web',) if kind == 'its lease' else ()), Waits())
     core.store.change(HostRow, 'h1', state='normal', lease_expired=False)
     core.store.change(HostRow, 'h4', state='normal')
     assert (pending_after(core, 1), core.config.waits('h1').reasons) == ({}, {})

@@ -118,10 +118,10 @@ def test_a_leftover_copy_is_blocked_without_a_read(host, watcher):
 def test_a_small_fleet_warns_only_if_it_has_exclusive_workloads(host, watcher):
     host.too_few = 'too few hosts'
     watcher.run(2)
-    assert watcher.controller.message() == ''
+    assert watcher.controller.remarks() == []
     host.deploy()
     watcher.run(1)
-    assert watcher.controller.message() == 'exclusive applications have no failover: the fleet has too few hosts for leases'
+    assert watcher.controller.remarks() == ['exclusive applications have no failover: the fleet has too few hosts for leases']
 
 
 def test_each_fencing_is_reported_once_even_if_it_takes_two_signals(host, watcher):

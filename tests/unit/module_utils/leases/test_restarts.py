@@ -125,10 +125,10 @@ def test_a_failed_restart_is_reported_as_long_as_the_container_should_run_here(h
     host.engine.refuses_start.add('db')
     watcher.exit()
     watcher.run(1)
-    assert watcher.controller.message() == 'db does not run: Docker refused: driver failed programming external connectivity'
+    assert list(map(str, watcher.controller.problems())) == ['db does not run: Docker refused: driver failed programming external connectivity']
     host.store.change(WorkloadRow, 'db', **change)
     watcher.look()
-    assert watcher.controller.message() == ''
+    assert watcher.controller.problems() == []
 
 
 @pytest.mark.usefixtures('db')
