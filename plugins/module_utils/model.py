@@ -209,8 +209,8 @@ class LoadReport(FromDict):
     rebalance: bool = False
     containers: tuple = ()
     sampled_at: int = 0
-    # When its newest container was created, and whether it has the label ringfleet.standby.
-    deployed_at: int = 0
+    # Seconds since its containers have changed (-1 from older hosts), and whether it has the label ringfleet.standby.
+    deployed_s: int = -1
     standby: bool = False
 
 

@@ -28,7 +28,7 @@ def obstacle(row: WorkloadRow, report: LoadReport | None, copies: StandbyCopies,
             newest is None or newest.is_superseded or newest.deployment != copies.deployment)
     else:
         is_coming = awaits_images
-    # Both times are of one clock. A report of former containers is from before the deployment.
-    is_present = report.instance == row.instance
-    age_s = (report.sampled_at - report.deployed_at) / 1000 if is_present else 0
-    return UNDER_WAY if is_coming and age_s < _OVERDUE_S + copies.size / _BYTES_PER_S else NO_PLACE
+    # A report of former containers is from before the deployment.
+    age_s = report.deployed_s if report.instance == row.instance else 0
+    is_in_time = 0 <= age_s < _OVERDUE_S + copies.size / _BYTES_PER_S
+    return UNDER_WAY if is_coming and is_in_time else NO_PLACE

@@ -335,7 +335,7 @@ class Watcher:
         self.records, self.free_disk = outside.host_files, outside.free_disk
         self.transfer, self.netfilter = outside.transfer, outside.netfilter
         self.engine_events = outside.engine_events
-        self.metrics, self.own_problems = Metrics(), OwnProblems()
+        self.metrics, self.own_problems = Metrics(), OwnProblems(self.clock.monotonic)
         self.loop = Loop(self.clock, self.metrics, self.log)
         # Methods for this host's socket, and methods that other hosts call.
         self.api, self.peer_api = Registry(), Registry()

@@ -109,7 +109,7 @@ def test_that_a_host_is_down_is_told_within_a_minute(lost, delay_s):
 def bad_day():
     """Who was told what, and when, apart from the texts of the problems."""
     fleet, seen = notifying(history.fleet_with_history(), urls=(CHAT, MAIL)), []
-    fleet["h2"].engine.run("crashes", "web:1", {"ringfleet.managed": "true"}, {"Test": ["CMD", "false"]}, ALWAYS)
+    fleet["h2"].engine.run("crashes", "db:1", {"ringfleet.managed": "true"}, {"Test": ["CMD", "false"]}, ALWAYS)
     for step, seconds in ((lambda: None, 200), (lambda: power_off(fleet["h1"]), 330), (lambda: power_on(fleet["h1"]), 200),
                           (lambda: [cut_off(each, alone=False) for each in fleet.hosts.values()], 120),
                           (lambda: [reconnect(each) for each in fleet.hosts.values()], 120)):

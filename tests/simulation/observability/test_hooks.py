@@ -46,7 +46,7 @@ def test_a_loss_its_failover_and_the_return_run_the_hook_once_each(fleet):
     fleet.run(30)
     by, owner = coordinator_of(fleet, 'h1').name, fleet.row('web').owner
     assert [each for each in hook_runs(fleet) if each[0] == by] == [(by, 'host_down', 'h1', '', ''), (by, 'failover_done', 'h1', 'web', owner)]
-    assert [each[1] for each in hook_runs(fleet) if each[0] != by] == ['problem_began', 'failover']
+    assert [each[1] for each in hook_runs(fleet) if each[0] != by] == ['problem_began'] * 2
     argv, event, environment = fleet[by].hook.runs[0]
     assert argv == tuple(COMMAND)
     assert event['reason'].startswith('h1 is down: no heartbeat, ')

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
+from ansible_collections.ringfleet.core.plugins.module_utils.failover import obstacles
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems import kinds
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems.problem import Problem
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.status.causes import with_causes
@@ -67,7 +68,8 @@ def test_no_chain_of_causes_is_a_circle():
 
 
 @pytest.fixture
-def fleet():
+def fleet(monkeypatch):
+    monkeypatch.setattr(obstacles, "_OVERDUE_S", 120)
     made = history.new_fleet(prefetch_s=30)
     made.run(40)
     history.write(made["h1"], "first")
@@ -80,7 +82,7 @@ def test_deployments_are_no_problem(fleet, has_data):
         history.deploy(fleet["h1"], image, has_data=has_data)
         assert during(fleet, 100) == set()
         assert ringfleet(fleet["h2"], "status").startswith("All is well")
-        history.skip(fleet, 3600)
+        fleet.run(60)
 
 
 def test_a_first_copy_is_under_way_until_it_is_overdue(fleet):
@@ -90,7 +92,7 @@ def test_a_first_copy_is_under_way_until_it_is_overdue(fleet):
     text = ringfleet(fleet["h2"], "status")
     assert ("UNDER WAY: application shop" in text, "All is well" in text, "but not of h1" in text) == (True, False, True)
     ringfleet(fleet["h2"], "status", "--wait", "1", code=1)
-    history.skip(fleet, 900)
+    fleet.run(80)
     assert "stays down: no other host has a copy of its present data yet [failover-impossible]" in ringfleet(fleet["h2"], "status", code=1)
 
 

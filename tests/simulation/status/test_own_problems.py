@@ -66,7 +66,7 @@ def test_a_heartbeat_of_a_version_without_the_field_is_read(fleet):
 
 
 def test_heartbeats_stay_small():
-    problems = OwnProblems()
+    problems = OwnProblems(float)
     problems.watch(lambda: of('%03d %s' % (number, 'x' * 1000) for number in reversed(range(100))))
     problems.update()
     sent, _fields = encoded(problems.all())
@@ -90,7 +90,7 @@ def test_problems_of_older_and_newer_hosts_are_read():
 
 
 def test_a_check_that_fails_does_not_hide_the_others():
-    problems, answers = OwnProblems(), {'first': ['one'], 'second': ['two']}
+    problems, answers = OwnProblems(float), {'first': ['one'], 'second': ['two']}
     problems.watch(lambda: of(answers['first']))
     problems.watch(lambda: of(answers['second']))
     problems.update()
@@ -99,3 +99,12 @@ def test_a_check_that_fails_does_not_hide_the_others():
     with pytest.raises(KeyError):
         problems.update()
     assert problems.texts() == ('one', 'three')
+
+
+def test_work_under_way_becomes_a_problem_when_it_is_overdue(fleet):
+    fleet.found = []
+    fleet['h1'].watcher.own_problems.watch(lambda: [Problem(kinds.NOT_ADOPTED, 'it waits', grace_s=30)])
+    fleet.run(20)
+    assert (shown(fleet, 'h1'), shown(fleet, 'h2'), len(fleet['h1'].call('fleet.status')['under_way'])) == ([], [], 1)
+    fleet.run(20)
+    assert shown(fleet, 'h1') == shown(fleet, 'h2') == ['host h1: it waits']

@@ -18,6 +18,10 @@ from .history import GONE, Record, next_record
 from .load_report import combine, completed
 
 
+def _ids(workload):
+    return tuple(each.id for each in workload.containers)
+
+
 def _has_standby(labels):
     try:
         return bool(standby_s(labels))
@@ -42,6 +46,8 @@ class LoadMonitor:
         self._host = HostLoad()
         self._reports = ()
         self._incomplete = frozenset()
+        # {ids of the containers of a workload: monotonic second of their first sample}
+        self._since = {}
         self._trend = Trend()
         self._records = {}
         self._verdicts = {}
@@ -73,10 +79,15 @@ class LoadMonitor:
         found = [(workload, [judged[each.name] for each in workload.containers if each.name in judged]) for workload in own]
         # A container without a start time was locked.
         self._incomplete = view.uninspected | {workload.name for workload, parts in found if not all(each.started for each in parts)}
+        self._since = {ids: self._since.get(ids, now) for ids in map(_ids, own)}
         self._reports = tuple(replace(combine(workload, parts), pinned=view.pinned.get(workload.name, ()), data=view.data.get(workload.name, ()),
-                                      deployed_at=1000 * max(each.created for each in workload.containers), standby=_has_standby(workload.labels),
+                                      deployed_s=self._deployed_s(workload, now), standby=_has_standby(workload.labels),
                                       **move_options(workload.labels, view.devices.get(workload.name, ()), is_replica(workload.name)))
                               for workload, parts in found if parts)
+
+    def _deployed_s(self, workload, now):
+        """Neither a restart of the watcher nor a clock that is set back makes a workload new."""
+        return int(max(now - self._since[_ids(workload)], self._clock.wall() / 1000 - max(each.created for each in workload.containers)))
 
     def _judge(self, host, found):
         """Judge the host and its containers. :param found: (LoadReport, Workload, WorkloadRow or None) of each container."""

@@ -18,9 +18,15 @@ Check = Callable[[], Iterable[Problem]]
 
 
 class OwnProblems:
-    """The problems of this host, as found by the checks that features add."""
+    """The problems of this host, as found by the checks that features add.
 
-    def __init__(self) -> None:
+    :param now: returns monotonic seconds.
+    """
+
+    def __init__(self, now: Callable[[], float]) -> None:
+        self._now = now
+        self._since: dict[str, float] = {}
+        self._all: list[Problem] = []
         self._checks: list[Check] = []
         self._found: dict[Check, tuple[Problem, ...]] = {}
 
@@ -42,14 +48,17 @@ class OwnProblems:
                 self._found[check] = tuple(check())
             except Exception as exc:  # pylint: disable=broad-except
                 errors.append(exc)
+        now, problems = self._now(), {each for found in self._found.values() for each in found}
+        self._since = {each.key: self._since.get(each.key, now) for each in problems}
+        self._all = [each.under_way() if now - self._since[each.key] < each.grace_s else each
+                     for each in sorted(problems, key=lambda each: (each.key, each.text))]
         if errors:
             raise errors[0]
         return _PERIOD_S
 
     def all(self) -> list[Problem]:
         """All problems, in a stable order."""
-        problems = {each for found in list(self._found.values()) for each in found}
-        return sorted(problems, key=lambda each: (each.key, each.text))
+        return self._all
 
     def texts(self) -> tuple[str, ...]:
         """Their texts, sorted, without work that is under way."""

@@ -29,6 +29,8 @@ class Problem:
     peers: tuple[str, ...] = ()
     # The key of the problem that it follows from.
     cause: str = ''
+    # For so many seconds after a check has found it, it counts as work under way.
+    grace_s: float = 0.0
 
     @property
     def key(self) -> str:
@@ -52,6 +54,10 @@ class Problem:
         """A host's own problem, as the fleet shows it."""
         return replace(self, host=host, text='host %s: %s' % (host, self.text))
 
+    def under_way(self) -> Problem:
+        """The same before it is overdue."""
+        return replace(self, kind=replace(self.kind, severity=INFO))
+
     def with_remedy(self) -> Problem:
         """With the remedy of its kind if it has none. That remedy cannot help a consequence."""
         return self if self.remedy or self.cause else replace(self, remedy=self.kind.remedy)
@@ -66,7 +72,8 @@ class Problem:
     @classmethod
     def from_dict(cls, data: Mapping[str, Any]) -> Problem:
         """Empty fields may be missing. A host with a newer version may send an unknown code."""
-        kind = BY_CODE.get(data['code']) or ProblemKind(data['code'], data['severity'])
+        known = BY_CODE.get(data['code'])
+        kind = ProblemKind(data['code'], data['severity'], known.remedy if known else '')
         fields = ('text', 'remedy', 'application', 'subject', 'host', 'cause')
         return cls(kind, peers=tuple(data.get('peers', ())),
                    **{name: data.get(name, '') for name in fields})

@@ -243,7 +243,7 @@ class Reconciler:
         """Whether an exclusive workload waits for lease or guard. It is adopted after them: without an owner no host takes it over."""
         reason = self._gate.admit(local.name, local.instance) if local.exclusive else ''
         if reason:
-            problems[local.name] = Problem(kinds.NOT_ADOPTED, 'Application %s is exclusive and not adopted yet: %s' % (local.name, reason))
+            problems[local.name] = Problem(kinds.NOT_ADOPTED, 'Application %s is exclusive and not adopted yet: %s' % (local.name, reason), grace_s=30)
             self._last_pass.dirty = True
         return bool(reason)
 

@@ -80,7 +80,7 @@ class Takeovers:
         waits = waits or self._waits_for(local, row)
         if waits:
             text = 'Application %s here waits to replace the one on %s: %s' % (local.name, row.owner, waits)
-            problems[local.name] = Problem(kinds.REPLACEMENT_BLOCKED, text, peers=(row.owner,))
+            problems[local.name] = Problem(kinds.REPLACEMENT_BLOCKED, text, peers=(row.owner,), grace_s=30)
             return REPLACES
         # Write the index before the owner, but without the instance: with it, a crash in between would leave this workload as a leftover copy.
         self._store.put_placement(Placement(self._host, local.name, '', row.epoch + 1))
