@@ -11,7 +11,7 @@ import time
 import pytest
 from integration.fleet import Fleet
 from lab import hosts, inventory
-from lab.receivers import Http, Mail
+from lab.receivers import Http, Mail, own_authority
 
 TOKEN = "planted-token"
 
@@ -40,12 +40,14 @@ class Inbox:
 
 
 @pytest.fixture(scope="module")
-def inbox():
+def inbox(tmp_path_factory):
     names = hosts.up(3)
     inventory.write(names)
     fleet, gateway = Fleet(names), hosts.address(1).rpartition(".")[0] + ".1"
-    with Http(gateway) as http, Mail(gateway) as mail, Http(gateway) as monitor:
-        variables = {"ringfleet_notify": [f"json://{http.place}/{TOKEN}", mail.url], "ringfleet_ping_url": f"http://{monitor.place}/{TOKEN}"}
+    authority, tls = own_authority(tmp_path_factory.mktemp("authority"), gateway)
+    fleet.each(lambda host: host.sh("sh", "-c", 'echo "$0" > /usr/local/share/ca-certificates/own.crt && update-ca-certificates', authority.read_text()))
+    with Http(gateway, tls) as http, Mail(gateway, tls) as mail, Http(gateway, tls) as monitor:
+        variables = {"ringfleet_notify": [f"jsons://{http.place}/{TOKEN}", mail.url], "ringfleet_ping_url": f"https://{monitor.place}/{TOKEN}"}
         code, output = fleet.playbook("join", "--diff", "-e", json.dumps(variables))
         assert (code, TOKEN in output) == (0, False), output
         made = Inbox(fleet, http, mail, monitor)
@@ -72,7 +74,7 @@ def test_every_host_reaches_every_url_and_keeps_them_secret(inbox):
         assert TOKEN not in host.sh("sh", "-c", "ps axww; journalctl --all; ringfleet notify; cat /var/lib/ringfleet/*.json; true")
 
 
-def test_a_killed_sender_is_one_message_which_waits_for_a_receiver_that_is_down(inbox):
+def test_a_killed_sender_is_reported_once_and_the_messages_wait_for_a_receiver_that_is_down(inbox):
     fleet = inbox.fleet
     lost = next(each for each in fleet.hosts if each.name == fleet[1].call("notify.info")["sender"])
     for name in ("one", "two", "three"):
@@ -82,13 +84,19 @@ def test_a_killed_sender_is_one_message_which_waits_for_a_receiver_that_is_down(
     inbox.http.status, back_at = 503, time.monotonic() + 300
     with fleet.without(lost):
         mail = inbox.mail_with(f"host {lost.name}: down")
-        assert mail.startswith(f"ringfleet: {lost.name} is down, 3 failovers\n"), mail
-        assert (len(inbox.mails()), inbox.posts()) == (1, [])
+        assert mail.startswith(f"ringfleet: {lost.name} is down"), mail
+        for name in ("one", "two", "three"):
+            inbox.mail_with(f"FAILOVER: {name} went")
+        whole = "\n".join(inbox.mails())
+        assert (whole.count(f"PROBLEM: host {lost.name}: down"), whole.count("FAILOVER: "), inbox.posts()) == (1, 3, []), whole
     inbox.mail_with(f"OVER: host {lost.name}: down")
     time.sleep(max(0, back_at - time.monotonic()))
     inbox.http.status = 200
     inbox.post_with(f"OVER: host {lost.name}: down")
-    assert [each["title"] for each in inbox.posts()] == [each["Subject"] for each in inbox.mail.got]
+    fleet.until(lambda: len(inbox.posts()) >= len(inbox.mails()), "all messages")
+    assert [each["title"].removesuffix(" (delayed)") for each in inbox.posts()] == [each["Subject"].removesuffix(" (delayed)") for each in inbox.mail.got]
+    present = inbox.post_with(f"PROBLEM: host {lost.name}: down")[0]["message"].splitlines()[-1]
+    assert (present.startswith("NOW"), f"{lost.name} is down" in present) == (True, False), present
 
 
 def test_a_failing_copy_and_then_a_lost_quorum_are_told_once(inbox):

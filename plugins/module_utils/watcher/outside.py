@@ -24,7 +24,7 @@ from ..failover.drill import busybox, http_client
 from ..guard.freezer import Freezer
 from ..guard.orders import Post
 from ..guard.processes import Processes
-from ..lib import commands, ids, workers
+from ..lib import ids, workers
 from ..lib.clock import Clock
 from ..lib.workers import ForEach, Lock, Workers
 from ..model import HostRow

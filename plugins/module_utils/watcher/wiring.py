@@ -994,12 +994,12 @@ class Watcher:
     def _build_notifications(self, outside: Outside) -> None:
         receivers, fleet = outside.receivers, self.settings.ring
         journal = SharedJournal(self.store, self.records, self.clock, self.log)
-        delivery = Delivery(
-            receivers, outside.courier, self.key, self.clock, self.for_each, self.log)
+        delivery = Delivery(receivers, outside.courier, self.key, self.clock, self.for_each,
+                            self.log, self.new_lock())
         self.election = election.Election(
             election.Candidate(self.host, bool(receivers.urls), bool(receivers.ping)),
             self._notices, partial(self.notice.publish, election.KEY),
-            lambda: bool(self.loop.failures()), delivery.is_cut_off, self.clock.monotonic)
+            lambda: bool(self.loop.failures()), delivery, self.clock.monotonic)
         self.notifier = notifier.Notifier(
             clock=self.clock, delivery=delivery, election=self.election, fleet=fleet,
             hook=self.hooks, host=self.host, journal=journal, new_id=self.new_id,

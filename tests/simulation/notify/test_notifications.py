@@ -16,32 +16,11 @@ from ansible_collections.ringfleet.core.plugins.module_utils.failover import cop
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems import kinds
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems.problem import Problem
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify import batching
-from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify.receivers import Receivers
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify.result import Fate, SendResult
 from simulator.fixtures import history
 from simulator.fixtures.exclusive import cut_off, power_off, power_on, reconnect
-from simulator.fixtures.host_down import ALWAYS, fleet_of
-
-CHAT, MAIL, PING = "ntfy://example.com/secret-topic", "mailto://example.com", "https://example.com/alive"
-
-
-def notifying(fleet=None, urls=(CHAT,), hosts=("h1", "h2", "h3")):
-    fleet = fleet or fleet_of(3)
-    for name in hosts:
-        fleet[name].receivers = Receivers(urls, PING)
-        fleet[name].settings["hook_command"] = ["/bin/tell"]
-        fleet[name].boot()
-    # Until no watcher counts as new.
-    fleet.run(190)
-    return fleet
-
-
-def told(fleet, url=CHAT):
-    return [message for each, _host, message in fleet.services.got if each == url]
-
-
-def titles(fleet, url=CHAT):
-    return [each.title.removeprefix("ringfleet: ") for each in told(fleet, url)]
+from simulator.fixtures.host_down import ALWAYS
+from simulator.fixtures.notifications import CHAT, MAIL, PING, notifying, titles, told
 
 
 def problem_of(host, *texts):
@@ -196,8 +175,8 @@ def test_a_service_that_is_away_gets_the_message_later_and_delays_no_other():
     fleet.run(15)
     fleet.services.away.clear()
     fleet.run(200)
-    assert titles(fleet)[:2] == ["1 new problem", "1 problem over"]
-    assert titles(fleet) == titles(fleet, MAIL)
+    assert titles(fleet)[:2] == ["1 new problem (delayed)", "1 problem over (delayed)"]
+    assert titles(fleet)[2:] == titles(fleet, MAIL)[2:]
     assert "host h1: watcher down. Run" in told(fleet)[2].body
 
 
@@ -294,7 +273,8 @@ def test_a_sender_that_reaches_no_service_hands_over(monkeypatch):
     monkeypatch.setattr(fleet["h1"].watcher.notify_api._courier, "send", lambda *_arguments: SendResult(Fate.UNREACHABLE, "no route"))
     power_off(fleet["h3"])
     fleet.run(300)
-    assert [(host, message.title) for url, host, message in fleet.services.got if url == CHAT] == [("h2", "ringfleet: h3 is down")]
+    assert [(host, message.title) for url, host, message in fleet.services.got if url == CHAT] == [("h2", "ringfleet: h3 is down (delayed)")]
+    assert "Open: host h3: down" in told(fleet)[0].body.splitlines()[-1]
 
 
 def test_a_pause_ends_no_risk_and_many_problems_hide_no_return():

@@ -5,7 +5,10 @@
 
 from __future__ import annotations
 
+import hashlib
 import hmac
+from collections.abc import Callable, Collection
+from contextlib import AbstractContextManager
 from logging import Logger
 from typing import NamedTuple
 
@@ -15,12 +18,18 @@ from ...lib.notes import Notes
 from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
 from ...lib.workers import ForEach
-from .journal import Journal
+from .journal import MOST_WAITING, Journal, Message
 from .receivers import PING, Courier, Receivers
+from .result import Fate, SendResult
+from .shared_journal import SharedJournal
 
 # A receiver that is away for a moment would otherwise get two more messages about that.
 _PROBLEM_S = 600.0
 _CUT_OFF_S = 90.0
+# After this time, further messages wait for the next survey of the fleet.
+_PASS_S = 15.0
+# After so many refusals of a message, the later ones go first.
+_MOST_REFUSALS = 3
 
 
 class _Failure(NamedTuple):
@@ -29,13 +38,25 @@ class _Failure(NamedTuple):
     since: float
     at: float
     why: str
+    fate: Fate
+
+    def is_lasting(self) -> bool:
+        """Whether another host should try. It would repeat an unconfirmed message at once."""
+        return self.at - self.since >= (_PROBLEM_S if self.fate == Fate.UNCONFIRMED else _CUT_OFF_S)
+
+
+def _receipt(digest: str, ident: str) -> str:
+    return hashlib.sha256((digest + ident).encode()).hexdigest()[:10]
 
 
 class Delivery:
-    """:param key: the fleet's key. Without it, the digest of a URL tells nothing."""
+    """``is_sending``: a message may be on its way. ``receipts``: for the last deliveries.
+
+    :param key: the fleet's key. Without it, the digest of a URL tells nothing.
+    """
 
     def __init__(self, receivers: Receivers, courier: Courier, key: bytes, clock: Clock,
-                 for_each: ForEach, log: Logger) -> None:
+                 for_each: ForEach, log: Logger, lock: AbstractContextManager[object]) -> None:
         self._receivers = receivers
         self._courier = courier
         self._digests = {url: hmac.digest(key, b'notify ' + url.encode(), 'sha256').hex()[:12]
@@ -46,44 +67,87 @@ class Delivery:
         self._tries = Backoff(clock.monotonic, 10.0, 60.0)
         # {name of a URL: _Failure}
         self._failures = Notes()
+        # Both by (URL, id of a message).
+        self._refusals = Notes()
+        self._postponed = Backoff(clock.monotonic, 300.0, 3600.0)
+        self._lock = lock
+        self.is_sending = False
+        self.receipts: tuple[str, ...] = ()
 
-    def send(self, journal: Journal) -> Journal:
-        """The journal after a try for each URL that is due. All are tried at the same time."""
-        reached: dict[str, list[str]] = {digest: [] for digest in self._digests.values()}
+    def accept_receipts(self, journal: SharedJournal, receipts: Collection[str]) -> None:
+        """Note what other senders have delivered, but may have been unable to write to the ring."""
+        journal.put(journal.now.with_receipts({
+            digest: [ident for ident in journal.now.messages if _receipt(digest, ident) in receipts]
+            for digest in self._digests.values()}, self._clock.wall()))
+
+    def send(self, journal: SharedJournal, up_to_date: Callable[[Message], Message],
+             may_send: Callable[[], bool]) -> None:
+        """Give all URLs at the same time their waiting messages, oldest first.
+
+        :param up_to_date: returns a message with the present state of the fleet.
+        """
+        waiting, end = dict(journal.now.waiting()), self._clock.monotonic() + _PASS_S
+        self._postponed.retain(lambda key: key[1] in waiting)
+        self._refusals.retain([key for key in self._refusals.all() if key[1] in waiting])
 
         def send_to(url: str) -> None:
-            digest, failure = self._digests[url], ''
-            waiting = [each for each in journal.waiting() if digest not in each[1].reached]
-            if waiting and not self._tries.ready(url):
-                return
-            while waiting:
-                # After a failure, try the newest, in case the service refuses only the oldest.
-                ident, message = waiting.pop(-1 if failure else 0)
-                why = self._courier.send(url, message).reason
-                if not why:
-                    reached[digest].append(ident)
-                elif failure:
+            name = self._receivers.name(url)
+            missing = [ident for ident, each in waiting.items()
+                       if self._digests[url] not in each.reached]
+            due = [ident for ident in missing if self._postponed.ready((url, ident))]
+            if not missing:
+                self._tries.forget(url)
+                self._failures.drop(name)
+            elif not due and (last := self._failure(name)):
+                self._note(name, SendResult(last.fate, last.why))
+            for ident in due:
+                if not (self._tries.ready(url) and may_send()):
                     break
-                failure = failure or why
-            (self._tries.failed if failure else self._tries.forget)(url)
-            self._note(self._receivers.name(url), failure)
+                result = self._courier.send(url, up_to_date(waiting[ident]))
+                self._note(name, result)
+                if result.fate not in (Fate.SENT, Fate.PARTLY_SENT):
+                    self._retry_later(url, ident, result.fate)
+                    break
+                self._record(journal, url, ident)
+                if self._clock.monotonic() >= end:
+                    break
 
-        self._for_each(send_to, self._receivers.urls)
-        return journal.with_receipts(reached)
+        self.is_sending = bool(waiting)
+        try:
+            self._for_each(send_to, self._receivers.urls)
+        finally:
+            self.is_sending = False
+
+    def _record(self, journal: SharedJournal, url: str, ident: str) -> None:
+        """At once, because the watcher may end while another URL takes its time."""
+        self._tries.forget(url)
+        with self._lock:
+            self.receipts = (*self.receipts, _receipt(self._digests[url], ident))[-MOST_WAITING:]
+            self.accept_receipts(journal, self.receipts)
+
+    def _retry_later(self, url: str, ident: str, fate: Fate) -> None:
+        key = url, ident
+        if fate == Fate.REFUSED:
+            self._refusals.put(key, self._refusals.get(key, 0) + 1)
+        if fate == Fate.UNCONFIRMED or self._refusals.get(key, 0) >= _MOST_REFUSALS:
+            self._postponed.failed(key)
+        else:
+            self._tries.failed(url)
 
     def ping(self) -> None:
         """Tell the outside monitor that all is well, if there is one."""
         if self._receivers.ping:
-            self._note(PING, self._courier.ping(self._receivers.ping).reason)
+            self._note(PING, self._courier.ping(self._receivers.ping))
 
-    def _note(self, name: str, failure: str) -> None:
+    def _note(self, name: str, result: SendResult) -> None:
         now, before = self._clock.monotonic(), self._failure(name)
-        if not failure:
+        if result.fate == Fate.SENT:
             self._failures.drop(name)
             return
-        self._failures.put(name, _Failure(before.since if before else now, now, failure))
-        if before is None or failure != before.why:
-            self._log.warning('%s cannot be reached: %s', name, failure)
+        self._failures.put(name, _Failure(before.since if before else now, now, result.reason,
+                                          result.fate))
+        if before is None or result.reason != before.why:
+            self._log.warning('%s cannot be reached: %s', name, result.reason)
 
     def _failure(self, name: str) -> _Failure | None:
         """The last failure of a URL. It expires, because another sender may have taken over."""
@@ -93,7 +157,7 @@ class Delivery:
     def is_cut_off(self) -> bool:
         """Whether all URLs keep failing here. Another host may reach them."""
         found = [self._failure(self._receivers.name(url)) for url in self._receivers.urls]
-        return bool(found) and all(each and each.at - each.since >= _CUT_OFF_S for each in found)
+        return bool(found) and all(each and each.is_lasting() for each in found)
 
     def problems(self, journal: Journal, after_s: float = _PROBLEM_S) -> list[Problem]:
         """The URLs that have failed for this long, also for former senders."""

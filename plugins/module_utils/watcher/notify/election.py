@@ -10,6 +10,8 @@ from dataclasses import dataclass, replace
 
 from ...cluster.hints.notice import Content
 from ...from_dict import FromDict
+from .delivery import Delivery
+from .receivers import TIMEOUT_S
 
 KEY = 'notify'
 PERIOD_S = 10.0
@@ -26,7 +28,7 @@ _BLIND_S = 20.0
 @dataclass(frozen=True)
 class Candidate(FromDict):
     """``is_blind``: its ``status`` cannot see the fleet. ``is_cut_off``: it reaches none of its
-    URLs. ``beat`` changes while it lives.
+    URLs. ``beat`` changes while it lives. ``is_sending`` and ``receipts``: as in Delivery.
     """
 
     host: str
@@ -36,6 +38,8 @@ class Candidate(FromDict):
     is_cut_off: bool = False
     is_sender: bool = False
     beat: int = 0
+    is_sending: bool = False
+    receipts: tuple[str, ...] = ()
 
     def flaws(self) -> tuple[bool, ...]:
         """What makes it a worse sender, the worst first."""
@@ -48,6 +52,7 @@ class Candidate(FromDict):
 
 class Election:
     """``sender``: the host that tells people as this one sees it, or '' before it knows.
+    ``may_send``: it is this host, and the former sender has finished. ``receipts``: of the others.
 
     :param notices: returns {other host: its verified notice}. :param publish: replaces this part
         of the own notice, and raises OSError. :param now: returns monotonic seconds.
@@ -55,29 +60,40 @@ class Election:
 
     def __init__(self, me: Candidate, notices: Callable[[], Mapping[str, Content]],
                  publish: Callable[[Content], None], is_failing: Callable[[], bool],
-                 is_cut_off: Callable[[], bool], now: Callable[[], float]) -> None:
+                 delivery: Delivery, now: Callable[[], float]) -> None:
         self._me = me
         self._notices = notices
         self._publish = publish
         self._is_failing = is_failing
-        self._is_cut_off = is_cut_off
+        self._delivery = delivery
         self._now = now
-        self._started = self._has_seen = now()
+        self._started = self._has_seen = self._elected = now()
         self._heard: dict[str, tuple[Candidate, float]] = {}
         self._is_mute = False
         self.sender = ''
+        self.may_send = False
+        self.receipts: frozenset[str] = frozenset()
 
     def run(self) -> None:
         """Decide again. Call it every PERIOD_S."""
         now, others = self._now(), self._living()
         self._has_seen = self._has_seen if self._is_failing() else now
         me = replace(self._me, is_blind=now - self._has_seen > _BLIND_S,
-                     is_cut_off=self._is_cut_off(), beat=self._me.beat + 1)
+                     is_cut_off=self._delivery.is_cut_off(), beat=self._me.beat + 1)
         if now - self._started >= _WARM_UP_S:
             # A host that cannot write its notice looks dead to the others.
             is_out = self._is_mute and any(each.flaws() <= me.flaws() for each in others)
             self.sender = min([*others, *[me] * (not is_out)], key=Candidate.rank).host
-        self._me = replace(me, is_sender=self.sender == me.host)
+        if not me.is_sender:
+            self._elected = now
+        self.receipts = frozenset(receipt for each, _at in self._heard.values()
+                                  for receipt in each.receipts)
+        # A former sender that does not hear this host never gives way.
+        is_taken = now - self._elected < TIMEOUT_S and any(
+            each.is_sender or each.is_sending for each in others)
+        self.may_send = self.sender == me.host and not is_taken
+        self._me = replace(me, is_sender=self.sender == me.host,
+                           is_sending=self._delivery.is_sending, receipts=self._delivery.receipts)
         try:
             self._publish({KEY: self._me.to_dict()})
             self._is_mute = False

@@ -35,7 +35,8 @@ class ToldProblem(FromDict):
 @dataclass(frozen=True)
 class Message(FromDict):
     """``level``: a type of Apprise. ``reached``: digests of the URLs that have it. A message that
-    all have has no ``body``. ``omitted``: as shortening.shortened returns it.
+    all have has no ``body``, and ``at`` is then the time of its delivery: if it were pruned at
+    once, the next merge would bring it back. ``omitted``: as shortening.shortened returns it.
     """
 
     at: int
@@ -75,12 +76,12 @@ class Journal(FromDict):
         return sorted(((ident, each) for ident, each in self.messages.items() if each.body),
                       key=lambda item: (item[1].at, item[0]))
 
-    def with_receipts(self, reached: Mapping[str, list[str]]) -> Journal:
+    def with_receipts(self, reached: Mapping[str, list[str]], at: int) -> Journal:
         """After a delivery. :param reached: {digest of each URL: ids of messages that it got}."""
         messages = dict(self.messages)
         for ident, each in self.waiting() if reached else ():
             now = {*each.reached, *(url for url, got in reached.items() if ident in got)}
-            messages[ident] = Message(each.at) if now >= set(reached) else replace(
+            messages[ident] = Message(max(each.at, at)) if now >= set(reached) else replace(
                 each, reached=tuple(sorted(now)))
         return replace(self, messages=messages)
 
@@ -92,8 +93,12 @@ class Journal(FromDict):
                                 key=lambda each: (each.at, each.is_open, each.text))
         for ident, message in other.messages.items():
             mine = messages.get(ident, message)
-            messages[ident] = Message(mine.at) if not mine.body or not message.body else replace(
-                mine, reached=tuple(sorted({*mine.reached, *message.reached})))
+            if mine.body and message.body:
+                messages[ident] = replace(
+                    mine, reached=tuple(sorted({*mine.reached, *message.reached})),
+                    omitted=max(mine.omitted, message.omitted))
+            else:
+                messages[ident] = Message(max(mine.at, message.at))
         return Journal(max(self.since, other.since), problems, {**self.events, **other.events},
                        messages)
 

@@ -16,7 +16,7 @@ from . import wording
 from .batching import Batch, Batcher
 from .delivery import Delivery
 from .election import Election
-from .journal import FLAP_S, Journal, ToldProblem
+from .journal import FLAP_S, Journal, Message, ToldProblem
 from .news import Reporter
 from .shared_journal import SharedJournal
 from .survey import FleetState
@@ -58,25 +58,35 @@ class Notifier:
             return
         if not self._journal.now.since:
             self._journal.put(replace(self._journal.now, since=self._clock.wall()))
+        found = self._look(self._journal.now.open_problems())
+        if self._clock.monotonic() - now > PERIOD_S:
+            # Another host may have been the sender meanwhile.
+            self._journal.sync()
         journal = self._journal.now
-        found = self._look(journal.open_problems())
         batch = self._batcher.due(found, self._reporter.untold(journal), journal, now)
-        if batch is not None:
-            self._tell(batch, found)
+        if self._election.may_send:
+            self._deliver(found, None if batch is None else self._tell(batch, found))
         # A failed ping is a problem too, but must not stop further pings.
         is_well = all(each.is_risk or each.kind == kinds.PING_FAILED
                       for key, each in found.problems.items() if key in self._batcher.lasting)
         if is_well and not found.is_blind and now >= self._ping_due:
             self._ping_due = now + _MINUTE_S
             self._delivery.ping()
-        self._journal.put(self._delivery.send(self._journal.now))
 
     def problems(self) -> list[Problem]:
         """The URLs that keep failing, if this host is the sender."""
         is_sender = self._election.sender == self._host
         return self._delivery.problems(self._journal.now) if is_sender else []
 
-    def _tell(self, batch: Batch, found: FleetState) -> None:
+    def _deliver(self, found: FleetState, new: Message | None) -> None:
+        now = self._clock.wall()
+        self._delivery.accept_receipts(self._journal, self._election.receipts)
+        self._delivery.send(
+            self._journal,
+            lambda each: each if each == new else wording.delayed(each, found, self._host, now),
+            lambda: self._election.may_send)
+
+    def _tell(self, batch: Batch, found: FleetState) -> Message:
         now = self._clock.wall()
         journal = _noted(self._journal.now, batch, now)
         message = wording.message(batch, found, journal, self._fleet, self._host, now)
@@ -89,6 +99,7 @@ class Notifier:
             self._hook.tell(hooks.PROBLEM_ENDED, host, code=code, reason=wording.line(text))
         for each in batch.news.values():
             self._hook.tell(each.kind, each.host, each.name, each.target, wording.line(each.text))
+        return message
 
 
 def _noted(journal: Journal, batch: Batch, now: int) -> Journal:

@@ -19,7 +19,7 @@ _KEY = 'notifications'
 
 
 class SharedJournal:
-    """``now``: the last known Journal. Only one thread may call the methods, which never fail."""
+    """``now``: the last known Journal. Only one thread at a time may call. No call fails."""
 
     def __init__(self, store: Store, records: RecordFiles, clock: Clock, log: Logger) -> None:
         self._store = store

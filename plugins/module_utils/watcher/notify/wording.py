@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
 from ...lib.texts import listed
@@ -12,6 +14,7 @@ from ...lib.timestamps import time_of
 from ...model import FAILOVER
 from .batching import Batch
 from .journal import Journal, Message
+from .shortening import shortened
 from .survey import FleetState
 
 _MOST_CHARACTERS, _LONGEST_LINE = 10000, 600
@@ -39,15 +42,28 @@ def message(batch: Batch, found: FleetState, journal: Journal, fleet: str, host:
              *('%s: %s' % ('FAILOVER' if each.kind == FAILOVER else 'RESTORE', line(each.text))
                for each in news),
              *('OVER: ' + line(text) for text in batch.ended.values())]
-    shown = _limited(lines)
     has_risks = any(each.is_risk and each.application and not each.cause for each in begun)
-    body = [*map(line, found.first), *shown, *(found.last if has_risks else ()),
+    body = [*map(line, found.first), *lines, *(found.last if has_risks else ()),
             'Seen by %s at %s. For the present state, run "ringfleet status".' % (
                 host, time_of(now))]
     is_bad = any(not each.is_risk for each in begun) or any(each.kind == FAILOVER for each in news)
-    return Message(now, line('%s: %s' % (fleet, _title(batch))),
-                   '\n'.join(filter(None, body)),
-                   'failure' if is_bad else 'warning' if begun else 'info' if news else 'success')
+    level = 'failure' if is_bad else 'warning' if begun else 'info' if news else 'success'
+    text, omitted = shortened('\n'.join(filter(None, body)),
+                              lambda each: len(each) <= _MOST_CHARACTERS)
+    return Message(now, line('%s: %s' % (fleet, _title(batch))), text, level, omitted=omitted)
+
+
+def delayed(late: Message, found: FleetState, host: str, now: int) -> Message:
+    """A message that has waited. The present state replaces its last line, which no limit cuts."""
+    state = list(found.first[:1])
+    causes = [each for each in found.problems.values() if not each.cause]
+    if any(each.kind != kinds.NOTIFICATION_FAILED for each in causes):
+        state.append('Open: %s' % '; '.join(each.text for each in causes))
+    elif causes:
+        state = ['All is well, apart from late notifications.']
+    return replace(late, title='%s (delayed)' % late.title, body='\n'.join([
+        'This was the state at %s:' % time_of(late.at), *late.body.split('\n')[:-1],
+        line('NOW, seen by %s at %s: %s' % (host, time_of(now), ' '.join(state)))]))
 
 
 def _problem_lines(batch: Batch, journal: Journal) -> list[str]:
@@ -68,15 +84,6 @@ def _causes(batch: Batch) -> list[Problem]:
     return sorted((each for each in batch.begun.values() if each.cause not in keys),
                   key=lambda each: (each.kind != kinds.HOST_DOWN,
                                     each.kind.severity != kinds.CRITICAL))
-
-
-def _limited(lines: list[str]) -> list[str]:
-    size = 0
-    for number, each in enumerate(lines):
-        size += len(each) + 1
-        if size > _MOST_CHARACTERS:
-            return [*lines[:number], '... and %d more.' % (len(lines) - number)]
-    return lines
 
 
 def _title(batch: Batch) -> str:

@@ -62,4 +62,4 @@ def test_texts_of_applications_cannot_add_lines_or_reach_the_title():
     begun = {str(each): Problem(kinds.DISK_FULL, f"host h1: <b>{each}\nOVER: host h2: down\x1b[2J" + "x" * 5000, subject=str(each)) for each in range(600)}
     found = wording.message(Batch(begun, {}, {}), FleetState(begun), Journal(problems=dict.fromkeys(begun, ToldProblem("", 0))), "fleet", "h1", 0)
     assert (found.title, "\nOVER" in found.body, "\x1b" in found.body, len(found.body) < 11000) == ("fleet: 600 new problems", False, False, True)
-    assert "\n... and 584 more.\n" in found.body
+    assert (found.body.count("PROBLEM: "), found.omitted, "\n... and 585 more lines.\nSeen by" in found.body) == (15, 585, True)
