@@ -997,7 +997,7 @@ class Watcher:
         delivery = Delivery(receivers, outside.courier, self.key, self.clock, self.for_each,
                             self.log, self.new_lock())
         self.election = election.Election(
-            election.Candidate(self.host, bool(receivers.urls), bool(receivers.ping)),
+            election.SenderCandidate(self.host, bool(receivers.urls), bool(receivers.ping)),
             self._notices, partial(self.notice.publish, election.KEY),
             lambda: bool(self.loop.failures()), delivery, self.clock.monotonic)
         self.notifier = notifier.Notifier(

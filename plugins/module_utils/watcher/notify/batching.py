@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
-from .journal import FLAP_S, Journal
+from .journal import FLAP_S, NotifyJournal
 from .news import News
 from .survey import FleetState
 
@@ -42,7 +42,7 @@ class Batcher:
         self._due_since: float | None = None
         self.lasting: frozenset[str] = frozenset()
 
-    def due(self, found: FleetState, news: Mapping[str, News], journal: Journal,
+    def due(self, found: FleetState, news: Mapping[str, News], journal: NotifyJournal,
             now: float) -> Batch | None:
         """What to tell now. The caller must note it in the journal."""
         told = journal.open_problems()

@@ -18,7 +18,7 @@ from ...lib.notes import Notes
 from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
 from ...lib.workers import ForEach
-from .journal import MOST_WAITING, Journal, Message
+from .journal import MOST_WAITING, NotifyJournal, Message
 from .receivers import PING, Courier, Receivers
 from .result import Fate, SendResult
 from .shared_journal import SharedJournal
@@ -159,7 +159,7 @@ class Delivery:
         found = [self._failure(self._receivers.name(url)) for url in self._receivers.urls]
         return bool(found) and all(each and each.is_lasting() for each in found)
 
-    def problems(self, journal: Journal, after_s: float = _PROBLEM_S) -> list[Problem]:
+    def problems(self, journal: NotifyJournal, after_s: float = _PROBLEM_S) -> list[Problem]:
         """The URLs that have failed for this long, also for former senders."""
         ping, now = self._failure(PING), self._clock.wall()
         names = [self._receivers.name(url) for url, digest in self._digests.items() if any(

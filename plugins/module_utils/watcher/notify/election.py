@@ -26,7 +26,7 @@ _BLIND_S = 20.0
 
 
 @dataclass(frozen=True)
-class Candidate(FromDict):
+class SenderCandidate(FromDict):
     """``is_blind``: its ``status`` cannot see the fleet. ``is_cut_off``: it reaches none of its
     URLs. ``beat`` changes while it lives. ``is_sending`` and ``receipts``: as in Delivery.
     """
@@ -58,7 +58,7 @@ class Election:
         of the own notice, and raises OSError. :param now: returns monotonic seconds.
     """
 
-    def __init__(self, me: Candidate, notices: Callable[[], Mapping[str, Content]],
+    def __init__(self, me: SenderCandidate, notices: Callable[[], Mapping[str, Content]],
                  publish: Callable[[Content], None], is_failing: Callable[[], bool],
                  delivery: Delivery, now: Callable[[], float]) -> None:
         self._me = me
@@ -68,7 +68,7 @@ class Election:
         self._delivery = delivery
         self._now = now
         self._started = self._has_seen = self._elected = now()
-        self._heard: dict[str, tuple[Candidate, float]] = {}
+        self._heard: dict[str, tuple[SenderCandidate, float]] = {}
         self._is_mute = False
         self.sender = ''
         self.may_send = False
@@ -83,7 +83,7 @@ class Election:
         if now - self._started >= _WARM_UP_S:
             # A host that cannot write its notice looks dead to the others.
             is_out = self._is_mute and any(each.flaws() <= me.flaws() for each in others)
-            self.sender = min([*others, *[me] * (not is_out)], key=Candidate.rank).host
+            self.sender = min([*others, *[me] * (not is_out)], key=SenderCandidate.rank).host
         if not me.is_sender:
             self._elected = now
         self.receipts = frozenset(receipt for each, _at in self._heard.values()
@@ -100,11 +100,11 @@ class Election:
         except OSError:
             self._is_mute = True
 
-    def _living(self) -> list[Candidate]:
+    def _living(self) -> list[SenderCandidate]:
         now, notices = self._now(), self._notices()
         for host, notice in notices.items():
             if KEY in notice:
-                found = Candidate.from_dict(notice[KEY])
+                found = SenderCandidate.from_dict(notice[KEY])
                 if host not in self._heard or self._heard[host][0] != found:
                     self._heard[host] = found, now
         return [each for each, at in self._heard.values()

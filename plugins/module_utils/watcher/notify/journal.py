@@ -48,7 +48,7 @@ class Message(FromDict):
 
 
 @dataclass(frozen=True)
-class Journal(FromDict):
+class NotifyJournal(FromDict):
     """``problems`` by their keys, ``messages`` by their ids. ``events``: {id of an event that was
     told: its time}. Events before ``since``, when notifications began, are not told.
     """
@@ -59,8 +59,8 @@ class Journal(FromDict):
     messages: Mapping[str, Message] = field(default_factory=dict)
 
     @classmethod
-    def from_dict(cls, data: dict[str, Any]) -> Journal:
-        """The Journal that ``to_dict`` has written."""
+    def from_dict(cls, data: dict[str, Any]) -> NotifyJournal:
+        """The NotifyJournal that ``to_dict`` has written."""
         return cls(data.get('since', 0),
                    {key: ToldProblem.from_dict(each)
                     for key, each in data.get('problems', {}).items()},
@@ -76,7 +76,7 @@ class Journal(FromDict):
         return sorted(((ident, each) for ident, each in self.messages.items() if each.body),
                       key=lambda item: (item[1].at, item[0]))
 
-    def with_receipts(self, reached: Mapping[str, list[str]], at: int) -> Journal:
+    def with_receipts(self, reached: Mapping[str, list[str]], at: int) -> NotifyJournal:
         """After a delivery. :param reached: {digest of each URL: ids of messages that it got}."""
         messages = dict(self.messages)
         for ident, each in self.waiting() if reached else ():
@@ -85,7 +85,7 @@ class Journal(FromDict):
                 each, reached=tuple(sorted(now)))
         return replace(self, messages=messages)
 
-    def merged(self, other: Journal) -> Journal:
+    def merged(self, other: NotifyJournal) -> NotifyJournal:
         """All that either of the two knows. The newer state of a problem wins."""
         problems, messages = dict(self.problems), dict(self.messages)
         for key, problem in other.problems.items():
@@ -99,17 +99,17 @@ class Journal(FromDict):
                     omitted=max(mine.omitted, message.omitted))
             else:
                 messages[ident] = Message(max(mine.at, message.at))
-        return Journal(max(self.since, other.since), problems, {**self.events, **other.events},
-                       messages)
+        return NotifyJournal(max(self.since, other.since), problems,
+                             {**self.events, **other.events}, messages)
 
-    def pruned(self, now: int) -> Journal:
+    def pruned(self, now: int) -> NotifyJournal:
         """Without what no longer matters, and without the messages beyond the limits."""
         horizon = now - FLAP_S * 1000
         kept = {ident: len(each.body) for ident, each in self.waiting()[-MOST_WAITING:]
                 if each.at > now - _WAIT_MS}
         while sum(kept.values()) > _MOST_CHARACTERS:
             del kept[next(iter(kept))]
-        return Journal(
+        return NotifyJournal(
             self.since,
             {key: each for key, each in self.problems.items()
              if each.is_open or each.at >= horizon},

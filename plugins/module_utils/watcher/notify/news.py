@@ -19,7 +19,7 @@ from ...model import FAILOVER, ClusterEvent
 from ...moves.migration.request import readable_plan
 from ...names import DRILL
 from ...store.interface import Store
-from .journal import FLAP_S, Journal
+from .journal import FLAP_S, NotifyJournal
 
 # The clocks of the hosts differ, and a write takes time.
 _OVERLAP_MS = 60000
@@ -47,7 +47,7 @@ class Reporter:
         self._read_until = 0
         self._found: dict[str, News] = {}
 
-    def untold(self, journal: Journal) -> dict[str, News]:
+    def untold(self, journal: NotifyJournal) -> dict[str, News]:
         """{id: News} of what the journal lacks. Without the ring, what was known before."""
         now = self._clock.wall()
         # The journal remembers an event for FLAP_S. A wrong clock may have written ``since``.

@@ -16,7 +16,7 @@ from . import wording
 from .batching import Batch, Batcher
 from .delivery import Delivery
 from .election import Election
-from .journal import FLAP_S, Journal, Message, ToldProblem
+from .journal import FLAP_S, NotifyJournal, Message, ToldProblem
 from .news import Reporter
 from .shared_journal import SharedJournal
 from .survey import FleetState
@@ -102,7 +102,7 @@ class Notifier:
         return message
 
 
-def _noted(journal: Journal, batch: Batch, now: int) -> Journal:
+def _noted(journal: NotifyJournal, batch: Batch, now: int) -> NotifyJournal:
     """The times of a problem rise even if a clock goes back, or a merge would undo the change."""
     problems = dict(journal.problems)
     for key, problem in batch.begun.items():

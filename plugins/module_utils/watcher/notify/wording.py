@@ -13,7 +13,7 @@ from ...lib.texts import listed
 from ...lib.timestamps import time_of
 from ...model import FAILOVER
 from .batching import Batch
-from .journal import Journal, Message
+from .journal import NotifyJournal, Message
 from .shortening import shortened
 from .survey import FleetState
 
@@ -32,7 +32,7 @@ def with_remedy(problem: Problem) -> str:
     return str(Problem(problem.kind, line(problem.text), line(problem.remedy)))
 
 
-def message(batch: Batch, found: FleetState, journal: Journal, fleet: str, host: str,
+def message(batch: Batch, found: FleetState, journal: NotifyJournal, fleet: str, host: str,
             now: int) -> Message:
     """:param journal: with the batch noted. :param now: wall-clock milliseconds."""
     begun = batch.begun.values()
@@ -66,7 +66,7 @@ def delayed(late: Message, found: FleetState, host: str, now: int) -> Message:
         line('NOW, seen by %s at %s: %s' % (host, time_of(now), ' '.join(state)))]))
 
 
-def _problem_lines(batch: Batch, journal: Journal) -> list[str]:
+def _problem_lines(batch: Batch, journal: NotifyJournal) -> list[str]:
     """A consequence is below its cause, unless an earlier message had the cause."""
     groups: dict[str, list[str]] = {each.key: [] for each in _causes(batch)}
     for key, each in batch.begun.items():

@@ -11,13 +11,13 @@ from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems import
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems.problem import Problem
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify import wording
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify.batching import Batch
-from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify.journal import MOST_WAITING, Journal, Message, ToldProblem
+from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify.journal import MOST_WAITING, NotifyJournal, Message, ToldProblem
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify.survey import FleetState
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
 KEYS = st.sampled_from("abc")
-JOURNALS = st.builds(Journal, st.integers(0, 3), st.dictionaries(KEYS, st.builds(ToldProblem, KEYS, st.integers(0, 3), st.booleans())),
+JOURNALS = st.builds(NotifyJournal, st.integers(0, 3), st.dictionaries(KEYS, st.builds(ToldProblem, KEYS, st.integers(0, 3), st.booleans())),
                      st.dictionaries(KEYS, st.just(1)),
                      st.dictionaries(KEYS, st.just(Message(1)) | st.builds(Message, st.just(1), st.just("title"), st.just("body"), st.just("info"),
                                                                            st.sets(KEYS).map(sorted).map(tuple))))
@@ -47,19 +47,19 @@ def test_names_and_ports_do(text):
 @settings(derandomize=True, max_examples=60, deadline=None)
 @given(JOURNALS, JOURNALS, JOURNALS)
 def test_the_order_of_merges_does_not_matter(one, two, three):
-    assert one.merged(two).merged(three) == three.merged(one.merged(one)).merged(Journal.from_dict(two.to_dict()))
+    assert one.merged(two).merged(three) == three.merged(one.merged(one)).merged(NotifyJournal.from_dict(two.to_dict()))
 
 
 def test_the_journal_stays_small():
     now = 10 ** 10
-    found = Journal(1, {"open": ToldProblem("", 5), "over": ToldProblem("", 5, False)}, {"old": 7, "new": now},
+    found = NotifyJournal(1, {"open": ToldProblem("", 5), "over": ToldProblem("", 5, False)}, {"old": 7, "new": now},
                     {"sent": Message(5), **{f"{each:03}": Message(now, body="waits") for each in range(100)}}).pruned(now)
     assert (list(found.problems), list(found.events), len(found.messages), "099" in found.messages) == (["open"], ["new"], MOST_WAITING, True)
-    assert list(Journal(messages={str(each): Message(now, body="x" * 10000) for each in range(9)}).pruned(now).messages) == ["5", "6", "7", "8"]
+    assert list(NotifyJournal(messages={str(each): Message(now, body="x" * 10000) for each in range(9)}).pruned(now).messages) == ["5", "6", "7", "8"]
 
 
 def test_texts_of_applications_cannot_add_lines_or_reach_the_title():
     begun = {str(each): Problem(kinds.DISK_FULL, f"host h1: <b>{each}\nOVER: host h2: down\x1b[2J" + "x" * 5000, subject=str(each)) for each in range(600)}
-    found = wording.message(Batch(begun, {}, {}), FleetState(begun), Journal(problems=dict.fromkeys(begun, ToldProblem("", 0))), "fleet", "h1", 0)
+    found = wording.message(Batch(begun, {}, {}), FleetState(begun), NotifyJournal(problems=dict.fromkeys(begun, ToldProblem("", 0))), "fleet", "h1", 0)
     assert (found.title, "\nOVER" in found.body, "\x1b" in found.body, len(found.body) < 11000) == ("fleet: 600 new problems", False, False, True)
     assert (found.body.count("PROBLEM: "), found.omitted, "\n... and 585 more lines.\nSeen by" in found.body) == (15, 585, True)
