@@ -76,6 +76,10 @@ class ContainerLocked(EngineUnavailable):
     """Docker answers no requests about one container, for example during ``docker cp``. Other containers are not affected."""
 
 
+class TransferTimeout(EngineError):
+    """A transfer of data was ended at its time limit."""
+
+
 class NoSuchContainer(EngineError):
     """The engine has no such container."""
 
@@ -141,6 +145,10 @@ class MoveRefused(RingfleetError):
 
 class NotAdopted(MoveRefused):
     """The workload was created again or stopped just now, and its row does not show that yet."""
+
+
+class SameSource(MoveRefused):
+    """The target of a move keeps its own project folder, which builds the same images."""
 
 
 class AdoptionRefused(RingfleetError):

@@ -60,3 +60,39 @@ def is_timed_wait(reason: str) -> bool:
     """Whether a failover goes on by itself after this reason."""
     return reason.startswith(('its lease', 'its host has newer data', 'room is short',
                               'applications of priority'))
+
+
+# A target refuses a project folder through rsync, which passes on nothing but a line of text.
+# Older hosts look for these words, so all versions send them.
+SAME_SOURCE = 'the project folder has the same source already'
+
+
+def is_same_source(refusal: str) -> bool:
+    """Whether the target of a move keeps its own checkout of the project."""
+    return SAME_SOURCE in refusal
+
+
+def is_outdated_move(source_note: str) -> bool:
+    """Whether a move was aborted because of a change since its plan."""
+    return source_note.startswith('its plan is outdated: ')
+
+
+def is_uncopied_replica(reason: str) -> bool:
+    """Replica.is_uncopied, which an older host drops when it writes the set."""
+    return reason.startswith('is not copied to other hosts: ')
+
+
+def limit(name: str, reason: str) -> str:
+    """An item of Decision.limits, in the form in which all versions store it."""
+    return '%s: %s' % (name, reason)
+
+
+def limits_of(name: str, limits: tuple[str, ...]) -> tuple[str, ...]:
+    """The items of Decision.limits that say why this application stays."""
+    keys = (name, 'application %s' % name, 'workload %s' % name)
+    return tuple(each for each in limits if name and each.partition(': ')[0] in keys)
+
+
+def is_unknown_command(refusal: str) -> bool:
+    """How versions before 1.4 refuse a command, before and after their watcher was asked."""
+    return 'this key may only' in refusal or 'the request neither' in refusal

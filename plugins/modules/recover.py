@@ -107,7 +107,9 @@ def recover(module: AnsibleModule, client: Client) -> dict[str, Any]:
         bad += ['No host has read the repository outside, so applications may be missing or lack '
                 'their data. Check ringfleet_offsite, and run join and recover again.', *unknown]
     if bad:
-        module.fail_json(msg='\n'.join(bad), **result)
+        # After a failure, a play may show nothing but this message.
+        others = [str(each) for each in results if each.outcome not in BAD]
+        module.fail_json(msg='\n'.join([*bad, *others]), **result)
     return result
 
 

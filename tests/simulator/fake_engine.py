@@ -176,7 +176,7 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
         for ident, box in self.boxes.items():
             if ref in (ident, box['Name'].lstrip('/')):
                 if box['Name'].lstrip('/') in self.locked:
-                    raise ContainerLocked('Docker keeps container %s locked' % box['Name'].lstrip('/'))
+                    raise ContainerLocked('Docker does not answer requests about container %s' % box['Name'].lstrip('/'))
                 return box
         raise NoSuchContainer('No such container: %s' % ref)
 

@@ -44,7 +44,7 @@ def scale(client, arguments):
 
 
 def drain(client, arguments):
-    """Move all applications off a host, for example before maintenance. "ringfleet resume HOST" takes it back."""
+    """Move all applications off a host, for example before maintenance. "ringfleet undrain HOST" takes it back."""
     if arguments.dry_run:
         answer = client.call('drain.plan', hosts=[arguments.host])
         return answer, tables.drain_plan(answer), not answer['without_room'] and not answer['pinned']
@@ -68,7 +68,7 @@ def drain(client, arguments):
     try:
         answer = operations.drain(client, arguments.host, _MOVE_S + _MORE_S, ended)
     except KeyboardInterrupt:
-        arguments.say('%s is not empty yet. The drain goes on. To end it: ringfleet resume %s' % (arguments.host, arguments.host))
+        arguments.say('%s is not empty yet. The drain goes on. To end it: ringfleet undrain %s' % (arguments.host, arguments.host))
         raise
     if not answer['ended']:
         return answer, '%s is not empty yet: %s. The drain goes on. Run the command again to wait for its end.' % (
@@ -79,16 +79,24 @@ def drain(client, arguments):
 def pause(client, arguments):
     """Pause automatic moves and failover of the whole fleet, for example while you change the network."""
     answer = client.call('fleet.pause', reason=arguments.reason, by=person())
-    return answer, 'The fleet is paused: if a host fails now, nothing starts elsewhere. "ringfleet resume" ends the pause.', True
+    return answer, 'The fleet is paused: if a host fails now, nothing starts elsewhere. "ringfleet unpause" ends the pause.', True
+
+
+def unpause(client, _arguments):
+    """End the pause of the fleet."""
+    answer = client.call('fleet.pause', reason='', by=person())
+    return answer, 'The fleet moves and restarts applications again.', True
+
+
+def undrain(client, arguments):
+    """End the drain of a host, and use the host again."""
+    answer = client.call('drain.cancel', host=arguments.host, by=person())
+    return answer, '%s is used again.' % answer['host'], True
 
 
 def resume(client, arguments):
-    """End the pause of the fleet. With a host: use that host again after it was drained."""
-    if arguments.host:
-        answer = client.call('drain.cancel', host=arguments.host, by=person())
-        return answer, '%s is used again.' % answer['host'], True
-    answer = client.call('fleet.pause', reason='', by=person())
-    return answer, 'The fleet moves and restarts applications again.', True
+    """The former name of "undrain" with a host, and of "unpause" without one."""
+    return undrain(client, arguments) if arguments.host else unpause(client, arguments)
 
 
 def lock(client, arguments):

@@ -44,10 +44,28 @@ def history(client: Client, arguments: Namespace) -> Answer:
             ': '.join(filter(None, (trial['outcome'], trial['reason']))).rstrip('.'))))
     rows = [(each['id'], _ago(each['taken_at'], now), clock(each['taken_at']), each['version'],
              size_text(each['size']) if each['has_data'] else '', ', '.join(each['places']),
-             operations.why(each)) for each in found[0]['points']]
-    return answer, Table(('POINT', 'TAKEN', 'AT (UTC)', 'VERSION', 'SIZE', 'KEPT ON', 'WHY'), rows,
-                         ('POINT', 'TAKEN', 'VERSION', 'SIZE', 'KEPT ON', 'WHY'),
+             _why(each, same), ', '.join(other['id'] for other in same))
+            for each, *same in _by_copy(found[0]['points'])]
+    head = ('POINT', 'TAKEN', 'AT (UTC)', 'VERSION', 'SIZE', 'KEPT ON', 'WHY', 'SAME AS')
+    return answer, Table(head, rows, ('POINT', 'TAKEN', 'VERSION', 'SIZE', 'KEPT ON', 'WHY'),
                          '\n'.join(notes)), is_well
+
+
+def _by_copy(points: list[operations.Answer]) -> list[list[operations.Answer]]:
+    """A copy that is kept for several reasons is a point for each. The first point of a group is
+    the one that other commands name.
+    """
+    groups: dict[object, list[operations.Answer]] = {}
+    for each in points:
+        copy = (each['taken_at'], each['version'], each['size'], each.get('is_other_branch'))
+        groups.setdefault(copy if each['has_data'] else each['id'], []).append(each)
+    return [sorted(group, key=lambda each: (each['why'] != 'manual', each['why'] == 'hourly'))
+            for group in groups.values()]
+
+
+def _why(point: operations.Answer, same: list[operations.Answer]) -> str:
+    reasons = [point, *(each for each in same if each['why'] != 'hourly')]
+    return '; '.join(map(operations.why, reasons))
 
 
 def _ago(at: int, now: int) -> str:
@@ -55,7 +73,7 @@ def _ago(at: int, now: int) -> str:
 
 
 def _summary(found: operations.Answer, now: int) -> tuple[object, ...]:
-    times = [each['taken_at'] for each in found['points'] if each['has_data']]
+    times = [each['taken_at'] for each, *_same in _by_copy(found['points']) if each['has_data']]
     return (found['name'] + ' (removed)' * found['is_removed'], len(times),
             *(_ago(each(times), now) if times else '' for each in (max, min)),
             sum(each['why'] == 'version' for each in found['points']),

@@ -10,6 +10,7 @@ from __future__ import annotations
 import argparse
 import json
 import sys
+import textwrap
 import time
 
 from ..errors import RingfleetError, WatcherUnavailable
@@ -51,7 +52,7 @@ _NAME = _option('name', metavar='APPLICATION')
 _COPY = _option('copy', metavar='COPY', help='its id, as "ringfleet data" shows it')
 _YES = _option('--yes', action='store_true', help='do not ask')
 _DRY_RUN = _option('--dry-run', action='store_true', help='only show what would happen')
-# {command: (its function, its options)}, in the order of the help.
+# {command: (its function, its options)}
 COMMANDS = {
     'status': (status.status, [
         _option('--accept', action='append', default=[], metavar='GLOB',
@@ -94,6 +95,8 @@ COMMANDS = {
     'drain': (act.drain, [_option('host', metavar='HOST'), _DRY_RUN,
                           _option('--partial', action='store_true', help='move only what the other hosts have room for')]),
     'resume': (act.resume, [_option('host', nargs='?', default='', metavar='HOST')]),
+    'undrain': (act.undrain, [_option('host', metavar='HOST')]),
+    'unpause': (act.unpause, []),
     'pause': (act.pause, [_option('reason', metavar='REASON')]),
     'lock': (act.lock, [_NAME, _option('reason', metavar='REASON'),
                         _option('--for', dest='seconds', type=seconds, default=3600, metavar='TIME', help='duration, such as 10m or 2h; default: 1h')]),
@@ -109,28 +112,47 @@ COMMANDS = {
 }
 # {former name: command}
 ALIASES = {'containers': 'ps', 'log': 'events'}
+# {title in the help: its commands}
+GROUPS = {
+    'See what is going on': ('status', 'ps', 'hosts', 'why', 'logs', 'top', 'ports', 'events', 'operations', 'moves', 'page'),
+    'Deploy and place applications': ('compose', 'rollback', 'send-files', 'scale', 'move', 'lock', 'unlock', 'release'),
+    'Back up and restore': ('backup', 'history', 'restore', 'copies', 'password'),
+    'Maintain hosts': ('drain', 'undrain', 'away', 'back', 'pause', 'unpause', 'resume', 'join'),
+    'Prepare for a failure': ('plan', 'drill', 'notify'),
+    'Sort out data after a failure': ('data', 'use-copy', 'accept-data', 'take-back', 'delete-data', 'start'),
+}
+
+
+def _overview():
+    """The commands by task, for the help."""
+    lines = ['Show and control the fleet through the watcher of this host.']
+    for title, names in GROUPS.items():
+        lines += ['', title + ':']
+        lines += [textwrap.fill(' '.join(COMMANDS[name][0].__doc__.split()), 79, initial_indent='  %-13s' % name, subsequent_indent=' ' * 15)
+                  for name in names if name in COMMANDS]
+    return '\n'.join(lines)
 
 
 def _parser(first=''):
     """:param first: the first argument. If it is a command, the others are left out for a faster start."""
-    parser = argparse.ArgumentParser(prog='ringfleet', description='Show and control the fleet through the watcher of this host.',
-                                     epilog='For completion in bash, add this line to ~/.bashrc: source <(ringfleet --completion)')
+    parser = argparse.ArgumentParser(prog='ringfleet', description=None if first in COMMANDS else _overview(), formatter_class=argparse.RawDescriptionHelpFormatter,
+                                     epilog='For completion in bash, add this line to ~/.bashrc:\n  source <(ringfleet --completion)')
     parser.add_argument('--version', action='version', version=VERSION)
     common = argparse.ArgumentParser(add_help=False)
     # Both before and after the command. SUPPRESS keeps the second place from resetting the first one.
     for target, default in ((parser, {'output': 'text', 'watch': False, 'socket': SOCKET}), (common, {})):
         target.add_argument('-o', '--output', choices=['text', 'wide', 'json'], default=default.get('output', argparse.SUPPRESS),
-                            help='wide shows all columns, json the answer of the watcher')
+                            help='wide shows all columns and figures, json the answer of the watcher')
         target.add_argument('--json', dest='output', action='store_const', const='json', default=default.get('output', argparse.SUPPRESS),
                             help='the same as -o json')
         target.add_argument('--watch', action='store_true', default=default.get('watch', argparse.SUPPRESS), help='show it again every 2 s')
         target.add_argument('--socket', default=default.get('socket', argparse.SUPPRESS), help=argparse.SUPPRESS)
-    commands = parser.add_subparsers(dest='command', required=True, metavar='COMMAND')
+    commands = parser.add_subparsers(dest='command', required=True, metavar='COMMAND', help='"ringfleet COMMAND --help" shows its options')
     for name, (call, options) in COMMANDS.items():
         if first in COMMANDS and name != first:
             continue
         former = [old for old, new in ALIASES.items() if new == name]
-        one = commands.add_parser(name, aliases=former, help=call.__doc__, description=call.__doc__, parents=[common])
+        one = commands.add_parser(name, aliases=former, description=call.__doc__, parents=[common])
         for names, settings in options:
             one.add_argument(*names, **settings)
     return parser

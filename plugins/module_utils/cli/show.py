@@ -9,6 +9,7 @@ import time
 
 from ..errors import StateRefused
 from . import tables
+from .explanation import Explanation
 
 _POLL_S = 1.0
 # States of applications that should run and do not.
@@ -38,7 +39,7 @@ def top(client, _arguments):
 
 
 def why(client, arguments):
-    """Explain the state of an application and why it runs where it does."""
+    """Explain whether an application runs, where, and why. "-o wide" adds the scores of the hosts."""
     name = arguments.name
     answers = (client.call('workload.info', name=name), client.call('load.info', name=name),
                client.call('decision.info', name=name, days=7), client.call('move.info', name=name))
@@ -49,7 +50,8 @@ def why(client, arguments):
         # There is no forecast for a host that is down.
         with contextlib.suppress(StateRefused):
             plan = client.call('failover.plan', hosts=[row['owner']])
-    return dict(zip(('workloads', 'load', 'decisions', 'moves'), answers)), tables.why(name, *answers, files, plan, host_names), True
+    pending = client.call('fleet.info')['failover']['pending'] if row['not_reporting'] else ()
+    return dict(zip(('workloads', 'load', 'decisions', 'moves'), answers)), Explanation(name, *answers, files, plan, host_names, pending), True
 
 
 def plan(client, arguments):

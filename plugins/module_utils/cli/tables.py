@@ -57,7 +57,7 @@ def hosts(answer):
 def copies(answer):
     """The table for standby.info."""
     rows = [(each['name'], each['host'], age(each['age_s']), '%.1f' % (each['size'] / 1e6), '%.1f s' % (each['pause_ms'] / 1000.0),
-             each['folder'], 'yes' if each['usable'] else 'no') for each in answer['copies']]
+             each['folder'], 'yes' if each['usable'] else ': '.join(filter(None, ('no', each.get('reason'))))) for each in answer['copies']]
     if not rows:
         return 'There are no copies. The label ringfleet.standby=15m on an application asks for them.'
     stretched = {each['name']: each['stretched_s'] for each in answer['copies'] if each.get('stretched_s')}
@@ -169,68 +169,3 @@ def replicas(found):
     return '\n'.join(['Application %(name)s: %(message)s.' % found, *(
         '    %s: %s%s%s' % (each['name'], each['state'], '' if each['updated'] else ', former version', ', leaves' if each['leaves'] else '')
         for each in found['replicas'])])
-
-
-def why(name, workloads_answer, load_answer, decisions_answer, moves_answer, uncopied=None, plan_answer=None, host_names=None):
-    """Sentences that explain the state of a workload and why it runs where it does.
-
-    :param uncopied: the files that a move would lose, None if that is not known. :param plan_answer: that of failover.plan for its host, or None.
-    :param host_names: the answer of workload.host_names, or None.
-    """
-    row = workloads_answer['workloads'][0]
-    if name in workloads_answer.get('replicas', {}):
-        return replicas(workloads_answer['replicas'][name])
-    lines = ['Application %s: %s, epoch %d, desired state %s.' % (
-        name, 'owner %s' % row['owner'] if row['owner'] else 'no owner', row['epoch'], row['desired_state'])]
-    if row['locked_by']:
-        lines.append('It is %s. Until then it cannot be moved or removed.' % lock(row))
-    silent = [host for host in load_answer['hosts'] if host['workloads'] and '*' in (host['load'] or {}).get('states', {})]
-    # Without Docker, a host that the workload has left goes on to report it.
-    gone = [host for host in silent if host['host'] != row['owner']]
-    silent = [host for host in silent if host not in gone]
-    for host in [host for host in load_answer['hosts'] if host not in gone]:
-        for report in host['workloads']:
-            because = ': %s' % '; '.join(report['reasons']) if report['reasons'] else ''
-            fault = ', its own fault' if report['own_fault'] else ''
-            where = 'Docker on %s does not answer. Before that, %s was' % (host['host'], name) if host in silent else 'On %s it is' % host['host']
-            if host['not_reporting']:
-                where = 'Host %s is not reporting (%s). Its last report is %s old: %s was' % (
-                    host['host'], host['not_reporting'], age(host['age_s'] or 0), name)
-            lines.append('%s %s (health %s), anomaly %s%s%s.' % (where, report['status'], report['health'], report['anomaly'], fault, because))
-            lines.extend('    %s: %s (health %s), anomaly %s' % (each['name'], each['status'], each['health'], each['anomaly'])
-                         for each in report['containers'])
-    # What the host says about all of its workloads.
-    lines.extend('%s.' % text for host in silent for text in host['load']['problems'] if 'Docker' in text)
-    others = {host['host'] for host in load_answer['hosts']} - {row['owner']}
-    if row['pinned']:
-        lines.append('It cannot move: %s.' % '; '.join(row['pinned']))
-    elif not silent:
-        lines.append('No other host can take it now.' if others and others <= set(row.get('refused') or ()) else 'It can move.')
-    problem = (workloads_answer.get('problems') or {}).get(name)
-    lines.extend(['%s.' % problem.rstrip('.')] if problem else [])
-    lines.extend('It needs the %s, which %s.' % (device, 'these hosts have: %s' % ', '.join(hosts) if hosts else 'no host has')
-                 for device, hosts in (row.get('devices') or {}).items())
-    lines.extend('If its host failed now, it could not start on %s: %s.' % (host, '; '.join(reasons))
-                 for host, reasons in sorted((row.get('refused') or {}).items()))
-    if plan_answer and not row['pinned'] and not row.get('refused'):
-        lines.extend('If %s fails, it stays down: %s.' % (host['host'], each['reason'])
-                     for host in plan_answer['hosts'] for each in host['waits'] if each['name'] == name and not each['stopped'])
-    lines.extend('Note: %s.' % each['text'] for each in (plan_answer or {}).get('dependencies', {}).get(name, ()))
-    if host_names:
-        lines.append('The fleet keeps the host names of its containers, but Compose changes them when it recreates a container. If a service names its data '
-                     'after its host name, as RabbitMQ does, add its line to the Compose file:')
-        lines.extend('    %s  hostname: "%s"' % each for each in sorted(host_names.items()))
-    if uncopied:
-        lines.append('A move would lose the files that changed in its containers: %s.' % ', '.join(uncopied))
-    for decision in decisions_answer['decisions'][:3]:
-        lines.append('Decision by %s at %s: %s' % (decision['host'], clock(decision['decided_at']), decision['reason']))
-        # The candidates' scores hold only for the workload of the decision, which may be another one or the whole host.
-        lines.extend('    stayed: %s' % each for each in decision['stayed'])
-        lines.extend('    %-12s C %.2f  M %.2f  T %.1f ms  A %.3f  %s' % (
-            each['host'], each['C'], each['M'], each['T'], each['A'], '; '.join(each['excluded']))
-            for each in decision['candidates'] if decision['name'] == name)
-    for move in moves_answer['moves'][:3]:
-        lines.append('Move %s from %s to %s: %s%s.' % (
-            move['id'], move['source'], move['target'], move['outcome'],
-            ' (%s)' % move['source_note'] if move['source_note'] else ''))
-    return '\n'.join(lines)

@@ -152,10 +152,9 @@ def advice(here: Deployed, workload: Workload, row: Any, rival: Rival, own_data:
             'Compose file'
             % (row.owner, here.name, rival.folder, labels[_FOLDER])
         )
-    problem = 'Application %s here is a duplicate: %s owns the one of this name (epoch %d)' % (
+    problem = 'Application %s here is a duplicate: %s owns the one of this name' % (
         here.name,
         row.owner,
-        row.epoch,
     )
     if own_data:
         return (

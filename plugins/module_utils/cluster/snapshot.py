@@ -81,10 +81,12 @@ class Snapshot:
     uninspected: frozenset = frozenset()
     profiles: dict = field(default_factory=dict)
     unstored: dict = field(default_factory=dict)
+    # {name: Inspection.lacks_data}. It lasts during the next inspection.
+    lacks_data: dict = field(default_factory=dict)
 
 
 def inspected_in(before, inspector, managed, statuses, rows):
-    """The fields ``pinned``, ``data``, ``devices``, ``uninspected``, ``unstored`` and ``profiles`` of a Snapshot, by name.
+    """The fields ``pinned``, ``data``, ``devices``, ``uninspected``, ``unstored``, ``lacks_data`` and ``profiles`` of a Snapshot, by name.
 
     :param before: the last Snapshot. :param inspector: runner.reconcile.inspector.Inspector.
     """
@@ -98,6 +100,7 @@ def inspected_in(before, inspector, managed, statuses, rows):
     pinned = {name: each.pinned + inspector.surroundings.pinned.get(name, ()) for name, each in found.items() if each is not None}
     return {'pinned': {name: each for name, each in pinned.items() if each}, 'data': data, 'devices': devices, 'profiles': profiles,
             'unstored': {name: each.unstored for name, each in found.items() if each is not None and each.unstored},
+            'lacks_data': {name: before.lacks_data.get(name, ()) if each is None else each.lacks_data for name, each in found.items()},
             'uninspected': frozenset(name for name, each in found.items() if each is None)}
 
 

@@ -52,6 +52,8 @@ class StandbyCopy(FromDict):
     # As data.history.points.Point.position.
     position: dict = field(default_factory=dict)
     idle: tuple | None = None
+    # The true ``taken_at`` of a superseded copy, which counts as older than it is; otherwise 0.
+    made_at: int = 0
 
     @property
     def good_size(self):
@@ -135,7 +137,8 @@ class StandbyCopies(FromDict):
     def superseded(self):
         """The same copies after a person has accepted other data. They also count as too old, which hosts with older versions understand."""
         aged = self.aged(self.max_age_s + _MARGIN_S).hosts
-        return replace(self, hosts={host: each if each.is_superseded else replace(aged[host], is_superseded=True) for host, each in self.hosts.items()})
+        return replace(self, hosts={host: each if each.is_superseded else replace(aged[host], is_superseded=True, made_at=each.taken_at)
+                                    for host, each in self.hosts.items()})
 
     def usable(self, rows, report):
         """{host: StandbyCopy} of the copies with which a failover can start, newest first.
@@ -162,6 +165,8 @@ class StandbyCopies(FromDict):
         if _age_s(newest, report) <= self.max_age_s:
             has_witness = any(row.host in self.hosts and WITNESS in row.facts for row in rows)
             return 'the hosts with copies of its data are down%s: %s' % (' or witnesses' if has_witness else '', ', '.join(sorted(self.hosts)))
+        if newest.is_superseded:
+            return 'its data was restored or replaced, and has not been copied since (to start the former data: ringfleet use-copy)'
         return 'the newest copy of its data is %d min old, and ringfleet.standby.max_age allows %d min (to start it anyway: ringfleet use-copy)' % (
             _age_s(newest, report) // 60, self.max_age_s // 60)
 

@@ -33,11 +33,24 @@ def reason(verdict: Verdict) -> str:
 
 def with_remedy(verdict: Verdict, name: str) -> str:
     """The reason and its remedy, or ''. :param name: that of the application."""
-    found, accept = reason(verdict), 'ringfleet accept-data %s' % name
-    if not found:
-        return ''
+    found = reason(verdict)
+    return found and '%s. %s' % (found, _remedy(verdict, name))
+
+
+def wrong_data(verdict: Verdict, name: str) -> Problem | None:
+    """The same as a Problem. All parts that find it report this value, so it is shown once."""
+    if not reason(verdict):
+        return None
+    text = 'the data of %s is in doubt: %s' % (name, reason(verdict))
+    return Problem(kinds.WRONG_DATA, text, _remedy(verdict, name), name)
+
+
+def _remedy(verdict: Verdict, name: str) -> str:
     if verdict.bypassed:
         remedy = 'Mount the storage, and restart it. If the local folder is right'
+    elif verdict.has_copies and not verdict.holder and verdict.kind is not Kind.OLDER:
+        remedy = ('To get the former data back: ringfleet restore %s --to copy. If the data here '
+                  'is right' % name)
     elif verdict.kind is Kind.EMPTIED:
         remedy = 'If that is right'
     elif verdict.holder:
@@ -48,10 +61,10 @@ def with_remedy(verdict: Verdict, name: str) -> str:
         remedy = ('To start the newest copy, stop it and run here: ringfleet use-copy %s. If the '
                   'data here is right' % name)
     elif verdict.is_chosen:
-        remedy = 'Copies on other hosts stay as they are. If the data here is right'
+        remedy = 'Deploy it with its former data. If the data here is right'
     else:
         remedy = 'Bring the data back. If what is there is right'
-    return '%s. %s: %s' % (found, remedy, accept)
+    return '%s: ringfleet accept-data %s' % (remedy, name)
 
 
 def against_move(verdict: Verdict, name: str) -> str:
@@ -70,6 +83,6 @@ def left_behind(name: str, forks: Mapping[str, int]) -> Problem:
     hosts = tuple(sorted(forks))
     text = ('application %s lacks what it wrote on %s after %s, because a failover started its '
             'copy' % (name, ' and '.join(hosts), time_of(min(forks.values()))))
-    remedy = ('That data stays there. When you have what you need of it, run: ringfleet '
-              'accept-data %s' % name)
+    remedy = ('If the disk there has survived, "ringfleet data" shows that data. Once you have '
+              'it, or if it is lost, run: ringfleet accept-data %s' % name)
     return Problem(kinds.DATA_LEFT_BEHIND, text, remedy, name, peers=hosts)

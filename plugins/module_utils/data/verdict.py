@@ -79,8 +79,8 @@ class Verdict:
     ``replaced``: parts. ``holder``: the other host with the right data, or '' if only copies have
     it. ``bypassed`` and ``loss``: as in Found. ``identity``, ``history``: as in Holding, for data
     that is right. ``is_suspect``: it is right, but looks too empty to prove anything. ``unused``:
-    lasting parts that are still here, although no container uses them now. ``has_copies``: older
-    data has standby copies.
+    lasting parts that are still here, although no container uses them now. ``has_copies``: the
+    data is not right, and the application has standby copies.
     """
 
     kind: Kind
@@ -136,12 +136,15 @@ def judge(found: Found, known: Known | None) -> Verdict:
         # These containers have no data, so they can neither replace nor lack any.
         return Verdict(Kind.CURRENT)
     verdict = _compare(found, holding if is_recorded else None, known)
+    has_copies = bool(known.copies.hosts)
     if changed and (verdict.kind is Kind.FOREIGN or is_same_copy and verdict.is_right):
-        return Verdict(Kind.FOREIGN, is_chosen=True, replaced=changed, holder=verdict.holder)
+        return Verdict(Kind.FOREIGN, is_chosen=True, replaced=changed, holder=verdict.holder,
+                       has_copies=has_copies)
     if found.loss and verdict.is_right:
-        return Verdict(Kind.EMPTIED, is_recorded=is_recorded, loss=found.loss)
+        return Verdict(Kind.EMPTIED, is_recorded=is_recorded, loss=found.loss,
+                       has_copies=has_copies)
     return replace(verdict, is_recorded=is_recorded,
-                   has_copies=verdict.kind is Kind.OLDER and bool(known.copies.hosts),
+                   has_copies=has_copies and not verdict.is_right,
                    unused=_unused(found) if verdict.is_right and is_recorded else ())
 
 

@@ -12,3 +12,8 @@ _NUMBER = re.compile(r'\d+(\.\d+)?')
 def without_figures(text):
     """The text without its numbers."""
     return _NUMBER.sub('', text)
+
+
+def without_sizes(text):
+    """The text without its amounts of bytes. Other numbers, such as ports, stay."""
+    return re.sub(r'[0-9.]+\s?[kKMGT]i?B\b', '', text)

@@ -8,12 +8,11 @@ of any user.
 from __future__ import annotations
 
 from ..errors import EngineError
+from ..former_texts import is_unknown_command
 from ..model import HostRow
 
 USER = 'ringfleet'
 _SSH_FAILED = 255
-# How versions before 1.4 refuse a command, before and after their watcher was asked.
-_OLDER = ('this key may only', 'the request neither')
 
 
 def known_host(row: HostRow) -> str:
@@ -55,7 +54,7 @@ def ssh_command(row: HostRow, key_file: str, known_file: str, control_path: str)
 def refusal(host: str, output: str, status: int) -> EngineError:
     """The error for a command that failed on a host. :param output: what ssh and the host wrote."""
     last = output.strip().rpartition('\n')[2]
-    if any(each in last for each in _OLDER):
+    if is_unknown_command(last):
         return EngineError(
             '%s has an older version of ringfleet, which does not let other hosts use its Docker '
             'engine' % host,

@@ -47,6 +47,8 @@ class Replica(FromDict):
     leaves: bool = False
     successor: str = ''
     reason: str = ''
+    # The reason is that other hosts cannot get its version. That lasts until the next deployment.
+    is_uncopied: bool = False
 
 
 @dataclass(frozen=True)

@@ -27,7 +27,7 @@ _NOTICED_S, _STORED_S = 30.0, 3600.0
 COPY = 'copy'
 # For a host that restarts its watcher, or reboots.
 _SILENT_S = 300.0
-_WHY = {'hourly': 'hourly', 'manual': 'asked for', 'deployment': 'before a deployment',
+_WHY = {'hourly': 'automatic', 'manual': 'asked for', 'deployment': 'before a deployment',
         'other-data': 'before other data', 'restore': 'before a restore', 'version': 'deployed',
         'removal': 'removed', 'last-copy': 'last copy'}
 
@@ -228,8 +228,9 @@ def effects(found: Answer) -> list[str]:
     if found['is_other_version'] and found.get('health'):
         lines.append('That version was %s.' % found['health'])
     if found['exists'] and found['is_other_version']:
+        present = 'another deployment of %s' if found['present'] == point['version'] else '%s'
         lines.append('It replaces the present version (%s). Files that it replaces are renamed and '
-                     'kept.' % (found['present'] or 'unknown'))
+                     'kept.' % (present % (found['present'] or 'unknown')))
     if found.get('changes'):
         lines.append('What differs: %s.' % found['changes'])
     if point['has_data']:

@@ -601,7 +601,7 @@ class Watcher:
                 clock=self.clock, engine=self.engine, giving_away=self.giving_away, host=self.host,
                 settings=self.settings, workloads=self.workloads),
             planner=Planner(
-                store=store, report=self.load.report, clock=self.clock,
+                store=store, report=self.load.report, clock=self.clock, last_pass=self.last_pass,
                 giving_away=self.giving_away, host=self.host, key=self.key, ledger=self.ledger,
                 members=self.members, new_id=self.new_id, new_lock=self.new_lock,
                 pausing=self.pausing, projects=self.projects, records=self.records,
@@ -751,7 +751,7 @@ class Watcher:
         listeners = (
             self.leases.event, self.unhealthy.event, self.load.event, self.ledger.observer.event,
             lambda event: self.replicas.event(event), self.migrations.event, self.standby.event,
-            self.duplicates.event, self.recorder.event)
+            self.duplicates.event, self.recorder.event, self.applications.event)
         self.passes = Passes(
             self.waiting_starts, listeners, are_replicas_starting=self._are_replicas_starting,
             clock=self.clock, config=self.config, engine_events=self.engine_events,
@@ -1251,7 +1251,7 @@ class Watcher:
             lambda: ['moves open: %s' % ', '.join(self.migrations.open)] if self.migrations.open
             else [])
         remark(lambda: [self.images.message()])
-        status(lambda: sorted(map(str, self.standby.problems().values())))
+        status(lambda: sorted(set(map(str, self.standby.problems().values()))))
         status(
             lambda: ['pending: %s (%s)' % item for item in sorted(self.failover.pending.items())])
         remark(lambda: [self.drain.message])

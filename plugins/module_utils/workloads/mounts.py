@@ -59,6 +59,8 @@ class Mounts:
     wide: tuple = ()
     faults: tuple = ()
     gaps: tuple = ()
+    # The names of the volumes on network storage.
+    shared_volumes: tuple = ()
 
 
 def sort_mounts(containers, host_files, volume, may_be_data, recorded):
@@ -68,7 +70,7 @@ def sort_mounts(containers, host_files, volume, may_be_data, recorded):
     :param may_be_data: as workloads.tracking.written.Written.is_data. :param recorded: {path: network storage that belongs there}.
     """
     files, of_the_host, shared, data, reasons, bypassed = set(), {}, set(), {}, [], set()
-    wide, faults, gaps = set(), [], []
+    wide, faults, gaps, shared_volumes = set(), [], [], set()
     is_agent = any(replica_count(labels_of(each).get(LABEL_REPLICAS, '')) == ALL for each in containers)
     for each in containers:
         for mount in each.get('Mounts') or ():
@@ -82,6 +84,7 @@ def sort_mounts(containers, host_files, volume, may_be_data, recorded):
                 # Docker mounts a volume on network storage by itself on each host.
                 of_the_host.update({path: storage} if mount['Type'] == 'bind' else {})
                 shared.update(['%s (%s)' % (path if mount['Type'] == 'bind' else 'volume %s' % mount['Name'], storage)] if mount.get('RW') else ())
+                shared_volumes.update([mount['Name']] if mount['Type'] == 'volume' else ())
             elif mount.get('Type') == 'volume':
                 # A volume that several containers mount starts empty only if all of them allow that.
                 data[mount['Name']] = data.get(mount['Name']) or _volume(each, mount)
@@ -109,7 +112,7 @@ def sort_mounts(containers, host_files, volume, may_be_data, recorded):
     found = [each for each in data.values() if each is not None and not (each.kind != VOLUME and is_below(each.path, folders - {each.path}))]
     return Mounts(tuple(sorted(files)), tuple(sorted(found, key=str)), of_the_host, tuple(sorted(shared)),
                   tuple(dict.fromkeys(reasons + faults + gaps)), tuple(Data(host_files.kind(each), each, read_only=True) for each in project),
-                  tuple(sorted(bypassed)), tuple(sorted(wide)), tuple(dict.fromkeys(faults)), tuple(dict.fromkeys(gaps)))
+                  tuple(sorted(bypassed)), tuple(sorted(wide)), tuple(dict.fromkeys(faults)), tuple(dict.fromkeys(gaps)), tuple(sorted(shared_volumes)))
 
 
 def _is_bypassed(container, mount, host_files):
@@ -189,7 +192,7 @@ def writes_only_to_empty(container, mounts):
     kept = {each.volume or (each.container, each.path) for each in mounts.data if each.kind == VOLUME}
 
     def starts_empty(mount):
-        is_shared = any(text.startswith('volume %s (' % mount.get('Name')) for text in mounts.shared)
+        is_shared = mount.get('Name') in mounts.shared_volumes
         is_empty = word(labels_of(container).get(LABEL_VOLUMES, '')) == EMPTY and mount['Type'] == 'volume' and not is_shared
         return is_empty and kept.isdisjoint((mount['Name'], (name_of(container), mount['Destination'])))
 

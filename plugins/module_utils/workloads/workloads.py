@@ -33,7 +33,7 @@ from .listing import Listing
 from .local_data import LocalData
 from .mounts import ANONYMOUS, other_volumes
 
-ONE_OFF = 'one-off container %s is running: wait for its end'
+_ONE_OFF = 'one-off container %s is running: wait for its end'
 NO_RESTART = {'Name': 'no', 'MaximumRetryCount': 0}
 _STOP_TIMEOUT_S = 10
 # Largest writable layer that a move may lose, in bytes.
@@ -108,7 +108,7 @@ class Workloads:
                 found.extend(prefix + change.path for change in changes if change.path not in copied)
         return paths_of(sorted(found))
 
-    def blocking_reasons(self, workload, containers):
+    def blocking_reasons(self, workload, containers, with_one_offs=True):
         """Why a workload cannot leave this host; empty if it can. Slow if the engine has to measure writable layers.
 
         :param containers: the inspected containers of the workload.
@@ -128,8 +128,8 @@ class Workloads:
         found.extend(mounts.reasons)
         found.extend(self.data.blocking_reasons(mounts.data, containers, others))
         project = workload.labels.get(LABEL_PROJECT, '')
-        found.extend(ONE_OFF % each.name for each in others
-                     if project and each.labels.get(LABEL_PROJECT) == project and is_one_off(each.labels) and each.state in UP)
+        found.extend(_ONE_OFF % each.name for each in others
+                     if with_one_offs and project and each.labels.get(LABEL_PROJECT) == project and is_one_off(each.labels) and each.state in UP)
         outsiders = {name: [each.name for each in others if name in each.networks and not is_one_off(each.labels)] for name in networks.names_of(containers)}
         return tuple(found + networks.blocking_reasons(self._networks(containers), project, outsiders, self._host, self.connects_hosts()))
 

@@ -142,5 +142,5 @@ def test_the_ringfleet_command_works_on_every_host(fleet, name):
     fleet.wait_for_adoption(name)
     output = fleet.until(lambda: fleet[1].sh('ringfleet', 'hosts'), 'healthy hosts')
     assert all(host.name in output for host in fleet.hosts)
-    assert 'owner %s, epoch 1' % fleet[2].name in fleet[3].sh('ringfleet', 'why', name)
+    assert 'owner %s, epoch 1' % fleet[2].name in fleet[3].sh('ringfleet', 'why', name, '-o', 'wide')
     assert fleet[1].sh('sh', '-c', 'ringfleet why nobody-at-all; echo status $?').endswith('status 2\n')

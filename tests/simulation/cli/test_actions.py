@@ -79,7 +79,7 @@ def test_an_interrupted_drain_is_no_success(fleet, tmp_path):
     code = main(['--socket', str(tmp_path / 'h1.sock'), 'drain', 'h2'], terminal, terminal)
     assert (code, fleet.row('pinned').owner) == (130, 'h2')
     assert '  pinned stays: it cannot move (' in terminal.getvalue()
-    assert terminal.getvalue().splitlines()[-1] == 'h2 is not empty yet. The drain goes on. To end it: ringfleet resume h2'
+    assert terminal.getvalue().splitlines()[-1] == 'h2 is not empty yet. The drain goes on. To end it: ringfleet undrain h2'
 
 
 def test_a_drain_that_has_not_ended_is_no_success(fleet, do, monkeypatch):
@@ -133,7 +133,7 @@ def test_an_application_is_scaled(fleet, do):
     code, text = do('scale', 'web', '3')
     assert (code, text.splitlines()[-4:-2]) == (0, ['Application web: 3 of 3 replicas are healthy.', '    web@h1: healthy'])
     assert 'web@h3: healthy' in do('why', 'web')[1]
-    assert 'owner h3' in do('why', 'web@h3')[1]
+    assert 'runs on h3' in do('why', 'web@h3')[1]
     assert do('ps')[1].splitlines()[-1] == 'web: 3 of 3 replicas are healthy'
     assert do('scale', 'web', '4')[0] == 1
     assert do('scale', 'web', '1')[1].endswith('Application web: it runs once.\n')

@@ -50,7 +50,7 @@ def ask(fleet, tmp_path):
     (['top'], 'web          h1    0.10'), (['plan', 'h1'], 'h1    yes          web on h2'), (['move', 'web', '--dry-run'], 'would move from h1 to h2'),
     (['drain', 'h1', '--dry-run'], 'web          h1    h2'),
     (['containers', '--all'], 'web          h1    running'), (['log'], 'adopted'),
-    (['why', 'web'], 'Application web: owner h1, epoch 1, desired state running.')])
+    (['why', 'web'], 'Application web runs on h1.')])
 def test_each_command_shows_a_healthy_fleet(ask, question, words):
     code, text = ask(*question)
     assert code == 0
@@ -68,10 +68,10 @@ def test_why_shows_the_decision_and_its_candidates(fleet, ask):
     fleet['h2'].call('move.ask', name='web', by='test')
     fleet.run_until(lambda: fleet.row('web').epoch == 2 and not fleet.open_moves())
     fleet.run(10)
-    code, text = ask('why', 'web')
+    code, text = ask('why', 'web', '-o', 'wide')
     assert code == 0
-    assert 'has the greatest A' in text
-    assert 'h1           C 0.00' not in text
+    assert 'is the best of 2' in text
+    assert 'free CPU 0.00' not in text
     assert 'it is there already' in text
     assert 'from h1 to h2: done' in text
 
@@ -146,7 +146,7 @@ def test_the_last_report_of_a_dead_host_is_not_shown_as_current(fleet, ask):
     fleet.run(120)
     text = ask('why', 'pinned')[1]
     assert 'On h3 it is running' not in text
-    assert 'Host h3 is not reporting (down). Its last report is 2 min old: pinned was running (health none), anomaly none.' in text
+    assert 'The last report of h3 is 2 min old: pinned was running.' in text
     code, text = ask('ps')
     assert (code, 'host h3: down' in text) == (1, True)
     (line,) = [each for each in ask('hosts')[1].splitlines() if each.startswith('h3')]
@@ -158,7 +158,7 @@ def test_the_last_report_of_a_host_without_a_watcher_is_shown_with_its_age(fleet
     fleet.run(20)
     fleet['h3'].up = False
     fleet.run(90)
-    assert 'Host h3 is not reporting (watcher down). Its last report is 90 s old: api was running' in ask('why', 'api')[1]
+    assert 'The last report of h3 is 90 s old: api was running' in ask('why', 'api')[1]
 
 
 def test_every_host_shows_containers_that_wait_for_a_failover(fleet, ask):

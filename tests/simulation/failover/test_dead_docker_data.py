@@ -10,7 +10,7 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.cli import tables
+from ansible_collections.ringfleet.core.plugins.module_utils.cli.explanation import Explanation
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import MoveRefused
 from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration import state_machine
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
@@ -43,7 +43,7 @@ def test_data_without_copies_is_sent_by_its_host(labels: dict[str, str]) -> None
     assert owner.host_files.content[ROWS] == "row 2"
     answers = [fleet["h3"].call(method, name="rows") for method in
                ("workload.info", "load.info", "decision.info", "move.info")]
-    assert "Docker on h1 does not answer" not in tables.why("rows", *answers)
+    assert "Docker on h1 does not answer" not in Explanation("rows", *answers).text()
     owner.host_files.write(ROWS, "row 3")
     start_docker(fleet["h1"])
     fleet.run(90)
@@ -95,7 +95,7 @@ def test_a_person_learns_why_nothing_can_be_moved_by_hand(host: str) -> None:
     call = fleet[host].call
     answers = [call(method, name="rows") for method in
                ("workload.info", "load.info", "decision.info", "move.info")]
-    text = tables.why("rows", *answers)
+    text = Explanation("rows", *answers).text()
     assert "Docker on h1 does not answer. Before that, rows was running" in text
     assert "wait for Docker: rows (its newest data cannot be copied" in text
     assert "It can move" not in text

@@ -50,12 +50,12 @@ def test_history_shows_points_and_deployments(fleet):
     rows = {tuple(re.split(" {2,}", line)[2:]) for line in text.splitlines()[1:] if "  " in line}
     assert "If all hosts burnt now, you would lose the changes to shop in the last" in text
     assert (code, rows) == (0, {
-        ("db:2", "18 bytes", "h2, h3, offsite", "hourly"), ("db:1", "-", "h1, h2, offsite", "deployed, healthy"),
+        ("db:2", "18 bytes", "h2, h3, offsite", "automatic"), ("db:1", "-", "h1, h2, offsite", "deployed, healthy"),
         ("db:2", "-", "h1, h2, offsite", "deployed, healthy: image db:2; file compose.yaml"),
-        ("db:1", "10 bytes", "h2, h3, offsite", "before the deployment of db:2"), ("db:1", "10 bytes", "h2, h3, offsite", "hourly")})
+        ("db:1", "10 bytes", "h2, h3, offsite", "before the deployment of db:2")})
     power_off(fleet["h2"])
     code, text = command("history")
-    assert (code, text.splitlines()[1].split()[:2], "The points on h2 are unknown" in text) == (1, ["shop", "3"], True)
+    assert (code, text.splitlines()[1].split()[:2], "The points on h2 are unknown" in text) == (1, ["shop", "2"], True)
 
 
 def test_a_rollback_shows_what_it_will_do_and_asks(fleet):

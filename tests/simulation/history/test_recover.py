@@ -40,6 +40,8 @@ def recovered(*names, check=False):
     module = Mock(check_mode=check, params={"names": names, "to": "latest"})
     found = {each["name"]: recovery.Result(**each) for each in recover.recover(module, client.ModuleClient())["applications"]}
     assert module.fail_json.called == any(each.outcome in ("failed", "unhealthy") for each in found.values())
+    for call in module.fail_json.call_args_list:
+        assert all(str(each) in call.kwargs["msg"] for each in found.values())
     assert [call.args[0] for call in module.warn.call_args_list] == [str(each) for each in found.values() if each.outcome == "in doubt"]
     return found
 
@@ -73,7 +75,9 @@ def test_data_and_an_image_by_digest_return_without_a_registry(monkeypatch):
     fleet = after_a_fire(monkeypatch, lost)
     found = recovered(" shop", "typo", check=True)
     assert ([each.outcome for each in found.values()], read(fleet["h1"])) == (["left out", "restored", "failed"], None), found
+    assert found["notes"].reason == "It was not named."
     found = recovered()
+    assert found["notes"].reason.startswith("No point has its data")
     assert (found["shop"].outcome, read(fleet["h1"])) == ("restored", "first"), found
     assert (fleet.row("shop").image, fleet["h3"].call("history.unwell", name="shop")) == (DIGEST, [])
     assert "No point has its data" in found["notes"].reason

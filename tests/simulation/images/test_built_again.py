@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.cli import tables
+from ansible_collections.ringfleet.core.plugins.module_utils.cli.explanation import Explanation
 from simulator.fake_images import image_of
 from simulator.fleet import Fleet
 
@@ -29,7 +29,7 @@ def fleet() -> Fleet:
 
 def why(fleet: Fleet) -> str:
     answer = fleet["h1"].call("workload.info", name="web")
-    return str(tables.why("web", answer, {"hosts": []}, {"decisions": []}, {"moves": []}))
+    return str(Explanation("web", answer, {"hosts": []}, {"decisions": []}, {"moves": []}).text())
 
 
 def test_status_and_why_name_the_cause_and_the_remedy(fleet: Fleet) -> None:

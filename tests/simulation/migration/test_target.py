@@ -40,7 +40,7 @@ def test_the_best_host_is_chosen_and_recorded(fleet):
     decision = fleet['h4'].call('decision.info', name='web')['decisions'][0]
     assert (decision['choice'], decision['move']) == ('h3', ident)
     assert {each['host'] for each in decision['candidates']} == {'h1', 'h2', 'h3', 'h4'}
-    assert 'h3 has the greatest A' in decision['reason']
+    assert 'h3 is the best' in decision['reason']
 
 
 def test_a_host_behind_a_slower_route_is_not_chosen(fleet):

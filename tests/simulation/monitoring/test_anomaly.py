@@ -7,7 +7,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.cli import tables
+from ansible_collections.ringfleet.core.plugins.module_utils.cli.explanation import Explanation
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import StoreUnavailable
 from ansible_collections.ringfleet.core.plugins.module_utils.model import WorkloadRow
 from simulator.fake_images import image_of
@@ -76,7 +76,7 @@ def test_a_failing_health_check_on_a_calm_host_is_the_container_s_own_fault(flee
     fleet.run(60)
     assert verdict(fleet, 'sick') == ('mild', ITS_OWN, True)
     answers = [fleet['h3'].call(method, name='sick') for method in ('workload.info', 'load.info', 'decision.info', 'move.info')]
-    assert 'anomaly mild, its own fault: its health check fails' in tables.why('sick', *answers)
+    assert 'anomaly mild, its own fault: its health check fails' in Explanation('sick', *answers).text(wide=True)
 
 
 def test_a_failing_health_check_on_an_overloaded_host_is_severe(fleet, tmp_path):

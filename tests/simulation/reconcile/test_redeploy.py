@@ -24,7 +24,7 @@ def test_a_deployment_on_another_host_is_refused_by_default_with_a_remedy(fleet)
     fleet.run(10)
     word, problem = status_and_problem(fleet, 'h2')
     assert word == 'duplicate'
-    assert 'h1 owns the one of this name (epoch 1). Remove or rename this one and deploy on h1, or' in problem
+    assert 'h1 owns the one of this name. Remove or rename this one and deploy on h1, or' in problem
     assert 'ringfleet.on_conflict=replace' in problem
     assert problem in fleet['h2'].watcher.loop.message
     assert fleet.row('web') == first

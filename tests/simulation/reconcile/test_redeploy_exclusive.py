@@ -77,7 +77,7 @@ def test_a_container_can_be_redeployed_on_other_hosts_repeatedly(fleet):
 def test_a_deployment_on_another_host_is_refused_by_default(fleet):
     fleet['h2'].engine.run('db', 'db:1', LABELS)
     fleet.fleet.run(10)
-    assert 'Application db here is a duplicate: h1 owns the one of this name (epoch 1)' in problem(fleet, 'h2')
+    assert 'Application db here is a duplicate: h1 owns the one of this name' in problem(fleet, 'h2')
     assert fleet.row('db').owner == 'h1'
 
 

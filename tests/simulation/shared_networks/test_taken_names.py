@@ -91,6 +91,6 @@ def test_why_and_status_name_a_name_that_is_taken(fleet):
         run(fleet, host, f"db-of-{host}", ["db"])
     fleet.run(90)
     reason = "name db on network proxy belongs to container db-of-h2 there"
-    text = show.why(fleet["h1"], Namespace(name="wiki", output="text"))[1]
+    text = show.why(fleet["h1"], Namespace(name="wiki", output="text"))[1].text()
     assert ("No other host can take it now." in text, reason in text) == (True, True), text
     assert reason in " ".join(fleet["h3"].call("fleet.status")["problems"])

@@ -146,7 +146,7 @@ def move_begins(host: SimulatedHost) -> None:
 
 
 @pytest.mark.parametrize(("event", "shown"), [
-    (move_begins, []), (lambda host: host.watcher.standby.end(), ["the data of db could not be copied to h2: it was changed or is moving"])])
+    (move_begins, []), (lambda host: host.watcher.standby.end(), ["the copy of db to h2 begins again: the watcher is restarting"])])
 def test_no_pause_begins_during_a_move_or_a_shutdown(host: SimulatedHost, event: Callable[[SimulatedHost], None], shown: list[str]) -> None:
     write(host, "row 2")
     watch(host, lambda _number: event(host))

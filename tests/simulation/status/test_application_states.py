@@ -140,3 +140,17 @@ def test_a_host_that_boots_without_the_ring_does_not_claim_that_its_applications
     answer = fleet['h1'].call('fleet.status')
     assert answer['headline'] == 'The watcher of h1 has problems, so the state of the fleet is unknown.'
     assert any('may be down until the ring answers' in each for each in answer['problems'])
+
+
+def test_a_crash_has_its_exit_code_although_docker_forgets_it_at_the_restart():
+    fleet = fleet_of(3)
+    engine = fleet['h1'].engine
+    box = engine.boxes[engine.run('loop', 'web:1', MANAGED, None, ALWAYS)]
+    for _crash in range(6):
+        box['State']['ExitCode'] = 137
+        engine._emit('die', box)
+        box['State']['ExitCode'] = 0
+        box['RestartCount'] += 1
+        engine._run(box, engine.clock.monotonic())
+        fleet.run(20)
+    assert 'at last with exit code 137' in shown(fleet)

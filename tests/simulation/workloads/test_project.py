@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.cli import tables
+from ansible_collections.ringfleet.core.plugins.module_utils.cli.explanation import Explanation
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import UnknownWorkload
 from simulator.fake_images import image_of
 from simulator.fixtures.crash_points import crash_points
@@ -31,9 +31,9 @@ def test_a_project_is_adopted_as_one_workload():
 def test_the_command_shows_the_containers_of_a_project():
     fleet = fleet_with_project()
     call = fleet['h1'].call
-    text = tables.why('shop', call('workload.info', name='shop'), call('load.info', name='shop'), call('decision.info', name='shop'),
-                      call('move.info', name='shop'))
-    assert '    shop-db-1: running (health healthy), anomaly none' in text.splitlines()
+    text = Explanation('shop', call('workload.info', name='shop'), call('load.info', name='shop'), call('decision.info', name='shop'),
+                       call('move.info', name='shop')).text()
+    assert '    shop-db-1: running and healthy' in text.splitlines()
     with pytest.raises(UnknownWorkload, match='Container shop-db-1 is part of the Compose project shop. Use the name shop'):
         call('workload.info', name='shop-db-1')
 

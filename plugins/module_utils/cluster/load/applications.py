@@ -9,6 +9,7 @@ from dataclasses import replace
 from typing import Any
 
 from ...engine.health import UNHEALTHY, Health
+from ...lib.notes import Notes
 from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
 from ...lib.texts import age
@@ -62,9 +63,16 @@ class Applications:
         self._health_of = health_of
         self._clock = clock
         self._conditions: dict[str, Condition] = {}
+        # {id of a container: its last exit code}. Docker forgets it at the next start.
+        self._exit_codes = Notes()
         self._missing_since: dict[str, float] = {}
         # {application: {container: id}} of those that should run.
         self._wanted: dict[str, dict[str, str]] = {}
+
+    def event(self, event: Any) -> None:
+        """Take note of an engine's event."""
+        if event.action == 'die' and event.labels.get('exitCode', '').isdecimal():
+            self._exit_codes.put(event.id, int(event.labels['exitCode']))
 
     def update(self) -> None:
         """Look at all containers that should run."""
@@ -83,6 +91,8 @@ class Applications:
                 if each.name in row.stopped or health is None:
                     continue
                 wanted[workload.name][each.name] = each.id
+                if health.status == RUNNING:
+                    health = replace(health, exit_code=self._exit_codes.get(each.id, 0))
                 # During a move the containers stop and start as the move needs it.
                 conditions[each.id] = before if row.move and before else next_condition(
                     before, health, now, row.exclusive, self._ran(each.id))
@@ -90,6 +100,7 @@ class Applications:
             name: self._missing_since.get(name, now) for name in self._missing()
             if view.rows[name].desired_state == WANTED}
         self._conditions, self._wanted = conditions, wanted
+        self._exit_codes.retain(conditions)
 
     def states(self) -> dict[str, str]:
         """{application: its state} of those that do not just run."""
@@ -155,12 +166,15 @@ def _in_words(name: str, container: str, found: Condition, now: float) -> tuple[
     state, logs = found.shown_state(now), 'To find out why: ringfleet logs %s' % name
     if state == UNHEALTHY:
         return '%s has been unhealthy for %s: its health check fails' % (who, since), logs
-    if state == RESTARTING and not since:
-        return '%s has crashed %d times within an hour, at last with exit code %d' % (
-            who, max(CRASHES, len(found.crashes)), found.exit_code), logs
+    code = ', at last with exit code %d' % found.exit_code if found.exit_code else ''
+    if state == RESTARTING and (not since or len(found.crashes) >= CRASHES > found.repeats):
+        return '%s has crashed %d times within an hour%s' % (
+            who, max(CRASHES, len(found.crashes)), code), logs
+    if state == RESTARTING and found.repeats == 1 and found.state != RESTARTING:
+        return '%s has been in trouble for %s%s, and was just started again' % (
+            who, since, code), logs
     if state == RESTARTING:
-        return '%s has been crashing again and again for %s, at last with exit code %d' % (
-            who, since, found.exit_code), logs
+        return '%s has been crashing again and again for %s%s' % (who, since, code), logs
     if state == PAUSED:
         return ('%s has been paused for %s' % (who, since),
                 'To continue: docker unpause %s' % container)

@@ -41,7 +41,7 @@ class Condition:
     """What is known about a container that should run. Times are monotonic seconds.
 
     ``well_since``: None while it is not well. ``troubled_since``: None without a trouble.
-    ``crashes``: when it crashed after a steady run. ``exit_code``: of its last crash.
+    ``crashes``: when it crashed after a steady run. ``exit_code``: of its last end, or 0.
     ``has_run``: False while it has been down since the first look, as after a reboot.
     """
     state: str
@@ -52,10 +52,14 @@ class Condition:
     crashes: tuple[float, ...] = ()
     exit_code: int = 0
     has_run: bool = False
+    # How often it was started again during its present trouble.
+    repeats: int = 0
 
     def shown_state(self, now: float) -> str:
         """The state for people. A container in a crash loop runs now and then."""
-        return RESTARTING if self.state in _WELL and self.is_problem(now) else self.state
+        if self.state not in _WELL or not self.is_problem(now):
+            return self.state
+        return RESTARTING if self.repeats or len(self.crashes) >= CRASHES else UNHEALTHY
 
     def is_problem(self, now: float) -> bool:
         """Whether a person should know about the container."""
@@ -89,17 +93,23 @@ def next_condition(before: Condition | None, health: Health, now: float, exclusi
         # A person has started it, or this is its first start. Earlier troubles do not count.
         before = Condition(state, health.restarts, health.started)
     found = replace(before, state=state, restarts=health.restarts, started=health.started,
-                    has_run=before.has_run or again or health.status != EXITED,
+                    has_run=before.has_run or again or health.status not in (EXITED, CREATED),
+                    repeats=before.repeats + max(int(crashed), health.restarts - before.restarts),
                     crashes=tuple(at for at in before.crashes if now - at < _HOUR_S))
-    if state in _WELL and not crashed:
-        return _well(found, now)
-    return _troubled(found, health, now)
+    if state not in _WELL or crashed:
+        return _troubled(found, health, now)
+    if before.state == PAUSED and not found.repeats:
+        # Unlike a crash or a failing health check, a pause does not come back by itself.
+        found = replace(found, troubled_since=None)
+    return _well(found, now)
 
 
 def _well(found: Condition, now: float) -> Condition:
     since = now if found.well_since is None else found.well_since
     over = now - since >= STEADY_S or found.state == FINISHED
-    return replace(found, well_since=since, troubled_since=None if over else found.troubled_since)
+    if over:
+        return replace(found, well_since=since, troubled_since=None, repeats=0)
+    return replace(found, well_since=since)
 
 
 def _troubled(found: Condition, health: Health, now: float) -> Condition:
@@ -109,7 +119,8 @@ def _troubled(found: Condition, health: Health, now: float) -> Condition:
         found, well_since=now if found.state in _WELL else None,
         troubled_since=now if found.troubled_since is None else found.troubled_since,
         crashes=found.crashes + (now,) if steady and ended else found.crashes,
-        exit_code=health.exit_code or found.exit_code)
+        exit_code=health.exit_code if found.state == EXITED else (
+            health.exit_code or found.exit_code))
 
 
 def worst(states: list[str]) -> str:

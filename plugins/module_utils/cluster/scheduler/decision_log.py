@@ -14,11 +14,6 @@ from ...lib.fingerprint import without_figures
 from ...model import Decision
 
 
-def limits_of(name, limits):
-    """Those of a Decision's ``limits`` that say why this workload stays."""
-    return tuple(each for each in limits if each.startswith(('%s: ' % name, 'application %s: ' % name, 'workload %s: ' % name))) if name else ()
-
-
 @dataclass(frozen=True)
 class Considered:
     """A select_host.Choice with the Weights and the Need that it was made from."""

@@ -26,6 +26,8 @@ class Choice:
     host: str
     scores: tuple
     reason: str
+    # The reason without the name of the application.
+    detail: str = ''
 
 
 def candidate_of(view, need, cause=_ASKED, source=None):
@@ -71,11 +73,11 @@ def plan(need, views, weights, cause=_ASKED, others=0):
     host = one_of_best_two(scores, need) if cause.automatic else choose(scores)
     if host:
         best, fit = next(each for each in scores if each.host == host), [each for each in scores if not each.excluded]
-        place = 'the greatest' if best.a == max(each.a for each in fit) else 'nearly the greatest' if best is fit[0] else 'the second greatest'
-        reason = 'application %s: %s has %s A (%.3f, from C %.2f, M %.2f, T %.1f ms) of %d candidates' % (
-            need.name, host, place, best.a, best.c, best.m, best.t, len(fit) + others)
-        if place == 'nearly the greatest':
-            reason += ', and fewer applications'
+        is_greatest = best.a == max(each.a for each in fit)
+        place = 'the best' if is_greatest else 'nearly the best' if best is fit[0] else 'the second best'
+        reason = '%s is %s of %d candidates by free CPU, free memory and distance' % (host, place, len(fit) + others)
+        if not is_greatest and best is fit[0]:
+            reason += ', and has fewer applications'
         if best.leaning:
             reason += '; placement labels rate it %+d' % best.leaning
     elif cause.trigger == DOWN and need.cpu:
@@ -87,8 +89,8 @@ def plan(need, views, weights, cause=_ASKED, others=0):
         why = ['%s: %s' % (each, ', '.join(reasons[each])) for each in named]
         more = others + len(reasons.keys() - {need.source}) - len(named)
         why.extend(['and %d more hosts' % more] * bool(more))
-        reason = 'application %s: no host can take it; %s' % (need.name, '; '.join(why) or 'there is no other host')
-    return Choice(host, scores, reason)
+        reason = 'no host can take it; %s' % ('; '.join(why) or 'there is no other host')
+    return Choice(host, scores, 'application %s: %s' % (need.name, reason), reason)
 
 
 def hosts_named(hosts, need):

@@ -60,7 +60,7 @@ def point_of(name: str, copy: StandbyCopy, why: str) -> Point:
     """The point of a standby copy, without what follows from its specification."""
     return Point.from_dict({
         **copy.position, 'id': point_id(name, copy, why), 'name': name, 'why': why,
-        'taken_at': copy.taken_at, 'size': copy.size,
+        'taken_at': copy.made_at or copy.taken_at, 'size': copy.size,
         'generation': copy.generation if copy.position else 0})
 
 
@@ -141,7 +141,7 @@ class Holds:
             return
         folder = folder_of(self._engine, name, copy.slot)
         # The time of a superseded copy is set back, for older versions.
-        at = arrived_at(self._files, folder) if copy.is_superseded else 0
+        at = copy.made_at or (arrived_at(self._files, folder) if copy.is_superseded else 0)
         point = described(replace(point_of(name, copy, why), taken_at=at or copy.taken_at),
                           self._key, self._spec(name, copy))
         if is_due(point):

@@ -43,17 +43,18 @@ class StandbyApi:
 
     @query('standby.info')
     def standby_info(self):
-        """All complete copies of data on other hosts. ``age_s``: how old the data is. ``usable``: whether a failover would start it."""
+        """All complete copies of data on other hosts. ``age_s``: how old the data is. ``usable``: whether a failover would start it; ``reason``: why not."""
         found, now, rows, known = [], self._clock.wall(), self._last_pass.view.rows, all_copies(self._store)
         root = folder_of(self._engine) if known else ''
         witnesses = self._witnesses()
         for name, copies in sorted(known.items()):
             owner = rows[name].owner if name in rows else ''
-            found.extend({'name': name, 'host': host, 'age_s': max(0, now - each.taken_at) // 1000, 'size': each.size, 'pause_ms': each.pause_ms,
+            found.extend({'name': name, 'host': host, 'age_s': max(0, now - (each.made_at or each.taken_at)) // 1000, 'size': each.size,
+                          'pause_ms': each.pause_ms, 'reason': _why_unusable(copies, each, now, host in witnesses),
                           'stretched_s': each.stretched_s, 'folder': posixpath.join(root, name, str(each.slot)),
-                          'usable': now - each.taken_at <= copies.max_age_s * 1000 and not copies.flaw(each) and host not in witnesses}
+                          'usable': not _why_unusable(copies, each, now, host in witnesses)}
                          for host, each in sorted(copies.hosts.items()) if owner not in ('', host))
-        return {'observer': self._host, 'copies': found, 'problems': sorted(map(str, self._standby.problems().values()))}
+        return {'observer': self._host, 'copies': found, 'problems': sorted({str(each) for each in self._standby.problems().values() if not each.grace_s})}
 
     @method('standby.use')
     def standby_use(self, name: str, check: bool = False):
@@ -94,3 +95,12 @@ class StandbyApi:
 
     def _witnesses(self):
         return {each.host for each in self._members.hosts() if WITNESS in each.facts}
+
+
+def _why_unusable(copies, copy, now, is_on_witness):
+    """Why a failover would not start a StandbyCopy, or ''."""
+    if is_on_witness:
+        return 'a witness runs no applications'
+    if now - copy.taken_at > copies.max_age_s * 1000:
+        return 'the data was restored or replaced since' if copy.is_superseded else 'it is older than ringfleet.standby.max_age'
+    return copies.flaw(copy)

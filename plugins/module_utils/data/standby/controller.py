@@ -21,7 +21,7 @@ from ...cluster.versions import HostVersions
 from ...cluster.workload_status import OURS
 from ...engine.interface import Engine
 from ...engine.labels import STRETCHED_S, standby_max_age_s, standby_s
-from ...errors import EngineError, MoveRefused, RingfleetError, StoreError
+from ...errors import EngineError, MoveRefused, RingfleetError, StoreError, TransferTimeout
 from ...lib.clock import STEP_MS, Clock, offset_ms
 from ...lib.files.record import Record
 from ...lib.notes import Notes
@@ -48,6 +48,8 @@ from .quiesce import Quiescer
 from .received import copied_data, folder_of, next_slot, project_data
 
 _AGAIN_S = 60.0
+# Interrupted copies are a problem only if none succeeds for so long.
+_INTERRUPTED_S = 900.0
 # Longer than a reboot of the only other host.
 _ALONE_S = 600.0
 _NO_BACKUP = 'no other host can take a copy. Add a host, or start or resume one'
@@ -66,6 +68,18 @@ _COMPARED = ' compared'
 _EVER_NS = 1
 
 
+class _Interrupted(MoveRefused):
+    """A deployment, a restore, a move or the end of the watcher has overtaken a copy."""
+
+
+class _WrongData(MoveRefused):
+    """The data must not replace its copies."""
+
+    def __init__(self, verdict, name):
+        super().__init__(texts.with_remedy(verdict, name))
+        self.problem = texts.wrong_data(verdict, name)
+
+
 @dataclass
 class _Shipment:
     """The next copy for one backup (a HostRow). ``last``: its last StandbyCopy, or None. ``is_open``: the copy is needed and has not failed.
@@ -77,7 +91,7 @@ class _Shipment:
     wait_s: float
     last: object = None
     is_open: bool = True
-    error: str = ''
+    error: object = None
     is_asked: bool = False
 
     @property
@@ -95,7 +109,18 @@ class _Shipment:
     def fail(self, exc):
         """Give it up, unless it is closed already."""
         if self.is_open:
-            self.is_open, self.error = False, str(exc) or type(exc).__name__
+            self.is_open, self.error = False, exc
+
+    def problem(self, name):
+        """The Problem of a shipment that has failed. :param name: that of its workload."""
+        if isinstance(self.error, _WrongData) and self.error.problem:
+            return self.error.problem
+        host = self.backup.host
+        if isinstance(self.error, _Interrupted):
+            text, grace_s = 'the copy of %s to %s begins again: %s' % (name, host, self.error), _INTERRUPTED_S
+        else:
+            text, grace_s = 'the data of %s could not be copied to %s: %s' % (name, host, str(self.error) or type(self.error).__name__), 0
+        return Problem(kinds.COPY_FAILED, text, application=name, subject=host, peers=(host,), grace_s=grace_s)
 
 
 class StandbyCopier:
@@ -268,9 +293,7 @@ class StandbyCopier:
             if not each.error:
                 self._problems.drop((row.name, each.backup.host))
             elif not self._has_other_cause(row):
-                host = each.backup.host
-                text = 'the data of %s could not be copied to %s: %s' % (row.name, host, each.error)
-                self._problems.put((row.name, host), Problem(kinds.COPY_FAILED, text, application=row.name, subject=host, peers=(host,)))
+                self._problems.put((row.name, each.backup.host), each.problem(row.name))
             self._due.put(_key(row, each.backup), self._clock.monotonic() + (_AGAIN_S if each.error else each.wait_s))
         if self._asked.get(row.name) != asked:
             self.hurry(row)
@@ -279,12 +302,12 @@ class StandbyCopier:
             self._asked.drop(row.name)
 
     def _has_other_cause(self, row):
-        """Whether a move has claimed or taken a workload since its row was read, or the ring is out of reach. That ends a copy, and is not its problem."""
+        """Whether a workload was moved or deployed since its row was read, or the ring is out of reach. That ends a copy, and is not its problem."""
         try:
             now = self._store.read(WorkloadRow, row.name)
         except StoreError:
             return True
-        return bool(now.move) or now.owner != row.owner
+        return bool(now.move) or (now.owner, now.instance) != (row.owner, row.instance)
 
     def _request(self, workload, row):
         """The creation request of a workload. :raises MoveRefused: its data must not replace the copies, or it has none."""
@@ -309,7 +332,7 @@ class StandbyCopier:
         """Returns a data.verdict.Verdict that is right. :raises MoveRefused: it is not."""
         if not verdict.is_right:
             end_copies(self._store, name)
-            raise MoveRefused(texts.with_remedy(verdict, name))
+            raise _WrongData(verdict, name)
         return verdict
 
     def _plan(self, shipment, workload, row, request, old_s):
@@ -365,7 +388,7 @@ class StandbyCopier:
                 is_deployed = {each.id for each in self._workloads.find(workload.id).containers} != {each.id for each in workload.containers}
                 is_deployed |= position.get('active_since') != active_since
                 if self._ending or is_deployed or (now.owner, now.instance, now.spec_hash, now.move) != (row.owner, row.instance, row.spec_hash, ''):
-                    raise MoveRefused('it was changed or is moving')
+                    raise _Interrupted('the watcher is restarting' if self._ending else 'the application was changed meanwhile')
                 paused_at = self._clock.monotonic()
                 if abs(offset_ms(self._clock) - offset) >= STEP_MS:
                     since_ns = 0
@@ -376,8 +399,7 @@ class StandbyCopier:
                     snapshots = take_snapshots(changed)
 
                     def send(each):
-                        self._sender.send(each.backup, row.instance, {number: path for number, path in changed.items() if number not in snapshots}, since_ns,
-                                          limit_s=self._settings.standby_pause_s, is_paused=True)
+                        self._send_paused(each.backup, row, {number: path for number, path in changed.items() if number not in snapshots}, since_ns)
                         # For each one, so that a slow backup does not cost the other its copy.
                         check()
 
@@ -391,7 +413,7 @@ class StandbyCopier:
         if stored != row.spec_hash and copied_data(kept(self._store, self._key, row.name, stored).request) != copied_data(request):
             # The backups find each part by its number in the stored specification.
             self._filled.drop(row.name)
-            raise MoveRefused('it was changed or is moving')
+            raise _Interrupted('the application was changed meanwhile')
         self._note_filled(row, {each.slot: taken_at * 10 ** 6 for each in done})
         # The data may have grown during the copy.
         size = self._workloads.data.size(data, containers)
@@ -411,6 +433,12 @@ class StandbyCopier:
                 self._offsets.put((row.name, each.backup.host), offset)
         if any(each.is_open for each in done):
             self._ledger.observer.note_content(row.name)
+
+    def _send_paused(self, backup, row, paths, since_ns):
+        try:
+            self._sender.send(backup, row.instance, paths, since_ns, limit_s=self._settings.standby_pause_s, is_paused=True)
+        except TransferTimeout as exc:
+            raise EngineError(self._quiescer.too_long()) from exc
 
     def _to_all(self, shipments, step):
         """Call ``step`` for all open _Shipments at the same time."""

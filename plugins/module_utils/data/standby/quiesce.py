@@ -125,7 +125,12 @@ class Quiescer:
         """End the pause when its time is over. The thread that began it may be waiting for a slow disk, and gives its copy up later."""
         pause = self._pause
         if pause is not None and self._clock.monotonic() > pause[0]:
-            self._end(pause, 'it would have to be paused for more than %d s (standby_pause_s)' % self._settings.standby_pause_s)
+            self._end(pause, self.too_long())
+
+    def too_long(self):
+        """Why a copy fails whose pause has reached its limit."""
+        return ('it would have to be paused for more than %d s (standby_pause_s). Raise that setting, or keep the data on XFS or Btrfs'
+                % self._settings.standby_pause_s)
 
     def event(self, event):
         """End the pause if somebody stops one of its containers: Docker would kill a frozen one that cannot handle its stop signal."""

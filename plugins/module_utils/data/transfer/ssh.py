@@ -20,7 +20,8 @@ import threading
 import time
 from urllib.parse import quote
 
-from ...errors import EngineError
+from ...errors import EngineError, SameSource, TransferTimeout
+from ...former_texts import is_same_source
 from ...lib.files.changes import QUICK, SKIP_NOT_DATA, changed_after, has_changes, is_only_overwritten, search
 from ...lib.ssh import USER, known_host, refusal, ssh_command
 from ...names import NOT_DATA
@@ -88,8 +89,7 @@ class SshTransfer:
                 errors.seek(0)
                 output = errors.read().decode('utf-8', 'replace').strip().splitlines()
         if status != 0 or digest is None:
-            raise EngineError('The image could not be sent to %s: ssh exited with status %d: %s'
-                              % (row.host, status, output[-1] if output else 'no output'),
+            raise EngineError('The image could not be sent to %s: %s' % (row.host, _failure('ssh', status, output[-1] if output else '')),
                               'Check that its SSH server runs and that port %d of %s is open to this host.' % (row.ssh_port, row.address))
         return digest.hexdigest()
 
@@ -199,7 +199,7 @@ class SshTransfer:
         ends = ['--exclude=%s' % each for each in without] + ([path, new] if os.path.isfile(path) else ['--delete', path + '/', new + '/'])
         status, error = self._local.run(['rsync', *_OPTIONS, *ends])
         if status:
-            raise EngineError('Data could not be copied to %s: rsync exited with status %d: %s' % (new, status, error))
+            raise EngineError('Data could not be copied to %s: %s' % (new, _failure('rsync', status, error)))
 
     def local_progress(self):
         """A value that changes while ``copy_back`` makes progress."""
@@ -214,9 +214,13 @@ class SshTransfer:
             status, text, output = self._run(command, progress, ends_at)
             if status != _PARTIAL or not left:
                 break
-        if status not in (0, _VANISHED):
-            raise EngineError('Data could not be copied to %s: rsync exited with status %d: %s' % (row.host, status, output))
-        return text
+        if status in (0, _VANISHED):
+            return text
+        if _is_over(ends_at):
+            raise TransferTimeout('Data could not be copied to %s: it took too long' % row.host)
+        if is_same_source(output):
+            raise SameSource(output)
+        raise EngineError('Data could not be copied to %s: %s' % (row.host, _failure('rsync', status, output)))
 
     def _run(self, command, progress, ends_at):
         """Returns the exit status, the statistics, and the first line of the errors."""
@@ -231,7 +235,7 @@ class SshTransfer:
                         progress(int(done[-1].replace(b',', b'')))
             errors.seek(0)
             output = errors.read().decode('utf-8', 'replace').strip().splitlines()
-        return rsync.returncode, text, output[0] if output else 'no output'
+        return rsync.returncode, text, output[0] if output else ''
 
     def is_arriving(self, move):
         """Whether another host is sending the stream of a move, or waits for its Docker to prepare it. That host ends a stream that hangs."""
@@ -300,6 +304,16 @@ def _send_listed(send, names):
         return _sent(send('--delete')) + _sent(send(*options))
 
 
+def _failure(program, status, output):
+    """How a program has ended, for people."""
+    text = '%s was killed by signal %d' % (program, -status) if status < 0 else '%s exited with status %d' % (program, status)
+    return '%s: %s' % (text, output) if output else text
+
+
+def _is_over(ends_at):
+    return ends_at is not None and time.monotonic() >= ends_at
+
+
 def _sent(statistics):
     found = _SENT.search(statistics)
     return int(found.group(1).replace(b',', b'')) if found else 0
@@ -326,5 +340,7 @@ def _list_modified(folder, at_ns, stream, ends_at):
     with subprocess.Popen(['find', folder, '-mindepth', '1', '-ignore_readdir_race', *SKIP_NOT_DATA, '(', *changed_after(at_ns - 1), ')', '-printf', './%P\\0'],
                           stdin=subprocess.DEVNULL, stdout=stream, stderr=subprocess.PIPE) as find, _limited(find, ends_at):
         errors = find.stderr.read().decode('utf-8', 'replace')
+    if find.returncode and _is_over(ends_at):
+        raise TransferTimeout('The modified files of %s cannot be listed: it took too long' % folder)
     if find.returncode:
-        raise EngineError('The modified files of %s cannot be listed: %s' % (folder, errors.partition('\n')[0] or 'it took too long'))
+        raise EngineError('The modified files of %s cannot be listed: %s' % (folder, errors.partition('\n')[0] or _failure('find', find.returncode, '')))

@@ -45,9 +45,9 @@ class ContainerLocks:
         """
         name = self._names.get(ident)
         if name:
-            raise ContainerLocked('Docker keeps container %s locked' % name,
-                                  'If "docker cp" is running for it, wait or end that command. '
-                                  'Otherwise see "journalctl -u docker".')
+            raise ContainerLocked('Docker does not answer requests about container %s' % name,
+                                  'It is busy with that container, or hangs. If this lasts, see '
+                                  '"journalctl -u docker".')
         try:
             yield
         except EngineUnavailable:

@@ -21,7 +21,7 @@ from ...data.standby.received import folder_of
 from ...engine.interface import Engine
 from ...errors import Conflict
 from ...lib.clock import Clock
-from ...lib.fingerprint import without_figures
+from ...lib.fingerprint import without_sizes
 from ...model import RUNNING, WorkloadRow
 from ...moves.migration.controller import MigrationController
 from ...names import DRILL, WITNESS, is_replica
@@ -186,5 +186,4 @@ def _state_of(row: WorkloadRow) -> tuple[str, ...]:
 
 def _bare(reasons: dict[str, list[str]]) -> dict[str, list[str]]:
     """The reasons without free memory and space, which change all the time."""
-    return {name: [without_figures(text) if ' MiB ' in text else text for text in texts]
-            for name, texts in reasons.items()}
+    return {name: [without_sizes(text) for text in texts] for name, texts in reasons.items()}

@@ -52,7 +52,7 @@ UNCLASSIFIED = _kind('unclassified', WARNING)
 
 # The fleet
 FLEET_UNKNOWN = _kind('fleet-unknown', CRITICAL)
-FLEET_PAUSED = _kind('fleet-paused', WARNING, 'To end that: ringfleet resume')
+FLEET_PAUSED = _kind('fleet-paused', WARNING, 'To end that: ringfleet unpause')
 FAILOVER_DISABLED = _kind('failover-disabled', WARNING, 'Add a host or a witness.')
 DETECTOR_SUSPENDED = _kind('detector-suspended', WARNING,
                            'Check ringfleet-node and the load of that host.')

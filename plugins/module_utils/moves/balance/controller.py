@@ -15,6 +15,7 @@ from ...cluster.load.anomaly import SEVERE, over_threshold
 from ...cluster.load.controller import LoadMonitor
 from ...cluster.scheduler import cooldown
 from ...cluster.scheduler.decision_log import NONE_MOVED, DecisionLog
+from ...former_texts import limit
 from ...lib.clock import Clock
 from ...lib.workers import Hurry
 from ...model import WorkloadRow
@@ -56,7 +57,7 @@ class Balancer:
         if pause.reason:
             why = 'the fleet is paused (%s)' % pause.reason
             self._record(NONE_MOVED % why, cooldown.CONTENTION if lacking else cooldown.ANOMALY,
-                         limits=tuple('%s: %s' % (each.name, why) for each in self._load.reports()))
+                         limits=tuple(limit(each.name, why) for each in self._load.reports()))
             return
         if any(not self._migrations.stuck(ident) for ident in self._store.open_moves(self._settings.host)):
             return

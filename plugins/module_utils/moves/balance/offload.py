@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from ...former_texts import limit
 from ...model import START_FIRST
 from ...cluster.scheduler import select_host
 from ...cluster.scheduler.cooldown import ANOMALY, CONTENTION, FOR_BALANCE, LEAST_GAIN, Cause
@@ -64,13 +65,13 @@ def relieve(source, tenants, views, weights, lacking, reasons):
     for tenant, cause in _in_order(source, tenants, severe, lacking, reasons):
         reason = reason_to_stay(source, tenant, cause)
         if reason:
-            limits.append('%s: %s' % (tenant.need.name, reason))
+            limits.append(limit(tenant.need.name, reason))
             continue
         choice = last = select_host.plan(tenant.need, views, weights, cause)
         if choice.host:
             trouble = _trouble(source, cause)
             return Relief(tenant.need.name, cause, trouble, '%s; %s' % (trouble, choice.reason), tuple(limits), choice)
-        limits.append(choice.reason)
+        limits.append(limit(tenant.need.name, choice.detail))
     # Sorted by name: the order by load changes with each sample, and would look like a new decision (cluster/scheduler/decision_log.py).
     limits.sort()
     cause = Cause(ANOMALY, lacking[0] if lacking else '', severe[0].severe) if severe else Cause(CONTENTION, lacking[0], reasons)

@@ -15,11 +15,12 @@ from ...cluster.locks.lock import lock_of
 from ...cluster.lookups import Lookups
 from ...cluster.membership import Membership
 from ...cluster.scheduler import select_host
-from ...cluster.scheduler.decision_log import Considered, DecisionLog, limits_of
+from ...cluster.scheduler.decision_log import Considered, DecisionLog
 from ...cluster.scheduler.host_view import predicted
 from ...cluster.versions import HostVersions
 from ...data.sender import PROGRESS
 from ...errors import MoveRefused, ProtocolError, UnknownMove
+from ...former_texts import limits_of
 from ...lib.bulk import at_once
 from ...lib.clock import Clock
 from ...lib.ids import made_at

@@ -10,10 +10,10 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
-from fnmatch import fnmatchcase
 
 from ...cluster.host_states import DOWN as DOWN_HOST
 from ...cluster.host_states import LEAVING
+from ...cluster.last_pass import LastPass
 from ...cluster.locks.lock import lock_of
 from ...cluster.membership import Membership
 from ...cluster.scheduler.cooldown import DOWN, DRAIN, REBALANCE, cools_s
@@ -51,16 +51,14 @@ from .request import failover_plan, open_move_of, plan_from, replacement_of
 RECEIVE = 'workload.receive'
 _CLAIM_TRIES = 3
 _ADOPTION_MS = 15_000
-# Argument: its missing services. Only the inspector can tell, so the planner takes this reason from the report.
-LACKS_DATA = 'the service %s, which has data, is missing'
 
 
-def pinned(workloads, workload, containers):
+def pinned(workloads, workload, containers, with_one_offs=True):
     """Why a workload of this host cannot move; empty if it can. Slow, because the engine measures the writable layers.
 
     :param containers: its inspected containers.
     """
-    return problems(workload.labels) + workloads.blocking_reasons(workload, containers)
+    return problems(workload.labels) + workloads.blocking_reasons(workload, containers, with_one_offs)
 
 
 def _inner_disks(workloads, records, containers):
@@ -77,11 +75,13 @@ class Planner:
 
     def __init__(self, *, clock: Clock, giving_away: GivingAway, host: str, key: bytes, ledger: Ledger, members: Membership, new_id: Callable[[], str],
                  new_lock: Callable[[], Lock], pausing: Lock, projects: ProjectFolders, records: HostFiles, report: Callable[[str], LoadReport | None],
-                 scheduler: ClusterSnapshot, source_record: Recorder, stops: KnownStops, store: RecentRows, surroundings: Surroundings, workloads: Workloads):
+                 scheduler: ClusterSnapshot, source_record: Recorder, stops: KnownStops, store: RecentRows, surroundings: Surroundings, workloads: Workloads,
+                 last_pass: LastPass):
         self._clock = clock
         self._giving_away = giving_away
         self._host = host
         self._key = key
+        self._last_pass = last_pass
         self._ledger = ledger
         self._members = members
         self._new_id = new_id
@@ -137,8 +137,8 @@ class Planner:
             # A move would start the workload, although its user paused it for a reason, such as a snapshot.
             raise MoveRefused('Application %s is paused' % name, 'Unpause its containers on %s first.' % self._host)
         reasons = pinned(self._workloads, workload, containers) + self._surroundings.blocking_reasons(workload, containers)
-        report = self._report(name)
-        reasons += tuple(each for each in (report.pinned if report else ()) if fnmatchcase(each, LACKS_DATA % '*'))
+        # Only the inspector can tell.
+        reasons += self._last_pass.view.lacks_data.get(name, ())
         verdict = self._ledger.check_content(name, workload.id, containers) if not reasons else None
         if verdict is not None:
             reasons = list(_inner_disks(self._workloads, self._records, containers)) if verdict.may_move else [texts.against_move(verdict, name)]
@@ -202,7 +202,7 @@ class Planner:
         if reasons and copy is None and not sent:
             raise NotMovable('Application %s cannot start elsewhere: %s' % (name, '; '.join(reasons)), 'It waits for %s.' % request.source)
         if copy is not None:
-            request = replace(request, reasons=request.reasons + ('its data is that of %s' % time_of(copy.taken_at),))
+            request = replace(request, reasons=request.reasons + ('its data is that of %s' % time_of(copy.made_at or copy.taken_at),))
         plan = replace(failover_plan(spec, row, used, copy, id=move.id, planned_at=self._clock.wall(), source_lives=lives), **sent)
         return self._claim(move, request, row, plan, need_of(used, name, request.source), began)
 

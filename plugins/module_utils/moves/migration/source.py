@@ -34,7 +34,7 @@ from ..giving_away import GivingAway
 from ..needs import KnownStops, Starts
 from . import state_machine
 from .aborts.deadlines import Deadlines
-from .aborts.late_changes import LateChanges
+from .aborts.late_changes import OUTDATED, LateChanges
 from .cluster_snapshot import ClusterSnapshot
 from .context import Recorder, Requests, Watch
 from .copy_data import DataCopier
@@ -141,7 +141,9 @@ class Source:
             # The target is ready: its deadline must not run meanwhile.
             self._deadlines.forget(plan.id)
             return state_machine.Action(state_machine.WAIT_FOR_OTHER, ITS_TURN)
-        action = self.changes.checked(plan, row, action)
+        action = self.changes.checked(plan, row, copy, action)
+        if action.is_outdated:
+            self._store.put_move(move.id, source_times={**move.source_times, OUTDATED: self._clock.wall()})
         act = self._act.get(action.name)
         waits = act(plan, row, move, copy, action.reason) if act is not None else ''
         return state_machine.Action(state_machine.WAIT, waits) if waits else action

@@ -89,6 +89,8 @@ class Action:
     """What to do next, and why. For WAITS, ``reason`` completes the sentence "it waits for ..."."""
     name: str
     reason: str = ''
+    # Of an ABORT: something has changed since the plan, so the target is not at fault.
+    is_outdated: bool = False
 
 
 # Actions of the source.

@@ -297,7 +297,7 @@ class Target:
                     self._workloads.remove(each.id)
         if state_machine.claimed(plan, row) and not self._swap(row, self._admission.as_new_version(plan, replace(row, move='', move_to=''))):
             return
-        self._events.send(EFFECTIVE, plan.name, plan.id, 'on %s, epoch %d' % (self._host, plan.epoch + 1))
+        self._events.send(EFFECTIVE, plan.name, plan.id, 'on %s' % self._host)
         self._record.step(move, state_machine.DONE, move.target_note or self._received.restore_project(plan, self._requests.of(plan)))
         self._admission.arrived(move.id)
         self._forget(move)

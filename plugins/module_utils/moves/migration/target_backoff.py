@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from ...lib.backoff import Backoff
 from . import state_machine
-from .aborts.late_changes import OUTDATED
+from .aborts.late_changes import is_outdated
 from .request import readable_plan
 
 _FIRST_S, _MOST_S = 60.0, 3600.0
@@ -33,7 +33,7 @@ class Failures:
     def note(self, move):
         """Count the move of this MoveRow if it failed: it was claimed, not declined or outdated, and aborted. Counts each move only once."""
         plan = readable_plan(move)
-        if plan is None or move.source_step != state_machine.ABORTED or move.source_note.startswith(OUTDATED):
+        if plan is None or move.source_step != state_machine.ABORTED or is_outdated(move):
             return
         if state_machine.CLAIMED not in move.source_times or state_machine.DECLINED in move.target_times:
             return

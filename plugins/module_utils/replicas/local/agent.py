@@ -18,6 +18,7 @@ from ...cluster.workload_status import LEFTOVER
 from ...engine.interface import Engine
 from ...engine.labels import replicas_of
 from ...errors import EngineError, EngineUnavailable, FilesError, LabelError, ScaleRefused
+from ...former_texts import is_uncopied_replica
 from ...lib.clock import Clock
 from ...lib.fingerprint import without_figures
 from ...model import RELEASED, WorkloadRow
@@ -133,6 +134,8 @@ class Agent:
         return known if checked(known) == known else self._sets.change(self._name, checked)
 
     def _set(self, own: Replica, **fields: Any) -> None:
+        if fields.get('reason', own.reason) != own.reason:
+            fields.setdefault('is_uncopied', False)
         self._write(own, lambda now: now.changed(self._host, **fields))
 
     def _unchanged_s(self, what: str, value: object) -> float:
@@ -274,13 +277,13 @@ class Agent:
             version = own.version if is_same else self._version_store.keep_version(
                 workload, found.revision).digest
         except (ScaleRefused, LabelError) as exc:
-            self._set(own, state=state, reason='%s%s%s' % (
+            self._set(own, state=state, is_uncopied=True, reason='%s%s%s' % (
                 _NOT_COPIED, 'it ' if isinstance(exc, ScaleRefused) else '', exc))
             return
         if own.state == DEPLOYED and not is_same and self._containers.reload(workload):
             state = STARTING
         made = replace(own, state=state, version=version, containers=ids_of(workload),
-                       ports=self._containers.ports(workload), reason='')
+                       ports=self._containers.ports(workload), reason='', is_uncopied=False)
         self._write(own, lambda now: rollout.deployed(now, self._host, made, label))
 
     def _take_turn(self, found: ReplicaSet, own: Replica, workload: Any, hosts: Hosts) -> bool:
@@ -294,7 +297,8 @@ class Agent:
                                     is_gone and own) >= self._settings.recreate_s and is_gone
         is_outdated = own.version != found.version == found.proven
         if not (is_gone or is_outdated or own.leaves):
-            is_lasting = own.state == UNHEALTHY or own.reason.startswith(_NOT_COPIED)
+            is_lasting = own.state == UNHEALTHY or own.is_uncopied or is_uncopied_replica(
+                own.reason)
             self._set(own, reason=own.reason if is_lasting else '')
             return False
         try:
@@ -303,7 +307,7 @@ class Agent:
             self._containers.check_removable(workload)
         except ScaleRefused as exc:
             # Figures in the reason change all the time.
-            if without_figures(str(exc)) not in without_figures(own.reason):
+            if without_figures(_refusal(own, exc)) != without_figures(own.reason):
                 self._set(own, reason=_refusal(own, exc))
             return False
         if is_gone:

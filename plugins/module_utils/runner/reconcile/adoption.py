@@ -20,7 +20,7 @@ from ...names import LABEL_MOVE, UP, is_replica
 
 # Arguments: the workload, and twice this host.
 REFUSAL = ('Application %s is not adopted: host %s is being drained or has left the fleet. Start the application on another host, or '
-           'use this one again: ringfleet resume %s')
+           'use this one again: ringfleet undrain %s')
 
 
 @dataclass(frozen=True)

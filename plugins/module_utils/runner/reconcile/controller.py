@@ -205,7 +205,7 @@ class Reconciler:
             text = _MISSING % (local.name, ', '.join(found.missing), ', and its data is not copied' if found.unstored else '')
             problems.setdefault(local.name, Problem(kinds.SERVICE_MISSING, text, 'Run "ringfleet compose up -d", or take the service out of the Compose file'))
         elif found is not None and (found.replaced or found.rebuilt):
-            problems.setdefault(local.name, Problem(kinds.WRONG_DATA, found.replaced) if found.replaced else Problem(kinds.IMAGE_REBUILT, found.rebuilt))
+            problems.setdefault(local.name, found.replaced or Problem(kinds.IMAGE_REBUILT, found.rebuilt))
         elif found is not None and found.unstored and not found.waits_for_upgrade and standby_s(summary.labels):
             text = 'Application %s gets no copies and no restore points of its present version: %s' % (local.name, found.unstored)
             problems.setdefault(local.name, Problem(kinds.COPY_IMPOSSIBLE, text))

@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import threading
 from dataclasses import dataclass, field, replace
-from fnmatch import fnmatchcase
 
 from ...cluster.name_conflict import is_same_project, rival_of
 from ...cluster.spec_store import keep, kept_host_names, kept_if_any, spec_of
@@ -21,12 +20,11 @@ from ...lib.notes import Notes
 from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
 from ...model import WorkloadRow
-from ...moves.migration.planner import LACKS_DATA, pinned
+from ...moves.migration.planner import pinned
 from ...names import LABEL_PROJECT, is_replica
 from ...store.encryption import canonical
 from ...workloads.data import bound_to_host, data_in
 from ...workloads.pinned import SINCE, unmarked
-from ...workloads.workloads import ONE_OFF
 from . import missing_services
 
 _FILES_S = 60.0
@@ -45,7 +43,7 @@ class Inspection:
 
     ``files``: paths of its configuration. ``data``: why the workload cannot start elsewhere while this host is down.
     ``devices``: those that another host must have. ``has_data``: whether it has data that a move copies. ``at``: when the inspection began, in
-    wall-clock milliseconds. ``replaced``: what is wrong if other data is in the place of its data, or ''.
+    wall-clock milliseconds. ``replaced``: the Problem if other data is in the place of its data, or None.
     ``rebuilt``: what is wrong if an image was built again and the engine has removed the one that it uses, or ''. ``names``: as in its creation request.
     ``profile``: its network.surroundings.survey.Profile. ``unstored``: why its creation request cannot be stored, or ''. ``waits_for_upgrade``: it is
     stored when all hosts know requests of workloads that cannot move. ``missing``: its services that should run and have no container.
@@ -56,7 +54,7 @@ class Inspection:
     data: tuple = ()
     at: int = 0
     devices: tuple = ()
-    replaced: str = ''
+    replaced: object = None
     has_data: bool = False
     rebuilt: str = ''
     names: dict = field(default_factory=dict)
@@ -64,6 +62,8 @@ class Inspection:
     unstored: str = ''
     waits_for_upgrade: bool = False
     missing: tuple = ()
+    # The part of ``pinned`` that is about missing services with data.
+    lacks_data: tuple = ()
 
 
 class Inspector:
@@ -203,13 +203,13 @@ class Inspector:
     def _inspection(self, workload, containers, stored, began):
         other = self._wrong_data(workload, containers)
         # A one-off container dies with its host. The planner of a move looks for it.
-        reasons = tuple(each for each in pinned(self._workloads, workload, containers) if not fnmatchcase(each, ONE_OFF % '*'))
+        reasons = pinned(self._workloads, workload, containers, with_one_offs=False)
         before, missing = self._missing(workload, containers)
         found = Inspection(reasons, at=began, replaced=other, missing=missing)
         if missing and {str(each) for each in data_in(before.request) if not each.read_only}.difference(map(str, self._workloads.mounts(containers).data)):
             # With a new request, its copies, moves and failovers would go without that data.
-            reason = LACKS_DATA % ', '.join(missing)
-            return replace(found, pinned=(*reasons, reason), spec_hash=before.digest, has_data=True, unstored=reason)
+            reason = 'the service %s, which has data, is missing' % ', '.join(missing)
+            return replace(found, pinned=(*reasons, reason), spec_hash=before.digest, has_data=True, unstored=reason, lacks_data=(reason,))
         if not reasons:
             return replace(self._with_spec(found, workload, containers, stored), rebuilt=self._rebuilt(workload.name, containers))
         mounts = self._workloads.mounts(containers)
@@ -257,10 +257,10 @@ class Inspector:
             keep(self._store, self._key, name, spec)
 
     def _wrong_data(self, workload, containers):
-        """What is wrong with the data of a workload, or ''."""
+        """The Problem with the data of a workload, or None."""
         if is_replica(workload.name) and (data := self._workloads.mounts(containers).data):
-            return REPLICA_WITH_DATA % (workload.name, ', '.join(map(str, data)))
-        return texts.with_remedy(self._ledger.settle(workload.name, workload.id, containers), workload.name)
+            return Problem(kinds.WRONG_DATA, REPLICA_WITH_DATA % (workload.name, ', '.join(map(str, data))))
+        return texts.wrong_data(self._ledger.settle(workload.name, workload.id, containers), workload.name)
 
     def _is_rebuilt(self, workload, found):
         # Docker lists the name of an image only while it has that image. With containerd, an inspection of an image takes up to 0.1 s.

@@ -130,7 +130,7 @@ class Arrivals:
                     return host
             choice = self._choice(Need(point.name, '', 0.0, plan.memory, rules, refused=refused))
             if not (host := choice.host):
-                raise HistoryError(choice.reason.partition(': ')[2],
+                raise HistoryError(choice.detail,
                                    'Give a host what it lacks, and run "recover" again.')
 
     # The registry reads the plain types.

@@ -45,7 +45,7 @@ def test_nothing_moves_if_nothing_is_wrong():
 def test_the_cheapest_container_that_ends_the_overload_moves():
     found = offload([tenant('small', 0.1, MIB), tenant('dear', 0.5, 200 * MIB), tenant('cheap', 0.3, 5 * MIB)])
     assert (found.name, found.choice.host, found.cause.trigger) == ('cheap', 'h2', 'contention')
-    assert found.reason.startswith('host h1 is overloaded (CPU is used to 95 %); application cheap: h2 has the greatest A')
+    assert found.reason.startswith('host h1 is overloaded (CPU is used to 95 %); application cheap: h2 is the best')
 
 
 def test_the_largest_container_moves_if_no_single_move_ends_the_overload():

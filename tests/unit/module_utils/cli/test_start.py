@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 import subprocess
 import sys
 
@@ -24,3 +25,10 @@ def test_the_help_of_compose_has_one_source(capsys: pytest.CaptureFixture[str]) 
         main.main(["--help"])
     shown = " ".join(capsys.readouterr().out.split())
     assert str(main.compose.__doc__) in shown and str(compose.compose.__doc__) not in shown
+
+
+def test_the_help_lists_each_command_in_one_group(capsys: pytest.CaptureFixture[str]) -> None:
+    with pytest.raises(SystemExit):
+        main.main(["--help"])
+    groups = [each for each in capsys.readouterr().out.split("\n\n") if each.partition(":")[0] in main.GROUPS]
+    assert sorted(re.findall(r"(?m)^  (\S+)", "\n".join(groups))) == sorted(main.COMMANDS)

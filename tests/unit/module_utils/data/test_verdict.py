@@ -55,11 +55,11 @@ CASES = {
 
     'network storage is bypassed': (replace(found(), bypassed=('/nfs',)), None, replace(CHOSEN, bypassed=('/nfs',))),
     'the same containers use only other parts': (found(used=ADDED), Known(ENTRY), replace(CHOSEN, replaced=(MORE,))),
-    'new data would replace copies': (found('c2', 'f2', OTHER), Known(ENTRY, copies()), replace(CHOSEN, replaced=(DB,))),
+    'new data would replace copies': (found('c2', 'f2', OTHER), Known(ENTRY, copies()), replace(CHOSEN, replaced=(DB,), has_copies=True)),
     'another host has these parts': (NEW, Known(LATER, holder='h2'), replace(CHOSEN, holder='h2')),
     'recorded data of another identity': (found(), Known(UNRELATED, holder='h2'), replace(CHOSEN, holder='h2', is_recorded=True)),
-    'copies of other data': (NEW, Known(copies=copies()), CHOSEN),
-    'a move does not vouch for replaced data': (found('c2', 'f2', OTHER), Known(copies=copies(), moved='c2'), replace(CHOSEN, replaced=(DB,))),
+    'copies of other data': (NEW, Known(copies=copies()), replace(CHOSEN, has_copies=True)),
+    'a move does not vouch for replaced data': (found('c2', 'f2', OTHER), Known(copies=copies(), moved='c2'), replace(CHOSEN, replaced=(DB,), has_copies=True)),
     'an upgraded former host': (found(generation='', number=None), Known(UNRELATED, holder='h2'), replace(CHOSEN, holder='h2', is_recorded=True)),
 
     'the first deployment': (NEW, Known(), Verdict(Kind.AHEAD, identity='c2')),

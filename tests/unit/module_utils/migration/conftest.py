@@ -11,6 +11,7 @@ from types import SimpleNamespace
 from unittest.mock import MagicMock, Mock
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.last_pass import LastPass
 from ansible_collections.ringfleet.core.plugins.module_utils import settings
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.spec_store import keep, spec_of
 from ansible_collections.ringfleet.core.plugins.module_utils.data.sender import Sender
@@ -82,7 +83,7 @@ class Host:
             report=lambda each: snapshot.report(each, name), members=Members(ring), scheduler=snapshot, start_gate=others.gate, ledger=self.ledger,
             stops=stops, starter=starter_of(name, self.store, self.engine, self.workloads, self.host_files, self.ledger, stops, others.gate),
             sender=Sender(others.transfer, self.workloads.data, self.store, self.clock), new_lock=threading.Lock, pausing=threading.Lock(),
-            restoring=lambda _ident, _name: '',
+            restoring=lambda _ident, _name: '', last_pass=LastPass(lambda: None),
             **{each: getattr(others, each) for each in OTHERS})
         parts.received = wired(ReceivedCopies, parts, store=self.store, before_write=lambda *_copy: None)
         parts.source_record, parts.target_record = wired(Recorder, parts, 'source'), wired(Recorder, parts, 'target')

@@ -199,7 +199,7 @@ def test_data_without_a_record_continues_the_copies_only_if_a_move_brought_it(ri
     record_copy(ring, lineage='first')
     ring.change('web', **row)
     found = texts.with_remedy(h1.ledger.settle('web', instance, h1.workloads.inspect(instance)), 'web')
-    assert found == ('' if is_right else 'other hosts have copies of other data. Copies on other hosts stay as they are. '
+    assert found == ('' if is_right else 'other hosts have copies of other data. To get the former data back: ringfleet restore web --to copy. '
                                          'If the data here is right: ringfleet accept-data web')
 
 
@@ -211,7 +211,7 @@ def test_emptied_data_does_not_move_while_it_would_replace_a_good_copy(ring, h1,
     h1.host_files.delete(VOLUME + '-table')
     if copy_is:
         record_copy(ring, **copy_is)
-    assert ('. If that is right: ringfleet accept-data web' in ring.ask().record.source_note) == is_refused
+    assert ('. If the data here is right: ringfleet accept-data web' in ring.ask().record.source_note) == is_refused
 
 
 @pytest.mark.parametrize('steps, reason', [

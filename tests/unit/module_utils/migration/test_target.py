@@ -40,7 +40,7 @@ def test_a_move_that_succeeds_is_announced_and_closed(ring, h2):
     move.until('done')
     h2.others.shared_networks.arrive.assert_called_once_with('web')
     h2.others.shared_networks.announce_owner.assert_called_once_with('web')
-    h2.others.events.send.assert_called_once_with('effective', 'web', move.id, 'on h2, epoch 2')
+    h2.others.events.send.assert_called_once_with('effective', 'web', move.id, 'on h2')
     h2.others.transfer.discard.assert_called_once_with(move.id)
     assert (ring.row().moved_for, ring.store.open_moves('h2')) == ('asked', {})
     ring.store.index_move('h2', move.id)

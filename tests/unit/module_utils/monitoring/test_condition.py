@@ -61,3 +61,10 @@ def test_an_application_is_as_bad_as_its_worst_container():
     assert worst(['running', 'finished']) == 'running'
     assert worst(['running', 'unhealthy', 'starting']) == 'unhealthy'
     assert worst(['dead', 'exited']) == 'dead'
+
+
+@pytest.mark.parametrize('before, shown', [
+    (replace(RUNS, check='unhealthy'), 'unhealthy'), (replace(RUNS, status='paused'), 'running'), (replace(RUNS, status='created', started=''), 'running')])
+def test_a_container_that_has_started_once_is_in_no_crash_loop(before, shown):
+    found, now = after((0, before), (70, before), (75, RUNS), exclusive=True)
+    assert found.shown_state(now) == shown

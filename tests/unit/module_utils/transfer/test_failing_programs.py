@@ -11,7 +11,7 @@ import threading
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, SameSource, TransferTimeout
 from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.ssh import SshTransfer
 
 from unit.module_utils.transfer.conftest import MOVE, TARGET
@@ -62,7 +62,7 @@ def test_an_image_goes_only_to_the_known_key_of_the_target(transfer, program, tm
 @pytest.mark.parametrize('script, reason', [
     ('cat > /dev/null; ' + TWO_ERRORS + 'exit 1', 'status 1: last'),
     ('echo refused >&2; exit 255', 'status 255: refused'),
-    ('exit 0', 'status 0: no output'),
+    ('exit 0', 'status 0'),
 ])
 def test_an_image_is_not_sent_if_ssh_fails_or_ends_early(transfer, program, script, reason):
     program('ssh', script)
@@ -98,11 +98,11 @@ def test_only_a_partial_copy_without_a_time_limit_is_tried_again(transfer, progr
     assert len(runs()) == tries
 
 
-@pytest.mark.parametrize('slow, reason', [('rsync', 'status -15: no output'), ('find', 'cannot be listed: it took too long')])
+@pytest.mark.parametrize('slow, reason', [('rsync', 'copied to h2: it took too long'), ('find', 'cannot be listed: it took too long')])
 def test_a_copy_is_ended_at_its_time_limit(transfer, program, data, slow, reason):
     program('rsync', '')
     program(slow, 'exec sleep 30')
-    with pytest.raises(EngineError, match=reason):
+    with pytest.raises(TransferTimeout, match=reason):
         transfer.copy(TARGET, MOVE, 0, data, since_ns=int(slow == 'find'), limit_s=0)
 
 
@@ -170,3 +170,12 @@ def test_a_local_copy_shows_its_progress_while_it_runs(transfer, program, data, 
             pipe.write('rows\n')
     copy.join()
     assert seen[0] != seen[2] != transfer.local_progress() == transfer.local_progress()
+
+
+@pytest.mark.parametrize('script, kind, text', [
+    ('echo "ringfleet: the project folder has the same source already" >&2; exit 12', SameSource, 'same source'),
+    ('kill -9 $$', EngineError, 'rsync was killed by signal 9$')])
+def test_the_error_tells_how_rsync_has_ended(transfer, program, data, script, kind, text):
+    program('rsync', script)
+    with pytest.raises(kind, match=text):
+        transfer.copy(TARGET, MOVE, 0, data)

@@ -17,6 +17,7 @@ from ....cluster.host_states import LEAVING, NORMAL
 from ....cluster.membership import Membership
 from ....cluster.scheduler.cooldown import ASKED, DRAIN
 from ....engine.create_request import name_of
+from ....former_texts import is_outdated_move
 from ....lib.notes import Notes
 from ....model import MovePlan, MoveRow, WorkloadRow
 from ....names import UP
@@ -26,9 +27,15 @@ from ..cluster_snapshot import ClusterSnapshot
 from ..context import Requests
 from ..state_machine import ABORT, RECORD_STOPPED, STOP, WAIT, Action, Copy
 
-# The reasons of these aborts begin with it.
-OUTDATED = 'its plan is outdated: '
+# Marks these aborts in MoveRow.source_times.
+OUTDATED = 'outdated'
+_REASON = 'its plan is outdated: '
 _UNSETTLED = 'the confirmation that a container was stopped'
+
+
+def is_outdated(move: MoveRow) -> bool:
+    """Whether a move was aborted because of a change since its plan."""
+    return OUTDATED in move.source_times or is_outdated_move(move.source_note)
 
 
 class LateChanges:
@@ -48,21 +55,22 @@ class LateChanges:
         if not self.untouched.get(plan.id) or copy.complete:
             return ''
         names = ', '.join(sorted(filter(self._stops.is_stopping, plan.containers)))
-        return names and OUTDATED + '%s was stopped during the move' % names
+        return names and _REASON + '%s was stopped during the move' % names
 
     def must_stay(self, plan: MovePlan, move: MoveRow, copy: Copy) -> bool:
         """Whether an aborted move must leave the containers as they are."""
-        is_outdated = self.untouched.get(plan.id) and move.source_note.startswith(OUTDATED)
-        return bool(is_outdated or self.stop_of(plan, copy))
+        return bool(self.untouched.get(plan.id) and is_outdated(move) or self.stop_of(plan, copy))
 
-    def checked(self, plan: MovePlan, row: WorkloadRow, action: Action) -> Action:
+    def checked(self, plan: MovePlan, row: WorkloadRow, copy: Copy, action: Action) -> Action:
         """The source's next Action, or the one in its place. Raises as engine and store do."""
+        if action.name == ABORT and self.stop_of(plan, copy):
+            return Action(ABORT, action.reason, is_outdated=True)
         if action.name not in (STOP, RECORD_STOPPED) or not self.untouched.get(plan.id):
             return action
         containers = self._workloads.inspect(plan.instance)
         reasons = [*self._of_hosts(plan), *self._of_containers(plan, row, containers)]
         if reasons:
-            return Action(ABORT, OUTDATED + '; '.join(reasons))
+            return Action(ABORT, _REASON + '; '.join(reasons), is_outdated=True)
         if any(map(self._stops.has_just_ended, containers)):
             return Action(WAIT, _UNSETTLED)
         self.untouched.drop(plan.id)

@@ -15,7 +15,8 @@ from typing import Any
 from ....cluster.membership import Membership
 from ....data.sender import LARGEST_PROJECT, Sender
 from ....data.standby.received import is_copied, project_data
-from ....errors import EngineError, MoveRefused, NotMovable, RingfleetError, StoreError
+from ....errors import EngineError, MoveRefused, NotMovable, RingfleetError, SameSource, StoreError
+from ....former_texts import SAME_SOURCE
 from ....lib.clock import Clock
 from ....lib.files.source_digest import IGNORED
 from ....lib.texts import size_text
@@ -27,9 +28,6 @@ from ....workloads.host_files import MISSING, HostFiles
 from ....workloads.mounts import is_wide, working_dir
 from ....workloads.workloads import Workloads
 from ..context import Requests
-
-# Other hosts look for this text, so it must not change.
-_SAME_SOURCE = 'the project folder has the same source already'
 
 
 class ProjectFolders:
@@ -118,8 +116,9 @@ class ProjectFolders:
             raise MoveRefused('Project %s has no folder with the number %d' % (plan.name, number))
         path = found[number].path
         if self._workloads.data.projects.entries().get(path, {}).get('move') != plan.id:
-            other = '%s on %s has other content' % (path, self._host)
-            raise MoveRefused(_SAME_SOURCE if plan.source_digest else other)
+            if plan.source_digest:
+                raise SameSource(SAME_SOURCE)
+            raise MoveRefused('%s on %s has other content' % (path, self._host))
         if self._free_disk() < self._settings.disk_reserve + LARGEST_PROJECT:
             raise MoveRefused('the disk of %s is nearly full' % self._host)
         self._records.create_empty(path, found[number].kind)
@@ -156,8 +155,6 @@ class ProjectFolders:
         """Returns False if the target keeps its own checkout instead."""
         try:
             self._sender.send_project(self._members.row(plan.target), plan.id, number, data, whole)
-        except RingfleetError as exc:
-            if _SAME_SOURCE not in str(exc):
-                raise
+        except SameSource:
             return False
         return True
