@@ -45,6 +45,7 @@ PARSERS = {
     "module_utils/ringadmin/status.py": "Cassandra's driver",
     "module_utils/ringadmin/unit.py": "Cassandra's log",
     "module_utils/store/cassandra.py": "Cassandra",
+    "module_utils/watcher/notify/host_network.py": "/etc/environment",
     "module_utils/watcher/status/logs.py": "the times in containers' logs",
     "modules/compose.py": "Docker Compose",
     "plugin_utils/ring_reader.py": "certificates",

@@ -145,13 +145,12 @@ def move_begins(host: SimulatedHost) -> None:
     host.fleet.tables.rows[WorkloadRow]["db"] = replace(host.fleet.row("db"), move="a-move")
 
 
-@pytest.mark.parametrize(("event", "shown"), [
-    (move_begins, []), (lambda host: host.watcher.standby.end(), ["the copy of db to h2 begins again: the watcher is restarting"])])
-def test_no_pause_begins_during_a_move_or_a_shutdown(host: SimulatedHost, event: Callable[[SimulatedHost], None], shown: list[str]) -> None:
+@pytest.mark.parametrize("event", [move_begins, lambda host: host.watcher.standby.end()])
+def test_no_pause_begins_during_a_move_or_a_shutdown(host: SimulatedHost, event: Callable[[SimulatedHost], None]) -> None:
     write(host, "row 2")
     watch(host, lambda _number: event(host))
     copy_after(host, 300)
-    assert (content(host.fleet), problems(host)[:1]) == ("row 1", shown)
+    assert (content(host.fleet), problems(host)) == ("row 1", [])
 
 
 @pytest.mark.parametrize("during_copy", [False, True])

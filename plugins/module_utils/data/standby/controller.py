@@ -76,7 +76,7 @@ class _WrongData(MoveRefused):
     """The data must not replace its copies."""
 
     def __init__(self, verdict, name):
-        super().__init__(texts.with_remedy(verdict, name))
+        super().__init__(texts.with_remedy(verdict, name) or 'its data could not be checked')
         self.problem = texts.wrong_data(verdict, name)
 
 
