@@ -118,12 +118,14 @@ def command_surface(parser: argparse.ArgumentParser, prefix: str = "command") ->
 
 
 def program_surface(tree: Path = ROOT) -> Surface:
-    """Commands, labels, settings, metrics and the columns of the tables."""
+    """Commands, codes of problems, labels, settings, metrics and the columns of the tables."""
     from ansible_collections.ringfleet.core.plugins.module_utils import names, settings
     from ansible_collections.ringfleet.core.plugins.module_utils.cli import main
+    from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems import kinds
     from ansible_collections.ringfleet.core.plugins.module_utils.store import schema
 
     found = command_surface(main._parser())
+    found.update({f"problem {code}": {} for code in kinds.BY_CODE})
     found.update({f"label {label}": {} for label in names.USER_LABELS})
     found.update({f"setting {name}": {"type": key.kind.__name__} for name, key in settings.KEYS.items()})
     found.update({f"column {table.name}.{column}": {"type": kind}

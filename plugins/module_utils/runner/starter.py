@@ -46,7 +46,7 @@ class _Occasion(Enum):
 
 
 @dataclass
-class Turns:
+class StartResult:
     """What became of containers, by name. ``waiting``: what each waits for. ``failed``: why."""
 
     started: list[str] = field(default_factory=list)
@@ -64,7 +64,7 @@ class _Request:
     wanted: Callable[[Inspected], bool]
     is_exclusive: bool = False
     crashed: Collection[str] = ()
-    turns: Turns = field(default_factory=Turns)
+    turns: StartResult = field(default_factory=StartResult)
 
 
 class Starter:
@@ -122,7 +122,7 @@ class Starter:
         return outcome
 
     def resume(self, row: WorkloadRow, idents: Collection[str],
-               crashed: Collection[str]) -> tuple[Outcome, Turns]:
+               crashed: Collection[str]) -> tuple[Outcome, StartResult]:
         """Start containers of an application that this host owns, by their ids."""
         request = _Request(row.name, row.instance, _Occasion.RESUME,
                            lambda each: each['Id'] in idents, row.exclusive, crashed)

@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.leases.fencing import Fencing
 from ansible_collections.ringfleet.core.plugins.module_utils.failover.power import silence
 from ansible_collections.ringfleet.core.plugins.module_utils.failover.power.agent import Agent
-from ansible_collections.ringfleet.core.plugins.module_utils.failover.power.ledger import Ledger
+from ansible_collections.ringfleet.core.plugins.module_utils.failover.power.ledger import Fencings
 from simulator.seeded.run import simulate
 
 
@@ -26,7 +26,7 @@ def test_the_rules_hold(seeds):
 @pytest.mark.parametrize(("damage", "text"), [
     ((Fencing, "require_contact", lambda self, terms: None), "as expired while"),
     ((silence.Silence, "has_stopped", lambda self, row: True), "as expired while"),
-    ((Ledger, "blocking_reason", lambda self, host, by: ""), "switch each other off"),
+    ((Fencings, "blocking_reason", lambda self, host, by: ""), "switch each other off"),
     ((Agent, "switch_on", lambda self: None), "is off"),
 ], ids=["trust in the agent", "no time for the guard", "no ledger", "left off"])
 def test_broken_code_is_found(monkeypatch, damage, text):

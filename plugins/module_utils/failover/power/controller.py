@@ -39,7 +39,7 @@ from ...store.values import change_value, value_at, value_in
 from ..controller import FailoverController
 from ..room import Room
 from .agents import Agents
-from .ledger import KEY, Ledger
+from .ledger import KEY, Fencings
 from .silence import Silence
 
 _BUSY_S, _RETRY_S, _IDLE_S = 0.1, 0.5, 1.0
@@ -123,7 +123,7 @@ class PowerFencing:
         now = self._clock.monotonic()
         if not self._has_resumed:
             # The last watcher may have left a host switched off.
-            ledger = value_at(self._store, KEY, Ledger)
+            ledger = value_at(self._store, KEY, Fencings)
             self._attempts = {host: _Attempt(now - ledger.age_s(host, self._clock.wall()), now)
                               for host, by in ledger.open.items() if by == self._host}
             self._has_resumed = True
@@ -167,7 +167,7 @@ class PowerFencing:
         The entry in the ledger stays open: that coordinator may only be frozen.
         """
         try:
-            ledger = value_at(self._store, KEY, Ledger)
+            ledger = value_at(self._store, KEY, Fencings)
             is_recent = ledger.age_s(host, self._clock.wall()) < _GIVE_UP_S
             if ledger.open.get(host, '') in gone and is_recent:
                 self._agents.of(host).switch_on()
@@ -215,7 +215,7 @@ class PowerFencing:
         self._silence.note(row)
         before = self._store.read(FleetRow, KEY)
         members = {each.host: each for each in self._members.hosts() if each.state != LEFT}
-        ledger = value_in(before, Ledger).pruned(members, {
+        ledger = value_in(before, Fencings).pruned(members, {
             name for name, each in members.items()
             if self._detector.judgement(each).not_reporting}, self._clock.wall())
         # Once for each failure, so that a broken cable causes no boot loop.
@@ -239,7 +239,7 @@ class PowerFencing:
     def _switch_off(self, row: HostRow, attempt: _Attempt) -> None:
         host = row.host
         before = self._store.read(FleetRow, KEY)
-        if value_in(before, Ledger).open.get(host) != self._host:
+        if value_in(before, Fencings).open.get(host) != self._host:
             # Begin again. This write keeps the one without an answer from being applied later.
             self._store.swap(before, before or FleetRow(KEY))
             del self._attempts[host]
@@ -299,7 +299,7 @@ class PowerFencing:
             self._fail(host, 'may still be switched off', FenceError(
                 '%s was interrupted while it restarted that host' % self._host,
                 'Switch it on by hand.'))
-        change_value(self._store, KEY, Ledger, lambda now: now.closed(host, self._host))
+        change_value(self._store, KEY, Fencings, lambda now: now.closed(host, self._host))
         del self._attempts[host]
 
     def _fail(self, host: str, what: str, error: FenceError) -> None:

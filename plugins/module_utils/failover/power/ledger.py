@@ -20,7 +20,7 @@ _ABANDONED_S = 300.0
 
 
 @dataclass(frozen=True)
-class Ledger(FromDict):
+class Fencings(FromDict):
     """``open``: {host: the host that switches it off and on again}. ``generations``: {host: its
     HostRow.generation at the last attempt}. ``began_at``: {host: the wall-clock millisecond of
     that attempt}."""
@@ -34,12 +34,12 @@ class Ledger(FromDict):
         return next(('%s may still be switching %s off' % (self.open[each], each)
                      for each in (host, by) if each in self.open), '')
 
-    def opened(self, host: str, generation: int, by: str, now: int) -> Ledger:
+    def opened(self, host: str, generation: int, by: str, now: int) -> Fencings:
         """The ledger in which ``by`` may switch a host off."""
-        return Ledger({**self.open, host: by}, {**self.generations, host: generation},
+        return Fencings({**self.open, host: by}, {**self.generations, host: generation},
                       {**self.began_at, host: now})
 
-    def pruned(self, members: Container[str], silent: Container[str], now: int) -> Ledger:
+    def pruned(self, members: Container[str], silent: Container[str], now: int) -> Fencings:
         """The ledger without the entries that their hosts will not close."""
         return replace(self, open={
             host: by for host, by in self.open.items()
@@ -49,7 +49,7 @@ class Ledger(FromDict):
         """Seconds from the last attempt on a host until the wall-clock millisecond ``now``."""
         return max(0, now - self.began_at.get(host, now)) / 1000
 
-    def closed(self, host: str, by: str) -> Ledger:
+    def closed(self, host: str, by: str) -> Fencings:
         """The ledger after ``by`` has finished with a host."""
         return replace(self, open={each: other for each, other in self.open.items()
                                    if (each, other) != (host, by)})
