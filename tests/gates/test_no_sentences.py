@@ -91,7 +91,7 @@ class Source:
         if isinstance(target, ast.Name):
             self._constants[target.id] = value
         elif isinstance(target, ast.Tuple) and isinstance(value, ast.Tuple):
-            for pair in zip(target.elts, value.elts):
+            for pair in zip(target.elts, value.elts, strict=False):
                 self._define(*pair)
 
     def _has_phrase(self, node: ast.AST) -> bool:

@@ -108,14 +108,14 @@ class Explanation(NamedTuple):
     def _problems(self) -> Iterator[str]:
         # The command starts faster without their dataclasses.
         from ..lib.problems import heartbeat, kinds
+        of_all = (kinds.DOCKER_SILENT, kinds.WITHOUT_DOCKER)
         found = [(self.workloads.get('problems') or {}).get(self.name)]
         for host in self.load['hosts']:
             if host['host'] == self._row['owner'] and host['load'] and not host['not_reporting']:
                 load = host['load']
-                found += [str(each) for each in heartbeat.decoded(
-                    load['problems'], load.get('problem_fields', ()))
-                    if each.application == self.name
-                    or each.kind in (kinds.DOCKER_SILENT, kinds.WITHOUT_DOCKER)]
+                reported = heartbeat.decoded(load['problems'], load.get('problem_fields', ()))
+                found += [str(each) for each in reported
+                          if each.application == self.name or each.kind in of_all]
         return ('PROBLEM: %s' % text for text in dict.fromkeys(found) if text)
 
     def _origin(self) -> Iterator[str]:
@@ -165,8 +165,7 @@ class Explanation(NamedTuple):
             yield 'It cannot move: %s.' % '; '.join(row['pinned'])
         elif others and others <= set(refused):
             yield 'No other host can take it now.'
-        elif not (is_silent or row['locked_by'] or row['move']
-                  or row['state'] in ('missing', 'paused')):
+        elif not (is_silent or row['locked_by'] or row['state'] in ('moving', 'missing', 'paused')):
             yield 'It can move.'
         for device, hosts in (row.get('devices') or {}).items():
             yield 'It needs the %s, which %s.' % (
