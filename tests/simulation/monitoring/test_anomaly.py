@@ -7,6 +7,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.cli import tables
 from ansible_collections.ringfleet.core.plugins.module_utils.cli.explanation import Explanation
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import StoreUnavailable
 from ansible_collections.ringfleet.core.plugins.module_utils.model import WorkloadRow
