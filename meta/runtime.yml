@@ -57,7 +57,10 @@ plugin_routing:
     drill.texts: {redirect: ringfleet.core.failover.drill.texts}
     drill.tour: {redirect: ringfleet.core.failover.drill.tour}
     drill.traces: {redirect: ringfleet.core.failover.drill.traces}
-    drill.waiting: {redirect: ringfleet.core.failover.drill.waiting}
+    drill.waiting: {redirect: ringfleet.core.operations.waiting}
+    failover.drill.waiting: {redirect: ringfleet.core.operations.waiting}
+    runner.restore.operations: {redirect: ringfleet.core.operations.runner}
+    cli.move_progress: {redirect: ringfleet.core.cli.progress}
     engine.last_run: {redirect: ringfleet.core.runner.stops}
     exit.api: {redirect: ringfleet.core.moves.exit.api}
     exit.blocked_nodes: {redirect: ringfleet.core.moves.exit.blocked_nodes}
@@ -386,7 +389,13 @@ import_redirection:
   ansible_collections.ringfleet.core.plugins.module_utils.drill.traces:
     redirect: ansible_collections.ringfleet.core.plugins.module_utils.failover.drill.traces
   ansible_collections.ringfleet.core.plugins.module_utils.drill.waiting:
-    redirect: ansible_collections.ringfleet.core.plugins.module_utils.failover.drill.waiting
+    redirect: ansible_collections.ringfleet.core.plugins.module_utils.operations.waiting
+  ansible_collections.ringfleet.core.plugins.module_utils.failover.drill.waiting:
+    redirect: ansible_collections.ringfleet.core.plugins.module_utils.operations.waiting
+  ansible_collections.ringfleet.core.plugins.module_utils.runner.restore.operations:
+    redirect: ansible_collections.ringfleet.core.plugins.module_utils.operations.runner
+  ansible_collections.ringfleet.core.plugins.module_utils.cli.move_progress:
+    redirect: ansible_collections.ringfleet.core.plugins.module_utils.cli.progress
   ansible_collections.ringfleet.core.plugins.module_utils.engine.last_run:
     redirect: ansible_collections.ringfleet.core.plugins.module_utils.runner.stops
   ansible_collections.ringfleet.core.plugins.module_utils.exit:
@@ -916,6 +925,7 @@ action_groups:
     - maintenance
     - migrate
     - move_info
+    - operation_info
     - problem_info
     - rebalance
     - recover

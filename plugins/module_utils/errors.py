@@ -183,6 +183,10 @@ class HistoryError(RingfleetError):
     """A restore point cannot be made, found or restored."""
 
 
+class OperationRefused(RingfleetError):
+    """An operation is unknown, or cannot be started or cancelled now."""
+
+
 class NoRepository(HistoryError):
     """There is no repository of restic at a location."""
 

@@ -96,3 +96,10 @@ def limits_of(name: str, limits: tuple[str, ...]) -> tuple[str, ...]:
 def is_unknown_command(refusal: str) -> bool:
     """How versions before 1.4 refuse a command, before and after their watcher was asked."""
     return 'this key may only' in refusal or 'the request neither' in refusal
+
+
+def obstacles_to_point(name: str, problems: list[str]) -> list[str]:
+    """The problems that keep hosts from storing a restore point of an application."""
+    signs = ('no restore point of %s ' % name, 'the data of %s could not be copied' % name,
+             'keeps no restore points', 'repository of restore points')
+    return [each for each in problems if any(sign in each for sign in signs)]

@@ -115,6 +115,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.rpc import operations
 from ..module_utils.rpc.client import argument_spec, asker, run
 from ..module_utils.rpc.durations import with_durations
+from ..module_utils.rpc.operation_record import outcome_of
 
 
 def migrate(module, client):
@@ -134,7 +135,7 @@ def migrate(module, client):
         return dict(result, move=client.call('move.info', id=request['id'])['moves'][0])
     move = operations.move(client, params['name'], target, asker(), params['timeout'])
     if move['outcome'] != 'done':
-        module.fail_json(msg=operations.outcome_of(move), move=move, changed=move['outcome'] == 'unhealthy')
+        module.fail_json(msg=outcome_of(move), move=move, changed=move['outcome'] == 'unhealthy')
     return dict(result, move=move, target=move['target'], changed_files=move['changed_files'])
 
 

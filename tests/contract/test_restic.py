@@ -137,6 +137,8 @@ def test_damage_is_found_and_mended_by_a_copy(kind, tmp_path):
     assert (restic.broken(outside, TAGS), restic.broken(outside, {"fleet": "two"})) == ([sent.id[:8]], [])
     restic.tag(where, [restic.snapshots(where, TAGS)[0].id], {"again": "1"})
     restic.copy(where, outside, ())
+    with pytest.raises(ZeroDivisionError):
+        restic.restore(outside, sent.id, f"{tmp_path}/cancelled", lambda done: done / 0)
     restic.restore(outside, sent.id, f"{tmp_path}/restored")
     assert (restic.check(outside, 1, 1), host.read(f"{tmp_path}/restored")) == (None, {IMAGE_FILE: text})
 

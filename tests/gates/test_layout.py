@@ -23,7 +23,7 @@ LEVELS = (
     ("settings",),
     ("lib",),
     ("engine", "rpc", "store"),
-    ("workloads",),
+    ("operations", "workloads"),
     ("cluster",),
     ("network",),
     ("data",),

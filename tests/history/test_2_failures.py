@@ -55,6 +55,18 @@ def test_a_host_dies_during_a_backup_and_during_a_prune(fleet, shops):
     shop.host.docker("exec", shop.container, "rm", "/data/ballast")
 
 
+def test_the_watcher_is_killed_during_a_backup(fleet, shops):
+    shop = shops[0]
+    host, other = shop.host, fleet[3]
+    shop.write()
+    ident = other.call("history.backup", name=shop.name)["id"]
+    host.sh("systemctl", "kill", "--signal=KILL", "ringfleet-watcher")
+    fleet.until(lambda: ident in other.sh("ringfleet", "operations", "--all", check=False), "the record of the backup")
+    found = json.loads(other.sh("ringfleet", "operations", "--wait", ident, "--json"))
+    assert (found["outcome"], found["host"]) == ("done", host.name)
+    assert found["result"]["id"] in {each["id"] for each in shop.points() if each["why"] == "manual"}
+
+
 def test_a_host_dies_during_a_restore(fleet, shops):
     shop = shops[1]
     host, point = shop.host, shop.backup()

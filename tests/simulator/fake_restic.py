@@ -10,8 +10,15 @@ import json
 import posixpath
 from dataclasses import dataclass, field
 
-from ansible_collections.ringfleet.core.plugins.module_utils.data.history.restic import IMAGE_FILE, Damage, Snapshot
-from ansible_collections.ringfleet.core.plugins.module_utils.errors import HistoryError, NoRepository
+from ansible_collections.ringfleet.core.plugins.module_utils.data.history.restic import (
+    IMAGE_FILE,
+    Damage,
+    Snapshot,
+)
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import (
+    HistoryError,
+    NoRepository,
+)
 
 _NUMBERS = itertools.count(1)
 
@@ -99,7 +106,8 @@ class FakeRestic:
     def backup_image(self, where, chunks, tags):
         self._add(where, tags, {IMAGE_FILE: b"".join(chunks).decode()})
 
-    def restore(self, where, snapshot, target):
+    def restore(self, where, snapshot, target, progress=bool):
+        progress(0)
         found = self._open(where)
         if snapshot in found.damaged or snapshot not in found.snapshots:
             self._files.edit(target + "/half", "written")

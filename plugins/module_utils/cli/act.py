@@ -4,13 +4,11 @@
 """The commands that change something. They return the same as those in show.py, and follow long operations to their end."""
 from __future__ import annotations
 
-import re
-
 from ..lib import texts
 from ..rpc import operations
 from ..rpc.client import deploying, person
+from ..rpc.operation_record import of_drain, outcome_of
 from . import tables
-from .move_progress import MoveProgress
 
 _MOVE_S, _MORE_S, _RELEASE_S, _SEND_S = 3600, 300, 30, 120
 
@@ -24,13 +22,13 @@ def move(client, arguments):
     if arguments.dry_run:
         return check, 'Application %s would move from %s to %s: %s' % (check['name'], check['source'], check['target'], check['reason']), True
     arguments.say('Moving %s from %s to %s.' % (check['name'], check['source'], check['target']))
-    answer = operations.move(client, arguments.name, arguments.host, person(), _MOVE_S, MoveProgress(arguments.say).show, **more)
-    return answer, operations.outcome_of(answer), answer['outcome'] == 'done'
+    answer = operations.move(client, arguments.name, arguments.host, person(), _MOVE_S, arguments.progress.show, **more)
+    return answer, outcome_of(answer), answer['outcome'] == 'done'
 
 
 def drill(client, arguments):
     """Try moves, ports, shared networks and a failover on all hosts, with a tiny application of the fleet's own."""
-    answer = operations.drill(client, arguments.hosts, person(), arguments.port, arguments.show)
+    answer = operations.drill(client, arguments.hosts, person(), arguments.port, arguments.show, arguments.progress.show)
     return answer, answer['summary'], answer['outcome'] in ('passed', 'skipped')
 
 
@@ -39,7 +37,7 @@ def scale(client, arguments):
     answer = client.call('replicas.scale', name=arguments.name, replicas=arguments.replicas, check=arguments.dry_run)
     if arguments.dry_run:
         return answer, 'The number of replicas of %(name)s is %(before)s and would be %(wanted)s.' % answer, True
-    answer = operations.replicas(client, arguments.name, _MOVE_S, arguments.say)
+    answer = operations.replicas(client, arguments.name, _MOVE_S, show=arguments.progress.show)
     return answer, tables.replicas(answer), not answer['failure'] and not answer['shortage']
 
 
@@ -57,12 +55,13 @@ def drain(client, arguments):
             arguments.say(text)
 
     def ended(now):
+        arguments.progress.show(of_drain(now))
         names.update(now['left'])
         text = '%d of %d applications have left %s.' % (len(names) - len(now['left']), len(names), now['host'])
         say_once(text, text)
         for each in now['blockers']:
             # Some reasons contain a time that grows.
-            say_once('  %s stays: %s. %s' % (each['name'], each['reason'], each['remedy']), (each['name'], re.sub(r'\d+', '', each['reason'])))
+            say_once('  %s stays: %s. %s' % (each['name'], each['reason'], each['remedy']), (each['name'], each['remedy']))
         return now['ended']
 
     try:

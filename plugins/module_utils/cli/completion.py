@@ -21,6 +21,10 @@ def words(client, before, commands, aliases):
     places = [names[0] for names, _settings in commands.get(aliases.get(before[0], before[0]), (None, ()))[1] if not names[0].startswith('-')]
     place = 'hosts' if places == ['hosts'] else places[len(before) - 1] if len(before) <= len(places) else ''
     try:
+        if places == ['operation']:
+            # Bash splits words at the colon that some ids have.
+            found = client.call('operation.info')['operations']
+            return ['--all', '--wait', '--cancel', *(each['subject'] if ':' in each['id'] else each['id'] for each in found)]
         if place == 'name':
             return [each['name'] for each in client.call('workload.info')['workloads'] if each['owner']]
         if place in ('host', 'hosts'):

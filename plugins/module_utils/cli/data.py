@@ -9,11 +9,11 @@ from __future__ import annotations
 
 import sys
 from argparse import Namespace
-from collections.abc import Callable
 from typing import Any
 
 from ..errors import FilesError, StateRefused
 from ..rpc.client import Client
+from .progress import ProgressDisplay
 from .tables import Table, clock
 
 Answer = tuple[Any, Any, bool]
@@ -51,7 +51,7 @@ def delete_data(client: Client, arguments: Namespace) -> Answer:
         )
     )
     if not arguments.yes:
-        confirm('Delete it for good?', arguments.say)
+        confirm('Delete it for good?', arguments.progress)
     client.call('data.delete', copy=found['copy'])
 
     def ended(now: dict[str, Any]) -> bool:
@@ -72,7 +72,7 @@ def accept_data(client: Client, arguments: Namespace) -> Answer:
         confirm(
             'The next copies of %s replace older ones on other hosts. Is its present data right?'
             % arguments.name,
-            arguments.say,
+            arguments.progress,
         )
     answer = client.call('data.accept', name=arguments.name)
     return answer, 'The present data of %s counts from now on.' % answer['name'], True
@@ -86,7 +86,7 @@ def start(client: Client, arguments: Namespace) -> Answer:
         confirm(
             'If %s also runs on another host, both copies will differ. Is it down everywhere?'
             % arguments.name,
-            arguments.say,
+            arguments.progress,
         )
     answer = client.poll(
         lambda now: not now['waits'],
@@ -99,7 +99,7 @@ def start(client: Client, arguments: Namespace) -> Answer:
     return answer, '%s %s.' % (answer['name'], text), not waits
 
 
-def confirm(question: str, say: Callable[[str], None]) -> None:
+def confirm(question: str, progress: ProgressDisplay) -> None:
     """Return only if a person says yes. :raises StateRefused: the answer is no, or nobody can be
     asked.
     """
@@ -108,8 +108,10 @@ def confirm(question: str, say: Callable[[str], None]) -> None:
             'This needs an answer, and there is no terminal',
             'To do it without a question, add --yes.',
         )
-    say('%s [y/N]' % question)
-    if sys.stdin.readline().strip().lower() not in ('y', 'yes'):
+    with progress.paused():
+        progress.say('%s [y/N]' % question)
+        reply = sys.stdin.readline()
+    if reply.strip().lower() not in ('y', 'yes'):
         raise StateRefused('Nothing was changed')
 
 

@@ -82,7 +82,7 @@ def _summary(found: operations.Answer, now: int) -> tuple[object, ...]:
 
 def backup(client: Client, arguments: Namespace) -> Answer:
     """Make a restore point of an application now. It stays for 14 days."""
-    point = operations.backup(client, arguments.name, _BACKUP_S, arguments.say)
+    point = operations.backup(client, arguments.name, _BACKUP_S, arguments.progress.show)
     text = operations.whereabouts(arguments.name, point)
     return point, '\n'.join([text, *point['problems']]), True
 
@@ -101,8 +101,8 @@ def restore(client: Client, arguments: Namespace) -> Answer:
     if in_place:
         return _in_place(client, arguments, found)
     arguments.say('\n'.join([_described(found), *operations.alternatives(found)]))
-    ended = operations.restore(client, found, arguments.say, copy=arguments.copy, folder=folder,
-                               is_trial=arguments.is_trial, check=arguments.dry_run)
+    ended = operations.restore(client, found, arguments.progress.show, copy=arguments.copy,
+                               folder=folder, is_trial=arguments.is_trial, check=arguments.dry_run)
     return dict(found, **ended), ended['message'] or 'Nothing was changed.', (
         ended['outcome'] == 'done')
 
@@ -130,12 +130,8 @@ def _in_place(client: Client, arguments: Namespace, found: operations.Answer) ->
         return found, text, True
     arguments.say(text)
     if not arguments.yes:
-        confirm('Go on?', arguments.say)
-    try:
-        ended = operations.restore(client, found, arguments.say)
-    except KeyboardInterrupt:
-        arguments.say('The restore goes on. "ringfleet history %s" shows its end.' % found['name'])
-        raise
+        confirm('Go on?', arguments.progress)
+    ended = operations.restore(client, found, arguments.progress.show)
     return dict(found, **ended), ended['message'], ended['outcome'] == 'done'
 
 

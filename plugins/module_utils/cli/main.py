@@ -8,6 +8,7 @@ Exit status: 0 all is well, 1 problems found and shown, 2 invalid request, 3 the
 from __future__ import annotations
 
 import argparse
+import contextlib
 import json
 import sys
 import textwrap
@@ -17,13 +18,17 @@ from ..errors import RingfleetError, WatcherUnavailable
 from ..notation import duration_s
 from ..rpc.client import SOCKET, Client, deploying
 from ..version import VERSION
-from . import act, data, history, notify, show, status
+from . import act, data, history, notify, operations, show, status
 from .completion import SCRIPT, words
+from .progress import ProgressDisplay
 
 HEALTHY, UNHEALTHY, INVALID, NO_ANSWER, INTERRUPTED = 0, 1, 2, 3, 130
 _WATCH_S = 2.0
 _CLEAR = '\033[H\033[2J'
 _COMPOSE = 'compose'
+# The commands that wait for an operation, and others that may take long.
+_OPERATING = ('backup', 'restore', 'rollback', 'move', 'drill', 'scale', 'drain', 'operations')
+_SLOW = ('status', 'history', 'data', 'delete-data', 'start', 'release', 'send-files', 'notify')
 
 
 def seconds(text):
@@ -66,6 +71,11 @@ COMMANDS = {
     'events': (show.events, [_option('-f', '--follow', action='store_true', help='go on and print new events')]),
     'plan': (show.plan, [_option('hosts', nargs='*', metavar='HOST')]),
     'moves': (show.moves, [_option('-a', '--all', action='store_true', help='show moves that have ended, too')]),
+    'operations': (operations.operations, [
+        _option('operation', nargs='?', default='', metavar='OPERATION', help='its id, or the application or host that it works on'),
+        _option('-a', '--all', action='store_true', help='show operations that have ended, too'),
+        _option('--wait', action='store_true', help='wait for the end of the operation'),
+        _option('--cancel', action='store_true', help='end the operation, if that is safe')]),
     'ports': (show.ports, []),
     'copies': (show.copies, []),
     'history': (history.history, [_option('name', nargs='?', default='', metavar='APPLICATION')]),
@@ -165,6 +175,13 @@ def _text(answer, shown, output):
     return shown if isinstance(shown, str) else shown.text(output == 'wide')
 
 
+def _waiting(arguments):
+    """The context in which a command shows signs of life. Scripts may read both streams of a command that only prints JSON."""
+    if arguments.command in _OPERATING or arguments.command in _SLOW and arguments.output != 'json':
+        return arguments.progress.waiting('the end of all problems' if arguments.command == 'status' and arguments.wait else 'the hosts')
+    return contextlib.nullcontext()
+
+
 def main(argv=None, out=sys.stdout, err=sys.stderr):
     """Entry point. Returns the exit status."""
     argv = sys.argv[1:] if argv is None else argv
@@ -175,12 +192,14 @@ def main(argv=None, out=sys.stdout, err=sys.stderr):
     end = argv.index(_COMPOSE) + 1 if _COMPOSE in argv and not {*COMMANDS, *ALIASES}.intersection(argv[:argv.index(_COMPOSE)]) else len(argv)
     arguments = _parser(*argv[:1]).parse_args(argv[:end])
     arguments.words = argv[end:]
-    arguments.say = lambda text: (err.write('%s\n' % text), err.flush())
-    arguments.show = arguments.say if arguments.output == 'json' else lambda text: (out.write('%s\n' % text), out.flush())
+    arguments.progress = ProgressDisplay(err)
+    arguments.say = arguments.progress.say
+    arguments.show = arguments.say if arguments.output == 'json' else lambda text: arguments.say(text, out)
     client = Client(arguments.socket)
     try:
         while True:
-            answer, shown, well = COMMANDS[ALIASES.get(arguments.command, arguments.command)][0](client, arguments)
+            with _waiting(arguments):
+                answer, shown, well = COMMANDS[ALIASES.get(arguments.command, arguments.command)][0](client, arguments)
             out.write('%s%s\n' % (_CLEAR * arguments.watch, _text(answer, shown, arguments.output)))
             if not arguments.watch:
                 return HEALTHY if well else UNHEALTHY

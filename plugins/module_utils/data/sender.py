@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from ..engine.interface import Inspected
 from ..errors import StoreError
 from ..lib.clock import Clock
+from ..lib.notes import Notes
 from ..lib.texts import size_text
 from ..model import HostRow, MovePlan
 from ..store.interface import Store
@@ -22,8 +23,6 @@ from ..workloads.host_files import FILE
 from ..workloads.local_data import LocalData
 from .transfer.ssh import SshTransfer
 
-# Begin of the note that shows the progress of a move.
-PROGRESS = 'copying data: '
 # In bytes. A larger project folder stays behind.
 LARGEST_PROJECT = 1 << 30
 # They come last, so that nobody builds an image from half of its source.
@@ -31,6 +30,8 @@ BUILD_FILES = ('*[dD]ockerfile*', '*[cC]ontainerfile*')
 # Until so many bytes are sent, the time has gone into comparing files.
 _SMALL = 1 << 20
 _NOTE_EVERY_S = 5.0
+# Shorter transfers are not worth a write to the ring.
+_SHOWN_AFTER_S = 2.0
 
 
 @dataclass(frozen=True)
@@ -57,6 +58,8 @@ class Sender:
         self._local = local
         self._store = store
         self._clock = clock
+        # {id of a move that is sending: [bytes done, all bytes]}
+        self.transfers = Notes()
 
     def changed(self, data: Iterable[tuple[int, Data]], containers: Sequence[Inspected],
                 since_ns: int) -> dict[int, str]:
@@ -94,15 +97,18 @@ class Sender:
         :param originals: the paths of snapshotted parts.
         """
         sent, began, done = 0, self._clock.monotonic(), {}
-        for number, path in paths.items():
-            def report(count: int, number: int = number) -> None:
-                done[number] = count
-                progress(sum(done.values()))
+        try:
+            for number, path in paths.items():
+                def report(count: int, number: int = number) -> None:
+                    done[number] = count
+                    progress(sum(done.values()))
 
-            left_s = max(1.0, limit_s - (self._clock.monotonic() - began)) if limit_s else None
-            sent += self._transfer.copy(to, ident, number, path, since_ns, progress=report,
-                                        limit_s=left_s, is_last=is_last, is_paused=is_paused,
-                                        original=(originals or {}).get(number, ''))
+                left_s = max(1.0, limit_s - (self._clock.monotonic() - began)) if limit_s else None
+                sent += self._transfer.copy(to, ident, number, path, since_ns, progress=report,
+                                            limit_s=left_s, is_last=is_last, is_paused=is_paused,
+                                            original=(originals or {}).get(number, ''))
+        finally:
+            self.transfers.drop(ident)
         return sent
 
     def send_project(self, to: HostRow, ident: str, number: int, data: Data, whole: bool) -> None:
@@ -117,6 +123,8 @@ class Sender:
         def note(done: int) -> None:
             nonlocal noted
             now = self._clock.monotonic()
+            if now - began >= _SHOWN_AFTER_S:
+                self.transfers.put(plan.id, [done, max(done, plan.data_size)])
             if now - noted >= _NOTE_EVERY_S:
                 noted, text = now, progress_text(done, plan.data_size, now - began)
                 # The transfer goes on if the ring is out of reach for a moment.
@@ -129,7 +137,7 @@ class Sender:
 def progress_text(done: int, total: int, seconds: float) -> str:
     """What is done, at which rate, and the time that is left. Sizes are in bytes."""
     rate = done / seconds if seconds > 0 else 0.0
-    text = PROGRESS + '%s of %s' % (size_text(done), size_text(max(done, total)))
+    text = 'copying data: %s of %s' % (size_text(done), size_text(max(done, total)))
     if done < min(_SMALL, total / 100):
         return text
     left_s = (total - done) / rate if rate else 0.0

@@ -5,15 +5,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import replace
 
 from ..cluster.spec_store import Spec, keep, kept, new_spec
 from ..data.history import points
-from ..errors import HistoryError
+from ..errors import HistoryError, StoreError
 from ..lib.clock import Clock
+from ..lib.texts import listed
 from ..lib.workers import Hurry
 from ..names import application_of
-from ..runner.restore.operations import Operation
+from ..operations.steps import Ending, Progress, Steps, Wait
 from ..store.interface import Store
 from ..workloads.workload import Workload
 from . import versions
@@ -65,11 +67,12 @@ class Rollback:
         is_new = own.state == DEPLOYED or not set(ids_of(workload)) <= set(own.containers)
         return None if is_new else own.version
 
-    def roll_out(self, name: str, spec: Spec) -> Operation | None:
-        """The Operation; None without replicas. Other hosts get the images from this one."""
-        return self._steps(name, spec) if self._sets.read(name).replicas else None
+    def has_replicas(self, name: str) -> bool:
+        """Whether an application has any."""
+        return bool(self._sets.read(name).replicas)
 
-    def _steps(self, name: str, spec: Spec) -> Operation:
+    def roll_out(self, name: str, spec: Spec, remember: Callable[[str], None]) -> Steps[Ending]:
+        """Other hosts get the images from this one. :param remember: gets what ``follow`` needs."""
         versions.check(spec)
         # No host refuses it for a file that a person has edited. That file stays.
         request = {**spec.request, 'revision': self._sets.read(name).revision, 'needed': []}
@@ -83,19 +86,34 @@ class Rollback:
             return replace(now, version=digest, proven=digest, is_placed=False, refused={},
                            is_stopped=False)
 
+        remember(digest)
         self._sets.change(name, rolled_back)
         self._hurry('replicas')
+        return (yield from self.follow(name, digest))
+
+    def follow(self, name: str, digest: str) -> Steps[Ending]:
+        """Wait until all replicas run a version."""
         count, until = -1, 0.0
-        while (found := self._sets.read(name)).version == digest and found.replicas:
+        while True:
+            try:
+                found = self._sets.read(name)
+            except StoreError:
+                count = -1
+                yield Wait('the ring', 1.0)
+                continue
+            if found.version != digest or not found.replicas:
+                raise HistoryError('Application %s was not rolled back: it was deployed or removed '
+                                   'meanwhile, or the watcher was restarted at the start' % name)
             new = {host: each for host, each in found.replicas.items() if each.version == digest}
             healthy = sum(each.state == HEALTHY for each in new.values())
             if healthy == len(found.replicas):
-                return 'All %d replicas of %s run the former version.' % (healthy, name)
+                return Ending('All %d replicas of %s run the former version.' % (healthy, name))
             if healthy != count:
                 count, until = healthy, self._clock.monotonic() + _PATIENCE_S
             if any(each.state == UNHEALTHY for each in new.values()) or (
                     self._clock.monotonic() > until):
                 raise HistoryError('Only %d replicas of %s were rolled back' % (healthy, name),
                                    '"ringfleet why %s" shows what keeps the others.' % name)
-            yield '%d of %d replicas run the former version' % (healthy, len(found.replicas))
-        raise HistoryError('Application %s was deployed or removed meanwhile' % name)
+            yield Progress('%d of %d replicas run the former version' % (healthy,
+                                                                         len(found.replicas)))
+            yield Wait(listed(sorted(host for host in new if new[host].state != HEALTHY)))

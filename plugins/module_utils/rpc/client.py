@@ -10,7 +10,7 @@ import socket
 import time
 from datetime import datetime, timezone
 
-from ..errors import ProtocolError, StoreUnavailable, WatcherUnavailable, report
+from ..errors import EngineError, ProtocolError, StoreUnavailable, WatcherUnavailable, report
 from . import envelope
 from .former_results import add_former_keys
 
@@ -65,22 +65,26 @@ class Client:
                 raise ProtocolError('The answer is larger than %d bytes' % envelope.MAX_BYTES, 'Request less data at once.')
         return b''.join(chunks).decode('utf-8')
 
-    def poll(self, until, method, /, timeout_s, every_s=0.3, **params):
+    def poll(self, until, method, /, timeout_s, every_s=0.3, patience_s=0.0, **params):
         """Repeat a request until ``until(answer)`` is true or ``timeout_s`` has passed. Returns the last answer.
 
         Tolerates a restart of the watcher and short failures of the ring: the operation itself continues.
 
+        :param patience_s: also tolerate another host that does not answer, but give up after failures for so long.
         :raises WatcherUnavailable, StoreUnavailable: if the last request failed like this.
         """
-        deadline = time.monotonic() + timeout_s
+        heard = time.monotonic()
+        deadline = heard + timeout_s
         while True:
             try:
                 answer = self.call(method, **params)
-            except (WatcherUnavailable, StoreUnavailable):
-                if time.monotonic() >= deadline:
+            except (WatcherUnavailable, StoreUnavailable, EngineError) as exc:
+                now = time.monotonic()
+                if now >= deadline or (now - heard >= patience_s if patience_s else isinstance(exc, EngineError)):
                     raise
             else:
-                if until(answer) or time.monotonic() >= deadline:
+                heard = time.monotonic()
+                if until(answer) or heard >= deadline:
                     return answer
             time.sleep(every_s)
 

@@ -5,17 +5,33 @@
 
 from __future__ import annotations
 
+import contextlib
 import time
 from collections.abc import Callable
 from functools import partial
 from typing import Any
 
-from ..errors import EngineError, HistoryError, ProtocolError, StoreUnavailable, WatcherUnavailable
+from ..errors import HistoryError, ProtocolError
+from ..former_texts import obstacles_to_point
 from ..notation import age, point_id_in, size_text
 from .client import Client
+from .operation_record import (
+    BACKUP,
+    DONE,
+    FAILED,
+    RESTORE,
+    RESTORE_AS,
+    RESTORE_INTO,
+    ROLLBACK,
+    TRIAL,
+    UNKNOWN,
+    Operation,
+)
+from .operations import wait, wait_for_restore
 
 Answer = dict[str, Any]
 Say = Callable[[str], object]
+Show = Callable[[Operation], object]
 # The watcher asks all hosts, and one of them may have just failed.
 _CALL_S = 60.0
 _LISTED_S = 120.0
@@ -25,8 +41,6 @@ _RECALL_S = 900.0
 _NOTICED_S, _STORED_S = 30.0, 3600.0
 # The value of "to" for the newest standby copy.
 COPY = 'copy'
-# For a host that restarts its watcher, or reboots.
-_SILENT_S = 300.0
 _WHY = {'hourly': 'automatic', 'manual': 'asked for', 'deployment': 'before a deployment',
         'other-data': 'before other data', 'restore': 'before a restore', 'version': 'deployed',
         'removal': 'removed', 'last-copy': 'last copy'}
@@ -82,44 +96,57 @@ def _has_timelines(client: Client, name: str) -> bool:
 
 
 def _await_points(client: Client, name: str, to: str, say: Say, with_data: bool) -> None:
-    wait = partial(client.poll, every_s=1.0, name=name, with_data=with_data)
-    if wait(lambda now: not (now['is_due'] or now['pending']), 'history.awaited',
+    poll = partial(client.poll, every_s=1.0, name=name, with_data=with_data)
+    if poll(lambda now: not (now['is_due'] or now['pending']), 'history.awaited',
             timeout_s=_NOTICED_S)['pending']:
         say('Waiting until the hosts have stored and listed the newest points of %s.' % name)
         # A point that is named needs no newer one.
         is_named = point_id_in(to)
-        if wait(lambda now: not now['pending'], 'history.awaited',
+        if poll(lambda now: not now['pending'], 'history.awaited',
                 timeout_s=_LISTED_S if is_named else _STORED_S)['pending'] and not is_named:
             raise HistoryError('The hosts are still storing or listing points of %s' % name,
                                'Try again, or choose a point of "ringfleet history" with --to.')
 
 
-def backup(client: Client, name: str, timeout_s: float, say: Say = bool) -> Answer:
+def backup(client: Client, name: str, timeout_s: float, show: Show = bool) -> Answer:
     """Make a point, and return it. :raises HistoryError: no host has stored it in time."""
     client, until = patient(client), time.monotonic() + timeout_s
     # A file may just have been edited. One that changes all the time must not prevent a point.
     client.poll(lambda now: not (now['is_new'] or now.get('is_stale')), 'history.deployment',
                 timeout_s=min(_NOTICED_S, timeout_s / 2), every_s=1.0, name=name)
     asked = client.call('history.backup', name=name)
-    say('Copying %s to its backup hosts.' % name)
+    if 'id' in asked:
+        with contextlib.suppress(ProtocolError):
+            found = wait(client, Operation(asked['id'], BACKUP, name, asked['host']), show,
+                         until - time.monotonic())
+            if found.outcome == DONE:
+                return dict(found.result)
+            if not found.is_open:
+                raise HistoryError(found.message)
+    return _look_for_point(client, name, asked, until)
+
+
+def no_point(name: str, cause: str) -> HistoryError:
+    """The error of a backup that the hosts keep trying."""
+    return HistoryError('No point of %s was made: %s' % (name, cause),
+                        '"ringfleet history %s" shows whether it follows later.' % name)
+
+
+def _look_for_point(client: Client, name: str, asked: Answer, until: float) -> Answer:
+    """For a watcher before 1.13, and after the time limit, when one host may have the point."""
     more = {'after': asked.get('after', 0)} if _has_timelines(client, name) else {}
     began = time.monotonic()
     while True:
         now = client.poll(lambda now: now['point'] and not now['waiting'], 'history.asked',
                           timeout_s=5.0, every_s=1.0, name=name, asked=asked['asked'], **more)
-        if now['point']:
-            now['point']['missing'] = now.get('missing', [])
-        if now['point'] and not now['waiting']:
-            is_single = len(now['point']['places']) == 1
-            return dict(now['point'], problems=_problems(client, name) if is_single else [])
         # A problem of the last attempt may still be shown.
-        problems = _problems(client, name) if time.monotonic() - began > 20 else []
-        if now['point'] and (problems or time.monotonic() > until):
-            return dict(now['point'], problems=problems)
-        if len(problems) >= max(1, len(now['waiting'])) or time.monotonic() > until:
-            raise HistoryError('No point of %s was made: %s' % (
-                name, '; '.join(problems) or 'it takes too long'),
-                '"ringfleet history %s" shows whether it follows later.' % name)
+        problems = [] if time.monotonic() - began < 20 else obstacles_to_point(
+            name, client.call('fleet.status')['problems'])
+        is_late = time.monotonic() > until
+        if now['point'] and (problems or is_late or not now['waiting']):
+            return dict(now['point'], missing=now.get('missing', []), problems=problems)
+        if len(problems) >= max(1, len(now['waiting'])) or is_late:
+            raise no_point(name, '; '.join(problems) or 'it takes too long')
 
 
 def whereabouts(name: str, point: Answer) -> str:
@@ -143,52 +170,30 @@ def _lacks(point: Answer) -> list[str]:
             'folder of its own.' % point['unsaved']] if point.get('unsaved') else []
 
 
-def _problems(client: Client, name: str) -> list[str]:
-    """What keeps hosts from storing a point."""
-    signs = ('no restore point of %s ' % name, 'the data of %s could not be copied' % name,
-             'keeps no restore points', 'repository of restore points')
-    return [each for each in client.call('fleet.status')['problems']
-            if any(sign in each for sign in signs)]
-
-
-def restore(client: Client, found: Answer, say: Say = bool, **options: object) -> Answer:
+def restore(client: Client, found: Answer, show: Show = bool, **options: object) -> Answer:
     """Carry out a plan. Returns ``outcome`` and ``message``. ``options``: of ``history.restore``.
 
     :raises HistoryError: its host no longer answers.
     """
     client = patient(client)
+    # Only a watcher that knows the parameter has this key in its plans.
+    if found.get('is_rollback'):
+        options['rollback'] = True
     begun = client.call('history.restore', name=found['name'], point=found['point']['id'],
                         host=found['host'], version=found['version'], **options)
-    return {'outcome': 'done', 'message': ''} if options.get('check') else end(client, begun, say)
+    if options.get('check'):
+        return {'outcome': DONE, 'message': ''}
+    kinds = {'copy': RESTORE_AS, 'folder': RESTORE_INTO, 'is_trial': TRIAL, 'rollback': ROLLBACK}
+    kind = next((each for option, each in kinds.items() if options.get(option)), RESTORE)
+    return end(client, Operation(begun['id'], kind, found['name'], begun['host']), show)
 
 
-def end(client: Client, begun: Answer, say: Say = bool) -> Answer:
-    """Wait for the operation with a ``host`` and an ``id``. Returns and raises as ``restore``."""
-    said, heard = '', time.monotonic()
-    while True:
-        try:
-            now: Answer = client.call('history.operation', host=begun['host'], ident=begun['id'])
-        except (EngineError, StoreUnavailable, WatcherUnavailable) as exc:
-            if time.monotonic() - heard > _SILENT_S or _is_down(client, begun['host']):
-                raise HistoryError(
-                    'Host %s has stopped answering during the restore' % begun['host'],
-                    'If the application fails over, it has its former data. Otherwise the host '
-                    'completes or undoes the restore when it returns.') from exc
-        else:
-            if now['outcome'] != 'open':
-                return now
-            if now['message'] != said:
-                say('  %s' % now['message'])
-            said, heard = now['message'], time.monotonic()
-        time.sleep(0.5)
-
-
-def _is_down(client: Client, host: str) -> bool:
-    try:
-        return any(each['host'] == host and each['state'] == 'down'
-                   for each in client.call('host.info')['hosts'])
-    except (StoreUnavailable, WatcherUnavailable):
-        return False
+def end(client: Client, begun: Operation, show: Show = bool) -> Answer:
+    """Wait for an operation. Returns and raises as ``restore``."""
+    found = wait_for_restore(client, begun, show)
+    if found.outcome == UNKNOWN:
+        raise HistoryError(found.message)
+    return {'outcome': DONE if found.outcome == DONE else FAILED, 'message': found.message}
 
 
 def why(point: Answer) -> str:

@@ -4,29 +4,75 @@
 """Requests that take long, followed to their end. The Ansible modules and the command use the same ones."""
 from __future__ import annotations
 
+import contextlib
+import math
 import time
+from dataclasses import replace
 
-from ..errors import DrillRefused, MoveRefused, ProtocolError, ScaleRefused
+from ..errors import DrillRefused, EngineError, MoveRefused, ProtocolError, ScaleRefused, StoreUnavailable, WatcherUnavailable
 from .envelope import INVALID_PARAMS
+from .operation_record import DRILL, MOVE, OPEN, Operation, of_replicas
 
 _ENDED = ('done', 'unhealthy', 'aborted')
 # Rows follow new replicas within this time, unless their host has a problem that "ringfleet status" shows.
 _ADOPTION_S = 5
-# No step of a drill takes so long.
-_DRILL_STEP_S = 600
+# No drill takes so long.
+_DRILL_S = 6 * 3600
+# For a host that restarts its watcher, or reboots.
+_SILENT_S = 300.0
 
 
-def move(client, name, host, by, timeout_s, seen=lambda move: None, **more):
+def naming(operation):
+    """The parameters by which operation.get and operation.cancel find an Operation."""
+    return {'ident': operation.id, 'kind': operation.kind, 'subject': operation.subject, 'host': operation.host}
+
+
+def wait(client, operation, show=bool, timeout_s=math.inf):
+    """Wait for an Operation of any kind, and return it. It is still open only after ``timeout_s``.
+
+    :param show: called with the Operation each time it was read.
+    :raises ProtocolError: a watcher has a version before 1.13.
+    :raises WatcherUnavailable, StoreUnavailable: the watcher of this host or the ring has not answered for minutes.
+    """
+    return _follow(client, operation, Operation.from_dict, show, 'operation.get', timeout_s=timeout_s, **naming(operation))
+
+
+def wait_for_restore(client, operation, show=bool):
+    """As ``wait``, also with a watcher before 1.13."""
+    def read(answer):
+        return replace(operation, step=answer['message']) if answer['outcome'] == OPEN else operation.ended(answer['outcome'], answer['message'])
+
+    try:
+        return wait(client, operation, show)
+    except ProtocolError:
+        return _follow(client, operation, read, show, 'history.operation', timeout_s=math.inf, host=operation.host, ident=operation.id)
+
+
+def _follow(client, operation, read, show, method, **params):
+    def has_ended(answer):
+        show(read(answer))
+        return not read(answer).is_open
+
+    show(operation)
+    try:
+        return read(client.poll(has_ended, method, every_s=0.3 if operation.kind == MOVE else 0.5, patience_s=_SILENT_S, **params))
+    except EngineError:
+        return operation.lost()
+
+
+def move(client, name, host, by, timeout_s, show=None, **more):
     """Move a workload and return the move as in move.info, when it has ended.
 
-    :param host: the target, '' for the best one. :param seen: called with the move each time it was read.
+    :param host: the target, '' for the best one. :param show: as for ``wait``.
     :param more: further parameters of move.ask.
     :raises MoveRefused: the move is refused, or has not ended in time.
     """
     ident, deadline = client.call('move.ask', name=name, target=host, by=by, **more)['id'], time.monotonic() + timeout_s
+    if show:
+        with contextlib.suppress(ProtocolError, StoreUnavailable, WatcherUnavailable):
+            wait(client, Operation(ident, MOVE, name), show, timeout_s)
 
     def has_ended(answer):
-        seen(answer['moves'][0])
         return answer['moves'][0]['outcome'] in _ENDED
 
     while ident:
@@ -40,28 +86,35 @@ def move(client, name, host, by, timeout_s, seen=lambda move: None, **more):
     return result
 
 
-def drill(client, hosts, by, port=0, ended=lambda line: None):
+def drill(client, hosts, by, port=0, ended=lambda line: None, show=bool):
     """Run a drill and return it as in drill.info, when it has ended.
 
     :param ended: called with the line of each step. :raises DrillRefused: it is refused, or its end is not known.
     """
-    ident, shown = client.call('drill.start', by=by, hosts=list(hosts), port=port)['id'], 0
+    begun, lines = Operation(client.call('drill.start', by=by, hosts=list(hosts), port=port)['id'], DRILL), []
 
-    def has_news(answer):
-        return answer['id'] != ident or answer['outcome'] != 'running' or len(answer['lines']) > shown
-
-    while True:
-        answer = client.poll(has_news, 'drill.info', timeout_s=_DRILL_STEP_S, every_s=0.5)
-        if answer['id'] != ident or not has_news(answer):
-            raise DrillRefused('The result of the drill is not known', 'Run "ringfleet status".')
-        for line in answer['lines'][shown:]:
+    def has_ended(answer):
+        if answer['id'] != begun.id:
+            raise DrillRefused('The result of the drill is not known', 'Run "ringfleet operations --all".')
+        for line in answer['lines'][len(lines):]:
+            lines.append(line)
             ended(line)
-        shown = len(answer['lines'])
-        if answer['outcome'] != 'running':
-            return answer
+        return answer['outcome'] != 'running'
+
+    def seen(operation):
+        with contextlib.suppress(StoreUnavailable, WatcherUnavailable):
+            has_ended(client.call('drill.info'))
+        show(operation)
+
+    found = begun
+    with contextlib.suppress(ProtocolError):
+        found = wait(client, begun, seen)
+    answer = client.poll(has_ended, 'drill.info', timeout_s=_DRILL_S, every_s=0.5, patience_s=_SILENT_S)
+    # Only the operation knows what has interrupted it.
+    return dict(answer, summary=found.message) if found.message and answer['outcome'] == 'interrupted' else answer
 
 
-def replicas(client, name, timeout_s, changed=lambda text: None):
+def replicas(client, name, timeout_s, changed=lambda text: None, show=bool):
     """Wait until the replicas of an application have followed its last change, or cannot. Returns the answer of replicas.info.
 
     :param changed: called with a text whenever there is progress. :raises ScaleRefused: that has not happened in time.
@@ -70,6 +123,7 @@ def replicas(client, name, timeout_s, changed=lambda text: None):
 
     def has_ended(answer):
         nonlocal seen
+        show(of_replicas(answer))
         if answer['message'] != seen and not answer['ended']:
             seen = answer['message']
             changed(seen)
@@ -81,16 +135,6 @@ def replicas(client, name, timeout_s, changed=lambda text: None):
                            'The fleet goes on. Follow it with "ringfleet why %s".' % name)
     client.poll(lambda answer: answer['adopted'], 'replicas.adopted', timeout_s=_ADOPTION_S, every_s=0.1, name=name)
     return result
-
-
-def outcome_of(result):
-    """What a person needs to know about a move that has ended, as a sentence."""
-    if result['outcome'] == 'aborted':
-        return 'Application %s stays on %s: %s' % (result['name'], result['source'], result['source_note'])
-    if result['outcome'] == 'unhealthy':
-        return 'Application %s runs on %s now but is not healthy: %s. Check its log, or move it again.' % (
-            result['name'], result['target'], result['target_note'])
-    return 'Application %s runs on %s.' % (result['name'], result['target'])
 
 
 def drain(client, host, timeout_s, ended=lambda status: status['ended']):

@@ -14,6 +14,7 @@ from ..errors import HistoryError, RingfleetError
 from . import history
 from .client import Client
 from .history import Answer
+from .operation_record import PLACEMENT, Operation
 
 RESTORED, PRESENT, LEFT_OUT = 'restored', 'present', 'left out'
 # A person must choose its data. "ringfleet status" reports it until then.
@@ -162,7 +163,7 @@ class Recovery:
             awaited=' '.join(sorted(awaited)))
         if not ident:
             return str(plan['host'])
-        ended = history.end(self._client, {'host': plan['host'], 'id': ident})
+        ended = history.end(self._client, Operation(ident, PLACEMENT, plan['name'], plan['host']))
         if ended['outcome'] != 'done':
             raise HistoryError(ended['message'])
         return str(ended['message'])

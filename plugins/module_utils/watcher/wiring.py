@@ -74,9 +74,9 @@ from ..data.history.fetch import Fetcher
 from ..data.history.holds import Holds
 from ..data.history.keeper import Keeper
 from ..data.history.offsite import OffsiteCopier
-from ..data.history.replenisher import Replenisher
 from ..data.history.points import Point
 from ..data.history.recorder import VersionRecorder
+from ..data.history.replenisher import Replenisher
 from ..data.history.shelf import Shelf
 from ..data.history.space import Space
 from ..data.history.timelines import Timelines
@@ -98,13 +98,11 @@ from ..failover.api import FailoverApi
 from ..failover.controller import FailoverController
 from ..failover.copy_delay import CopyDelay
 from ..failover.dead_docker import DeadDocker
-from ..failover.drill.controller import TASK as DRILL_TASK
 from ..failover.drill.controller import Drills
 from ..failover.drill.participant import Participant
 from ..failover.drill.script import Script
 from ..failover.drill.tour import Tour
 from ..failover.drill.traces import Traces
-from ..failover.drill.waiting import Waiting
 from ..failover.early_plans import EarlyPlans
 from ..failover.forecast import Forecast
 from ..failover.lost_data import LostData
@@ -168,6 +166,9 @@ from ..network.shared.controller import SharedNetworks
 from ..network.surroundings.controller import Surroundings
 from ..network.tunnel.controller import Tunnel
 from ..network.tunnel.fleet import KnownFleet
+from ..operations.runner import TASK as OPERATIONS_TASK
+from ..operations.runner import OperationRunner
+from ..operations.waiting import Waiting
 from ..replicas.api import ReplicaApi
 from ..replicas.controller import Replicas
 from ..replicas.coordinator import Coordinator
@@ -178,6 +179,7 @@ from ..replicas.relocation import Relocation
 from ..replicas.rollback import Rollback
 from ..replicas.sets import Sets
 from ..replicas.versions import VersionStore
+from ..rpc.operation_record import READING_POINTS
 from ..rpc.peers import PeerRequests
 from ..rpc.registry import Registry
 from ..runner.controller import Runner
@@ -194,15 +196,14 @@ from ..runner.reconcile.inspector import Inspector
 from ..runner.reconcile.missing_services import MissingServices
 from ..runner.reconcile.recreate_missing import MissingWorkloads
 from ..runner.reconcile.takeover import Takeovers
-from ..runner.restore.api import TASK as RESTORE_TASK
 from ..runner.restore.api import HistoryApi
 from ..runner.restore.arrival import Arrivals
+from ..runner.restore.backups import Backups
 from ..runner.restore.doubts import Doubts
 from ..runner.restore.first_start import FirstStart
 from ..runner.restore.former_data import FormerData
 from ..runner.restore.former_files import FormerFiles
 from ..runner.restore.journal import Entry, Journal
-from ..runner.restore.operations import Operations
 from ..runner.restore.places import Places
 from ..runner.restore.present import Present
 from ..runner.restore.restorer import Restorer
@@ -234,6 +235,7 @@ from .notify.delivery import Delivery
 from .notify.news import Reporter
 from .notify.shared_journal import SharedJournal
 from .notify.survey import Surveyor
+from .operation_api import OperationApi
 from .outside import Outside
 from .status.api import UNCOPIED, StatusApi
 from .status.fleet_api import FleetApi
@@ -289,7 +291,6 @@ class Watcher:
     shelf: Shelf
     trials: Trials
     restorer: Restorer
-    operations: Operations
     fetcher: Fetcher
 
     def __init__(self, outside: Outside, wake: Callable[[], None]) -> None:
@@ -479,6 +480,10 @@ class Watcher:
             self.members, self.host_versions.has_older, self.new_id, self.new_lock)
         self.upkeep = Upkeep(self.host, self.ledger, self.workloads.data, self.last_pass)
         self.sender = Sender(self.transfer, self.workloads.data, self.store, self.clock)
+        self.operations = OperationRunner(
+            lock=self.new_lock(), transfers=self.sender.transfers.all, clock=self.clock,
+            host=self.host, hurry=self.hurry, log=self.log, new_pool=self.new_pool,
+            records=self.records, store=self.store)
         self.received = ReceivedCopies(
             before_write=self._before_copy,
             clock=self.clock, engine=self.engine, free_disk=self.free_disk, host=self.host,
@@ -536,7 +541,7 @@ class Watcher:
             records=self.records, store=self.store, transfer=self.transfer)
         self.keeper = Keeper(
             outside.restic, history=self.catalogue.read, new_id_of=self.new_id, access=self.access,
-            is_read=lambda: bool(self.operations.open() or self.fetcher.sending()),
+            is_read=lambda: bool(self.operations.claims(READING_POINTS) or self.fetcher.sending()),
             last_pass=self.last_pass, new_pool=self.new_pool,
             clock=self.clock, engine=self.engine, holds=self.holds, host=self.host, key=self.key,
             log=self.log, received=self.received, records=self.records, settings=self.settings,
@@ -556,7 +561,7 @@ class Watcher:
             self.keeper.repository, self.offsite.repository, self.new_pool('points', 4),
             access=self.access, engine=self.engine, free_disk=self.free_disk, host=self.host,
             members=self.members, new_id=self.new_id, records=self.records, sender=self.sender,
-            settings=self.settings, transfer=self.transfer)
+            settings=self.settings, transfer=self.transfer, clock=self.clock)
         self.replenisher = Replenisher(
             self.keeper.writer, catalogue=self.catalogue, clock=self.clock, fetcher=self.fetcher,
             host=self.host, host_versions=self.host_versions, last_pass=self.last_pass,
@@ -852,8 +857,8 @@ class Watcher:
                 arming=self.arming, host=self.host, host_versions=self.host_versions,
                 lookups=self.lookups, members=self.members),
             arming=self.arming, clock=self.clock, engine_watch=self.engine_watch, host=self.host,
-            hurry=self.hurry, last_pass=self.last_pass, log=self.log, lookups=self.lookups,
-            new_id=self.new_id, new_lock=self.new_lock, store=self.store)
+            last_pass=self.last_pass, log=self.log, lookups=self.lookups, new_id=self.new_id,
+            new_lock=self.new_lock, operations=self.operations, store=self.store)
 
     def _new_rescheduler(self, in_loop: bool) -> Rescheduler:
         return Rescheduler(
@@ -932,7 +937,6 @@ class Watcher:
             is_wanted=self.keeper.is_wanted, spare=self.space.spare, access=self.access,
             holds=self.holds, host=self.host, key=self.key, log=self.log, records=self.records,
             store=self.store, transfer=self.transfer)
-        self.operations = Operations(self.new_pool('restores', 4), self.new_lock(), self.log)
         self.restorer = Restorer(
             announce=self._announce_restore,
             switch=Switch(
@@ -940,9 +944,10 @@ class Watcher:
                 first_start=first_start, places=places, clock=self.clock, engine=self.engine,
                 host=self.host, journal=self.journal, key=self.key, last_pass=self.last_pass,
                 ledger=self.ledger, log=self.log, records=self.records, starter=self.starter,
-                stops=self.stops, store=self.store, workloads=self.workloads),
+                stops=self.stops, store=self.store, workloads=self.workloads,
+                operations=self.operations),
             former_files=FormerFiles(self.version_reader, self.records), timelines=self.timelines,
-            roll_out=rollback.roll_out, sandbox=sandbox, catalogue=self.catalogue,
+            replicas=rollback, sandbox=sandbox, catalogue=self.catalogue,
             engine=self.engine, fetcher=self.fetcher, host=self.host, journal=self.journal,
             key=self.key, operations=self.operations, records=self.records, store=self.store)
         self.trials = Trials(
@@ -954,13 +959,17 @@ class Watcher:
         self.doubts = Doubts(self.catalogue, self.clock, self.timelines)
         self.arrivals = Arrivals(
             fetcher=self.fetcher, host=self.host, host_versions=self.host_versions,
-            hurry=self.hurry, key=self.key, ledger=self.ledger, members=self.members,
+            key=self.key, ledger=self.ledger, members=self.members,
             new_admission=self.new_admission, new_id=self.new_id, operations=self.operations,
             records=self.records, restorer=self.restorer, scheduler=self.scheduler,
             store=self.store, transfer=self.transfer)
         self.history = HistoryApi(
             self.new_pool('history of the page', 1), of_replicas=rollback.present,
             best_host=self.arrivals.best_host,
+            backups=Backups(
+                catalogue=self.catalogue, clock=self.clock, host=self.host, hurry=self.hurry,
+                last_pass=self.last_pass, ledger=self.ledger, new_id=self.new_id,
+                operations=self.operations, standby=self.standby, store=self.store),
             present=Present(
                 inspect=self._inspect_now, reader=self.version_reader, clock=self.clock,
                 journal=self.journal, key=self.key, ledger=self.ledger, recorder=self.recorder,
@@ -970,7 +979,7 @@ class Watcher:
             host_versions=self.host_versions, hurry=self.hurry, key=self.key, ledger=self.ledger,
             lookups=self.lookups, members=self.members, new_id=self.new_id,
             operations=self.operations, restorer=self.restorer, settings=self.settings,
-            standby=self.standby, store=self.store, transfer=self.transfer, trials=self.trials)
+            for_each=self.for_each, store=self.store, transfer=self.transfer, trials=self.trials)
 
     def _build_commands(self) -> None:
         self.project_files = ProjectFiles(
@@ -1079,7 +1088,7 @@ class Watcher:
         aside(60.0, self.moved_data.TASK, self.moved_data.run)
         every(20.0, 'old data', only(self.deletion.run), self.new_pool('proven deletion', 1))
         aside(30.0, 'disks', self.disks.check)
-        every(lambda: 0.2 if self.operations.open() else 10.0, RESTORE_TASK, self._run_restores)
+        every(self.operations.period_s, OPERATIONS_TASK, self._run_operations)
         if settings.history_percent and settings.docker_url:
             aside(1.0, 'versions', only(self.recorder.run))
             aside(10.0, 'branches', only(self.doubts.run))
@@ -1107,7 +1116,7 @@ class Watcher:
         aside(10.0, 'blocked ring nodes', self.blocked_nodes.run)
         every(10.0, 'balance', only(self.balance.run))
         aside(30.0, 'renewed files', self.renewed.check)
-        aside(self.drills.period_s, DRILL_TASK, only(self.drills.run))
+        aside(2.0, 'drill', only(self.drills.run))
         if self._outside.receivers.urls or self._outside.receivers.ping or settings.hook_command:
             aside(election.PERIOD_S, 'sender', self.election.run)
             aside(notifier.PERIOD_S, 'notifications', self.notifier.run)
@@ -1200,6 +1209,12 @@ class Watcher:
         for each in (self.garbage, self.renewed, self.compose, self.drills, self.page, self.logs,
                      self.history, self.arrivals, self.notify_api):
             register(each)
+        operations = OperationApi(
+            self.operations, replicated=lambda: list(self.sets.known), api=self.api,
+            heartbeats=self.heartbeats, host=self.host, members=self.members, store=self.store,
+            transfer=self.transfer)
+        register(operations)
+        self.peer_api.register(operations)
         self.api.add('history.password', self.history.password)
         self.api.add('load.host', self._announced)
         self.api.add(
@@ -1352,7 +1367,7 @@ class Watcher:
             self.keeper.expect_copy()
             self.hurry('restore points')
 
-    def _run_restores(self) -> None:
+    def _run_operations(self) -> None:
         self.restorer.resume()
         self.operations.run()
 

@@ -79,7 +79,9 @@ def test_an_interrupted_drain_is_no_success(fleet, tmp_path):
     code = main(['--socket', str(tmp_path / 'h1.sock'), 'drain', 'h2'], terminal, terminal)
     assert (code, fleet.row('pinned').owner) == (130, 'h2')
     assert '  pinned stays: it cannot move (' in terminal.getvalue()
-    assert terminal.getvalue().splitlines()[-1] == 'h2 is not empty yet. The drain goes on. To end it: ringfleet undrain h2'
+    assert terminal.getvalue().splitlines()[-3:] == [
+        'h2 is not empty yet. The drain goes on. To end it: ringfleet undrain h2',
+        'The drain of h2 was not cancelled. To wait for it again: ringfleet operations --wait drain:h2', 'To cancel it: ringfleet operations --cancel drain:h2']
 
 
 def test_a_drain_that_has_not_ended_is_no_success(fleet, do, monkeypatch):

@@ -9,7 +9,6 @@ import json
 import re
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.cli.move_progress import MoveProgress
 from ansible_collections.ringfleet.core.plugins.module_utils.data.sender import progress_text
 from simulator.fixtures.surroundings import command, new_fleet, run
 
@@ -50,14 +49,6 @@ def test_a_move_says_what_it_does(fleet):
     lines = command(fleet["h3"], "move", "web", "h2")[1].splitlines()
     assert (lines[0], lines[-2:]) == ("Moving web from h1 to h2.", ["  Starting it on h2, and waiting until it is healthy.", "Application web runs on h2."])
     assert all(re.fullmatch(r"  [A-Z].* .*\.", each) for each in lines[1:-1])
-
-
-def test_a_long_wait_shows_that_the_move_goes_on():
-    said, times = [], iter((0, 1, 10, 25))
-    progress = MoveProgress(said.append, lambda: next(times))
-    for _poll in range(3):
-        progress.show({"source_step": "stopped", "source_note": "f" * 64, "target_step": "committed", "target": "h2", "outcome": "committed"})
-    assert said == ["  Starting it on h2, and waiting until it is healthy.", "    still waiting after 24 s"]
 
 
 def test_no_time_is_estimated_from_a_few_bytes():

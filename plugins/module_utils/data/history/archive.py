@@ -89,14 +89,14 @@ class Archive(Repository):
             each for each in points(**{'with': 'none'}) if each.release in releases),
             key=lambda each: abs(each.taken_at - at))])
 
-    def restore(self, key: str, folder: str) -> None:
+    def restore(self, key: str, folder: str, progress: Callable[[int], object] = bool) -> None:
         """Write a point or an image into a folder, from any snapshot of it that can be read."""
         failure, tried = HistoryError('it no longer has %s' % key), set()
         for ident in self._candidates(key):
             if ident not in tried:
                 tried.add(ident)
                 try:
-                    self._restic.restore(self.where(), ident, folder)
+                    self._restic.restore(self.where(), ident, folder, progress)
                     return
                 except HistoryError as exc:
                     failure = exc

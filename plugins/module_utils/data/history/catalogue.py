@@ -75,6 +75,8 @@ class Listing(FromDict):
     unlisted: int = 0
     damaged: tuple[str, ...] = ()
     offsite_doubt: str = ''
+    # Why it has not stored the last point of the one application that was asked for.
+    failure: str = ''
 
 
 @dataclass(frozen=True)
@@ -99,6 +101,8 @@ class History:
     archivist: str = ''
     damaged: frozenset[str] = frozenset()
     offsite_doubt: str = ''
+    # By host, as in Listing.
+    failures: Mapping[str, str] = field(default_factory=dict)
 
     def by_name(self) -> dict[str, list[Point]]:
         """The points of each application."""
@@ -143,6 +147,7 @@ def merged(listings: Mapping[str, Listing]) -> History:
                    is_offsite_listed=newest.offsite_age_s >= 0,
                    archivist=next((host for host, each in listings.items() if each.unlisted), ''),
                    offsite_doubt=max((e.offsite_doubt for e in listings.values()), default=''),
+                   failures={host: each.failure for host, each in listings.items() if each.failure},
                    coming={host: each.coming for host, each in listings.items()},
                    image_sizes={key: size for each in listings.values()
                                 for key, size in each.image_sizes.items()})

@@ -5,17 +5,20 @@
 
 from __future__ import annotations
 
+import contextlib
 import posixpath
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 
 from ...cluster.membership import Membership
 from ...engine import images
 from ...engine.interface import Engine
 from ...errors import HistoryError, RingfleetError
+from ...lib.clock import Clock
 from ...lib.notes import Notes
 from ...lib.texts import size_text
 from ...lib.workers import Workers
+from ...operations.steps import Cancelled, Meter, Progress, Steps, Wait
 from ...rpc.registry import method
 from ...settings import Settings
 from ...workloads.host_files import FOLDER, HostFiles
@@ -28,9 +31,8 @@ from .repository import Repository
 from .restic import IMAGE_FILE
 from .writer import Writer
 
-# Steps of a long operation. Each says what it does or waits for, and the caller asks again soon.
-Steps = Iterator[str]
-_SEND = 'history.send'
+_SEND, _SENT = 'history.send', 'history.sent'
+_MEASURE_S = 2.0
 _OPEN, _DONE = 'open', 'done'
 
 
@@ -40,7 +42,8 @@ class Fetcher:
     def __init__(self, local: Repository, offsite: Repository, jobs: Workers, *, access: Access,
                  engine: Engine, free_disk: Callable[[], int], host: str, members: Membership,
                  new_id: Callable[[], str], records: HostFiles, sender: Sender,
-                 settings: Settings, transfer: SshTransfer) -> None:
+                 settings: Settings, transfer: SshTransfer, clock: Clock) -> None:
+        self._clock = clock
         self._local = local
         self._offsite = offsite
         self._jobs = jobs
@@ -56,6 +59,8 @@ class Fetcher:
         self._transfer = transfer
         # {ticket: (host, the folder that it may write to)}, and {ticket: _OPEN, _DONE or an error}
         self._expected, self._sending = Notes(), Notes()
+        # {ticket: the Meters of reading and of sending}
+        self._meters = Notes()
 
     def folder(self, *below: str) -> str:
         """The folder with what restores have fetched, or that of one."""
@@ -72,22 +77,25 @@ class Fetcher:
             raise HistoryError('%s has room for %s, and the point needs %s' % (
                 self._host, size_text(max(0, free)), size_text(size)), 'Free some room there.')
 
-    def bring(self, key: str, size: int, places: Sequence[str], folder: str,
-              use: Callable[[], object] = bool) -> Steps:
+    def bring(self, key: str, size: int, places: Sequence[str], folder: str, what: str,
+              use: Callable[[], object] = bool) -> Steps[None]:
         """Write a point or image into an empty folder. If a repository fails, try the next one.
 
         :param size: in bytes. :param use: is called at the end, and raises if that is useless.
+        :param what: its name in the steps, which can all be cancelled.
         :raises HistoryError: none could deliver it; the folder is empty.
         """
         failures = []
         for place in sorted(places, key=lambda each: (each != self._host, each == OFFSITE)):
-            yield 'reading %s from %s' % (key, place.strip('()'))
+            meter = Meter(size)
+            yield _reading(what, place, meter)
             try:
                 self._files.create_empty(folder, FOLDER)
                 if place in (self._host, OFFSITE):
-                    self._read(place, key, folder)
+                    repository = self._offsite if place == OFFSITE else self._local
+                    repository.restore(key, folder, meter.update)
                 else:
-                    yield from self._receive(place, key, size, folder)
+                    yield from self._receive(place, key, size, folder, what)
                 use()
                 return
             except RingfleetError as exc:
@@ -98,22 +106,22 @@ class Fetcher:
                            'If it is damaged, choose another point, and see docs/backup.md.')
 
     def bring_images(self, wanted: Mapping[str, images.ImageIdentity], history: History,
-                     folder: str) -> Steps:
+                     folder: str) -> Steps[None]:
         """Give Docker the images that it lacks. :param folder: for their files, for a moment."""
         for name, image in wanted.items():
             key = image_key(name, image.layers)
             if '@' in name and images.is_free(self._engine, name):
                 # Only a pull brings this name, by which Compose looks for the image.
-                yield 'pulling %s' % name
+                yield Progress('pulling the image %s' % name, True)
                 images.fetch(self._engine, name, name, image.layers)
             if images.is_here(self._engine, name, image.id, image.layers):
                 continue
             try:
                 self.check_room(2 * image.size)
                 yield from self.bring(key, image.size, history.places.get(key, ()), folder,
-                                      partial(self._load, name, image, folder))
+                                      'the image %s' % name, partial(self._load, name, image, folder))
             except HistoryError as exc:
-                yield 'pulling %s' % name
+                yield Progress('pulling the image %s' % name, True)
                 if images.fetch(self._engine, name, image.digest, image.layers):
                     continue
                 raise HistoryError('No registry has the former image %s, and %s' % (
@@ -124,7 +132,7 @@ class Fetcher:
         with self._files.opened(posixpath.join(folder, IMAGE_FILE)) as stream:
             images.take(self._engine, stream, {name: image})
 
-    def copy(self, keys: Sequence[str], size: int, place: str, writer: Writer) -> Steps:
+    def copy(self, keys: Sequence[str], size: int, place: str, writer: Writer) -> Steps[None]:
         """Add points and images from another place to the repository of this host."""
         if place == OFFSITE:
             self._offsite.refresh()
@@ -146,20 +154,44 @@ class Fetcher:
         """Delete what ``copy`` has received."""
         self._files.delete(self._access.folder('parcel'))
 
-    def _read(self, place: str, key: str, folder: str) -> None:
-        (self._offsite if place == OFFSITE else self._local).restore(key, folder)
-
-    def _receive(self, host: str, key: str, size: int, folder: str, **more: object) -> Steps:
+    def _receive(self, host: str, key: str, size: int, folder: str, what: str = '',
+                 **more: object) -> Steps[None]:
         ticket, row = self._new_id(), self._members.row(host)
         self._expected.put(ticket, (host, folder))
+        measured_at = self._clock.monotonic()
         try:
             while (state := self._transfer.call(row, _SEND, key=key, size=size, to=self._host,
                                                 ticket=ticket, **more)) == _OPEN:
-                yield 'reading %s from %s' % (key, host)
+                if what and self._clock.monotonic() >= measured_at + _MEASURE_S:
+                    measured_at = self._clock.monotonic()
+                    read, sent = self._ask_sent(host, ticket)
+                    if sent:
+                        yield Progress('copying %s from %s' % (what, host), True, Meter(size, sent))
+                    elif read:
+                        yield _reading(what, host, Meter(size, read))
+                yield Wait()
+        except Cancelled:
+            self._ask_sent(host, ticket, cancel=True)
+            raise
         finally:
             self._expected.drop(ticket)
         if state != _DONE:
             raise HistoryError(state)
+
+    def _ask_sent(self, host: str, ticket: str, cancel: bool = False) -> list[int]:
+        # A host before 1.13 lacks the method.
+        with contextlib.suppress(RingfleetError):
+            return list(self._transfer.call(self._members.row(host), _SENT, ticket=ticket,
+                                            cancel=cancel))
+        return [0, 0]
+
+    @method(_SENT)
+    def sent(self, ticket: str, cancel: bool = False) -> list[int]:
+        """The bytes that ``send`` has read from the repository, and those that it has sent."""
+        meters = self._meters.get(ticket, (Meter(), Meter()))
+        for each in meters:
+            each.is_cancelled |= cancel
+        return [each.done for each in meters]
 
     def path_for(self, source: str, ticket: str) -> str:
         """The folder to which a host may send what this one has asked for, or ''."""
@@ -183,7 +215,8 @@ class Fetcher:
         return state
 
     def _send(self, key: str, size: int, to: str, ticket: str, parcel: Sequence[str]) -> None:
-        state = 'an internal error'
+        state, read, sent = 'an internal error', Meter(), Meter()
+        self._meters.put(ticket, (read, sent))
         try:
             self.check_room(size)
             folder = self.folder(ticket)
@@ -191,10 +224,18 @@ class Fetcher:
                 self._local.export(parcel, self._access.parcel(folder))
                 folder = self._access.parcel(folder).repository
             else:
-                self._local.restore(key, folder)
-            self._sender.send(self._members.row(to), ticket, {0: folder}, 0)
+                self._local.restore(key, folder, read.update)
+            self._sender.send(self._members.row(to), ticket, {0: folder}, 0, progress=sent.update)
             state = _DONE
         except RingfleetError as exc:
             state = exc.message
+        except Cancelled:
+            state = 'it was cancelled'
         finally:
+            self._meters.drop(ticket)
             self._sending.put(ticket, state)
+
+
+def _reading(what: str, place: str, meter: Meter) -> Progress:
+    where = 'outside the fleet' if place == OFFSITE else 'on %s' % place
+    return Progress('reading %s from the repository %s' % (what, where), True, meter)

@@ -124,6 +124,15 @@ class Keeper:
         """Whether the last attempt to store a point of an application has failed."""
         return bool(self._problems.get(name))
 
+    def failure(self, name: str) -> str:
+        """Why the last point of an application was not stored, or ''."""
+        lost = self._holds.lost.get(name)
+        points = [*self.repository.points(name), *(each.point for each in self._holds.all())]
+        if lost is not None and not any(each.name == name and each.taken_at > lost.taken_at
+                                        for each in points):
+            return 'it has no room for the point. %s' % MORE_ROOM
+        return self._lacks or str(self._problems.get(name, ''))
+
     def stores_version(self, name: str) -> bool:
         """Whether a version of an application is about to be stored."""
         return not self._problems.get(name + ' version') and any(

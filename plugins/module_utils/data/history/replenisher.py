@@ -20,11 +20,12 @@ from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
 from ...lib.texts import listed
 from ...names import application_of
+from ...operations.steps import Steps
 from ...rpc.registry import method
 from ..transfer.ssh import SshTransfer
 from . import placement
 from .catalogue import Catalogue, History
-from .fetch import Fetcher, Steps
+from .fetch import Fetcher
 from .placement import Gap
 from .points import OFFSITE
 from .timeline import SINCE
@@ -64,7 +65,7 @@ class Replenisher:
         # {key: (its Gap on this host, since when)}
         self._gaps: dict[str, tuple[Gap, float]] = {}
         self._failures, self._tries = Notes(), Backoff(clock.monotonic, 60.0, 6 * 3600.0)
-        self._steps: Steps | None = None
+        self._steps: Steps[None] | None = None
 
     def period_s(self) -> float:
         """Seconds between two runs."""
@@ -112,7 +113,7 @@ class Replenisher:
         if self._steps is not None and next(self._steps, None) is None:
             self._steps, self._look_at = None, 0.0
 
-    def _plan(self) -> Steps | None:
+    def _plan(self) -> Steps[None] | None:
         if not self._writer.repository.is_listed or self._last_pass.last_run_at is None or (
                 self._host_versions.has_older(SINCE)):
             return None
@@ -157,7 +158,7 @@ class Replenisher:
                 found.append(gap)
         return found[:_BATCH]
 
-    def _copy(self, gaps: Sequence[Gap], history: History) -> Steps:
+    def _copy(self, gaps: Sequence[Gap], history: History) -> Steps[None]:
         keys, failures = [each.key for each in gaps], []
         for place in sorted(history.places[keys[0]], key=lambda each: each == OFFSITE):
             try:

@@ -101,9 +101,9 @@ class Repository:
         """The ids of all snapshots with these keys."""
         return [each.id for key in sorted(keys) for each in self._snapshots.get(key, ())]
 
-    def restore(self, key: str, folder: str) -> None:
+    def restore(self, key: str, folder: str, progress: Callable[[int], object] = bool) -> None:
         """Write a point or an image into a folder."""
-        self._restic.restore(self.where(), self._snapshot(key), folder)
+        self._restic.restore(self.where(), self._snapshot(key), folder, progress)
 
     def send(self, keys: Collection[str], other: Repository) -> None:
         """Copy points and images to another repository."""

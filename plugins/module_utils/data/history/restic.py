@@ -179,11 +179,15 @@ class Restic:
         self._run(where, ['backup', '--tag', _joined(tags), '--stdin', '--stdin-filename',
                           IMAGE_FILE], chunks=chunks)
 
-    def restore(self, where: Location, snapshot: str, target: str) -> None:
-        """Write a snapshot into a folder. restic checks the hash of all content that it reads."""
+    def restore(self, where: Location, snapshot: str, target: str,
+                progress: Callable[[int], object] = bool) -> None:
+        """Write a snapshot into a folder. restic checks the hash of all content that it reads.
+
+        :param progress: gets roughly the bytes written so far, and may raise to end restic.
+        """
         # A lock would need room in the repository.
         self._run(where, ['restore', '--no-lock', '--sparse', '--target', target, snapshot],
-                  is_idle=False)
+                  is_idle=False, progress=progress)
 
     def forget(self, where: Location, snapshots: Sequence[str]) -> None:
         """Remove snapshots. Their room is free after ``prune``."""
@@ -276,7 +280,8 @@ class Restic:
     @contextlib.contextmanager
     def _ended(self, where: Location, words: Sequence[str], *, folder: Folder | None = None,
                chunks: Iterable[bytes] | None = None, more: Mapping[str, str] | None = None,
-               is_idle: bool = True, timeout_s: float | None = None) -> Iterator[_Ended]:
+               is_idle: bool = True, timeout_s: float | None = None,
+               progress: Callable[[int], object] | None = None) -> Iterator[_Ended]:
         if problem := self.problem():
             raise HistoryError(problem)
         try:
@@ -289,7 +294,7 @@ class Restic:
                         [*self._prefix(is_idle), self._program, '--quiet', *words], cwd=entered,
                         stdin=subprocess.DEVNULL if chunks is None else subprocess.PIPE,
                         stdout=output, stderr=errors, env={**_environment(where), **(more or {})})
-                status, failure = _wait(process, chunks, timeout_s), None
+                status, failure = _wait(process, chunks, timeout_s, progress), None
                 if status:
                     errors.seek(max(0, errors.seek(0, os.SEEK_END) - _LAST_BYTES))
                     failure = (NoRepository if status == _MISSING else HistoryError)(
@@ -351,7 +356,7 @@ def _environment(where: Location) -> dict[str, str]:
 
 
 def _wait(process: subprocess.Popen[bytes], chunks: Iterable[bytes] | None,
-          timeout_s: float | None) -> int:
+          timeout_s: float | None, progress: Callable[[int], object] | None) -> int:
     """Feed a process, and return its exit status; negative after a signal or the time-out."""
     try:
         if chunks is not None and process.stdin is not None:
@@ -360,6 +365,10 @@ def _wait(process: subprocess.Popen[bytes], chunks: Iterable[bytes] | None,
                 for chunk in chunks:
                     process.stdin.write(chunk)
                 process.stdin.close()
+        while progress is not None and process.returncode is None:
+            progress(_written(process.pid))
+            with contextlib.suppress(subprocess.TimeoutExpired):
+                process.wait(0.5)
         with contextlib.suppress(subprocess.TimeoutExpired):
             process.wait(timeout_s)
     finally:
@@ -368,7 +377,17 @@ def _wait(process: subprocess.Popen[bytes], chunks: Iterable[bytes] | None,
         if process.stdin is not None:
             with contextlib.suppress(BrokenPipeError):
                 process.stdin.close()
-    return process.wait()
+        process.wait()
+    return process.returncode
+
+
+def _written(pid: int) -> int:
+    """The sizes of the files would not do: restic allocates each one before it writes."""
+    try:
+        with open('/proc/%d/io' % pid, encoding='ascii') as counters:
+            return int(dict(line.split() for line in counters)['wchar:'])
+    except (OSError, KeyError):
+        return 0
 
 
 def _cause(said: str, where: Location) -> str:

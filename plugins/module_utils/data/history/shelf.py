@@ -46,7 +46,7 @@ class Shelf:
         return Listing(
             *_content(keeper.repository, name), *_content(offsite.repository, name),
             offsite_age_s=offsite.age_s(), problem=problem, keeps_none=keeper.keeps_none,
-            room=keeper.room, coming=tuple(sorted(keeper.coming())),
+            room=keeper.room, coming=tuple(sorted(keeper.coming())), failure=keeper.failure(name),
             image_sizes={**offsite.repository.image_sizes(), **keeper.repository.image_sizes()},
             has_offsite=self._access.offsite is not None, unlisted=offsite.repository.unlisted,
             damaged=self._auditor.damaged(), offsite_doubt=(

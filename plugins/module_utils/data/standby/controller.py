@@ -30,6 +30,7 @@ from ...lib.problems.problem import Problem
 from ...lib.workers import ForEach, Lock
 from ...model import RUNNING, WorkloadRow
 from ...names import LABEL_MOVE, LABEL_STANDBY_BEFORE, UP
+from ...operations.steps import Meter
 from ...settings import Settings
 from ...store.interface import Store
 from ...workloads.data import data_in
@@ -157,13 +158,15 @@ class StandbyCopier:
         self.taken, self._problems = Notes(), Notes()
         # {the same: lib.clock.offset_ms when it was last compared}
         self._offsets = Notes()
-        # {workload whose data is being copied: True}
+        # {workload whose data is being copied: the Meter of its slowest backup}
         self.copying = Notes()
         # {workload: {"backup/slot": nanosecond since the epoch at which that folder was last made equal to the data,
         #             the same + _COMPARED: True once the content of all its files was compared}}
         self._filled = Record(records, 'filled-slots')
         # {workload: wall-clock millisecond at which a person asked for a restore point}
         self._asked = Notes()
+        # {workload: {backup: why it did not get the copy that was last asked for, '' if it did}}
+        self.answers = Notes()
         # {workload: monotonic second since which no host can take its copies}
         self._alone = {}
         self.period_s = 5.0
@@ -191,8 +194,17 @@ class StandbyCopier:
         """
         asked = self._clock.wall()
         self._asked.put(row.name, asked)
+        self.answers.drop(row.name)
         self.hurry(row)
         return asked
+
+    def is_asked(self, name):
+        """Whether a request of ``ask`` is open."""
+        return bool(self._asked.get(name))
+
+    def withdraw(self, name):
+        """Undo ``ask``. A copy that is under way becomes an ordinary one."""
+        self._asked.drop(name)
 
     def why_no_copy(self, row):
         """Why a workload of this host would get no copy after ``ask``, or ''. :param row: its WorkloadRow."""
@@ -282,7 +294,7 @@ class StandbyCopier:
                     each.attempt(lambda each: self._plan(each, workload, row, request, period_s / 2))
                 shipments.extend(each for each in more if each.is_open)
             if any(each.is_open for each in shipments):
-                self.copying.put(row.name, True)
+                self.copying.put(row.name, Meter())
                 self._copy([each for each in shipments if each.is_open], workload, row, request)
         except (RingfleetError, OSError) as exc:
             for each in shipments:
@@ -297,7 +309,11 @@ class StandbyCopier:
             self._due.put(_key(row, each.backup), self._clock.monotonic() + (_AGAIN_S if each.error else each.wait_s))
         if self._asked.get(row.name) != asked:
             self.hurry(row)
-        elif asked and not all(each.error for each in shipments):
+            return
+        has_failed = all(each.error for each in shipments)
+        if asked and not (has_failed and self._has_other_cause(row)):
+            self.answers.put(row.name, {each.backup.host: each.error for each in shipments})
+        if asked and not has_failed:
             # One backup is enough: with one that keeps failing, the other would store a point every minute.
             self._asked.drop(row.name)
 
@@ -380,7 +396,7 @@ class StandbyCopier:
         change_copies(self._store, row.name, lambda copies: replace(copies, size=expected + self._size(project), deployment=deployment))
         self._to_all(shipments, lambda each: self._copy_project(each.backup, row, project))
         with self._quiescer.commands(containers), self._quiescer.snapshots(row.name) as take_snapshots:
-            since_ns = self._copy_while_running(shipments, row, request, containers)
+            since_ns = self._copy_while_running(shipments, row, request, containers, expected)
             if not any(each.is_open for each in shipments):
                 return
             with self._pausing:
@@ -427,7 +443,7 @@ class StandbyCopier:
                            idle=idle_at_copy(containers, row.stopped), position=position)
         for each in done:
             each.attempt(lambda each: self._record(workload, row, each.backup.host, each.last,
-                                                   replace(copy, slot=next_slot(each.last), is_asked=each.is_asked)))
+                                                   replace(copy, slot=next_slot(each.last), is_asked=each.is_asked and self.is_asked(row.name))))
             if each.is_open:
                 each.wait_s = copy.stretched_s or each.wait_s
                 self._offsets.put((row.name, each.backup.host), offset)
@@ -461,15 +477,23 @@ class StandbyCopier:
         except EngineError as exc:
             self._log.info('application %s: its project folder was not copied to %s: %s', row.name, backup.host, exc)
 
-    def _copy_while_running(self, shipments, row, request, containers):
+    def _copy_while_running(self, shipments, row, request, containers, size):
         """Copy the data until little is left for the pause. Returns when the last round began, in nanoseconds since the epoch."""
         # When each folder received its last copy, if that is known.
         doubted = {each.slot: _EVER_NS for each in shipments if self._must_compare(row, each.slot)}
         filled, sender = {**self._filled.entries().get(row.name, {}), **doubted}, self._sender
 
+        done = {}
+
+        def note(shipment, count):
+            # Later rounds send only what has changed, and must not take the bar back.
+            done[shipment.slot] = max(count, done.get(shipment.slot, 0))
+            self.copying.put(row.name, Meter(size, min(done.get(each.slot, 0) for each in shipments if each.is_open)))
+
         def send(since_ns):
             changed, sent = sender.changed(copied_data(request), containers, since_ns), [0]
-            self._to_all(shipments, lambda each: sent.append(sender.send(each.backup, row.instance, changed, since_ns or filled.get(each.slot, 0))))
+            self._to_all(shipments, lambda each: sent.append(sender.send(each.backup, row.instance, changed, since_ns or filled.get(each.slot, 0),
+                                                                         progress=lambda count: note(each, count))))
             return max(sent)
 
         began_ns = sender.converge(FOR_A_COPY, send)

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection
 from dataclasses import replace
 from logging import Logger
 from typing import Any
@@ -14,38 +14,39 @@ from ...cluster.arming import Arming
 from ...cluster.last_pass import LastPass
 from ...cluster.load.engine_watch import EngineWatch
 from ...cluster.lookups import Lookups
-from ...errors import Conflict, DrillRefused, EngineError, FilesError
+from ...errors import Conflict, DrillRefused, EngineError, FilesError, StoreError
 from ...lib.clock import Clock
 from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
-from ...lib.workers import Hurry, Lock
+from ...lib.workers import Lock
 from ...names import DRILL
+from ...operations.runner import OperationRunner, State, interrupted
+from ...operations.steps import Cancelled, Ending, Progress, Steps, Wait
+from ...rpc import operation_record
+from ...rpc.operation_record import DONE, FAILED, Operation
 from ...rpc.registry import method, query
 from ...store.interface import Store
 from ...store.retry import tried
 from ...store.values import change_value, value_at
 from . import texts
 from .participant import Participant
-from .result import KEY, Drill, Step
+from .result import KEY, PASSED, SKIPPED, Drill, Step
 from .script import Script
-
-TASK = 'drill'
-_BUSY_S, _IDLE_S = 0.25, 2.0
 
 
 class Drills:
-    """The API methods ``drill.*``, and the task that takes the steps."""
+    """The API methods ``drill.*``, and the task that removes the traces of a drill."""
 
     def __init__(self, participant: Participant, *, arming: Arming, clock: Clock,
-                 engine_watch: EngineWatch, host: str, hurry: Hurry, last_pass: LastPass,
+                 engine_watch: EngineWatch, host: str, last_pass: LastPass,
                  log: Logger, lookups: Lookups, new_id: Callable[[], str],
                  new_lock: Callable[[], Lock], new_script: Callable[[Collection[str], int], Script],
-                 store: Store) -> None:
+                 operations: OperationRunner, store: Store) -> None:
         self._arming = arming
         self._clock = clock
         self._engine_watch = engine_watch
         self._host = host
-        self._hurry = hurry
+        self._operations = operations
         self._last_pass = last_pass
         self._log = log
         self._lookups = lookups
@@ -54,9 +55,9 @@ class Drills:
         self._store = store
         self._participant = participant
         self._lock = new_lock()
-        # The drill that this host coordinates: as last stored, as it is now, and its further steps.
-        self._stored = self._own = Drill()
-        self._steps: Iterator[Step | None] = iter(())
+        # The id of the drill that this watcher coordinates, or ''.
+        self._own = ''
+        operations.on_restart(operation_record.DRILL, self._resume)
         # The nonce of the application's row. A change shows that a drill is running somewhere.
         self._seen = ''
         self._problem = ''
@@ -90,25 +91,17 @@ class Drills:
 
         with self._lock:
             tried(lambda: change_value(self._store, KEY, Drill, begin))
-            self._stored = self._own = new
-            self._steps = self._new_script(new.hosts, port).steps()
-        self._hurry(TASK)
+            self._own = new.id
+        self._operations.start(Operation(new.id, operation_record.DRILL), self._steps(new, port))
         return {'id': new.id}
-
-    def period_s(self) -> float:
-        """Seconds until the next ``run``."""
-        return _BUSY_S if self._stored.is_open else _IDLE_S
 
     def problems(self) -> list[Problem]:
         """Why the traces of a drill cannot be removed from this host."""
         return [Problem(kinds.DRILL_LEFTOVERS, self._problem)] if self._problem else []
 
     def run(self) -> None:
-        """Take the steps that are possible now. Reads nothing without a drill. Raises as the store
-        does."""
-        if self._stored.is_open:
-            with self._lock:
-                self._advance()
+        """Remove what a drill has left. Reads nothing without one. Raises as the store does."""
+        if self._own:
             return
         row = self._last_pass.view.rows.get(DRILL)
         if row is not None and row.nonce != self._seen:
@@ -116,21 +109,51 @@ class Drills:
         if self._participant.may_have_traces and not self._engine_watch.silent_s():
             self._remove_traces()
 
-    def _advance(self) -> None:
+    def _steps(self, drill: Drill, port: int) -> Steps[Ending]:
         try:
-            for step in self._steps:
-                if step is None:
-                    break
-                self._own = replace(self._own, steps=(*self._own.steps, step))
-            else:
-                self._own = replace(self._own, ended_at=self._clock.wall())
-        except Exception:
-            # After a bug there are no further steps. That must not look like a success.
-            self._own = replace(self._own, is_interrupted=True)
-            raise
-        if self._own != self._stored:
-            # The others end the drill if this host was silent for too long.
-            self._stored = self._own if self._write(self._own) else Drill()
+            for step in self._new_script(drill.hosts, port).steps():
+                if isinstance(step, Step):
+                    drill = replace(drill, steps=(*drill.steps, step))
+                    yield from self._keep(drill)
+                else:
+                    yield replace(step, can_cancel=True) if isinstance(step, Progress) else step
+            drill = replace(drill, ended_at=self._clock.wall())
+            yield from self._keep(drill)
+        except Cancelled:
+            yield from self._keep(self._interrupted(drill))
+            raise Cancelled('The hosts remove its test application.') from None
+        finally:
+            # After a bug, ``run`` ends the drill as interrupted.
+            self._participant.may_have_traces = True
+            if self._own == drill.id:
+                self._own = ''
+        return _ending(drill)
+
+    def _resume(self, operation: Operation, _state: State) -> Steps[Ending]:
+        """A drill cannot go on: only the former watcher knew what its application must answer."""
+        while True:
+            try:
+                self._end_if_abandoned()
+                drill = self._read()
+                break
+            except StoreError:
+                yield Wait('the ring', 1.0)
+        if drill.id != operation.id or drill.is_interrupted:
+            raise interrupted(operation, 'Run "ringfleet drill".')
+        return _ending(drill)
+
+    def _interrupted(self, drill: Drill) -> Drill:
+        return replace(drill, ended_at=self._clock.wall(), is_interrupted=True)
+
+    def _keep(self, drill: Drill) -> Steps[None]:
+        while True:
+            try:
+                if self._write(drill):
+                    return
+                raise DrillRefused('The other hosts have ended the drill, because %s was silent'
+                                   % self._host, 'Run "ringfleet drill".')
+            except StoreError:
+                yield Wait('the ring', 1.0)
 
     def _write(self, drill: Drill) -> bool:
         """Store a new state of an open drill. Returns false if another host has ended it."""
@@ -138,7 +161,7 @@ class Drills:
 
         def change(last: Drill) -> Drill:
             nonlocal is_open
-            is_open = last.id == drill.id and last.is_open
+            is_open = last.id == drill.id and last.is_open or last == drill
             return drill if is_open else last
 
         tried(lambda: change_value(self._store, KEY, Drill, change))
@@ -163,15 +186,19 @@ class Drills:
         if self._is_running(drill):
             return True
         if drill.is_open:
-            self._write(replace(drill, ended_at=self._clock.wall(), is_interrupted=True))
+            self._write(self._interrupted(drill))
         return False
 
     def _is_running(self, drill: Drill) -> bool:
         if drill.is_open and drill.coordinator == self._host:
             # A watcher that has restarted cannot go on.
-            return drill.id == self._stored.id
+            return drill.id == self._own
         return drill.is_open and drill.coordinator not in self._arming.gone()
 
     def _read(self) -> Drill:
         drill: Drill = value_at(self._store, KEY, Drill)
         return drill
+
+
+def _ending(drill: Drill) -> Ending:
+    return Ending(texts.summary(drill), DONE if drill.outcome in (PASSED, SKIPPED) else FAILED)

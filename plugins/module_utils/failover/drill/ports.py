@@ -14,11 +14,11 @@ from functools import partial
 
 from ...errors import RingfleetError
 from ...lib.texts import listed
+from ...operations.waiting import Waiting, Waits
 from .http_client import TIMED_OUT
 from .participant import ASK, WRONG_ANSWER
-from .result import FAILED, PASSED, PORT, SKIPPED, Step
+from .result import FAILED, PASSED, PORT, SKIPPED, DrillSteps, Step
 from .route import Facts
-from .waiting import Steps, Waiting, Waits
 
 # The other hosts must first learn of the port.
 _DIRECT_S, _THROUGH_S = 5.0, 25.0
@@ -44,7 +44,7 @@ class PortCheck:
         self._silent: dict[str, str] = {}
         self._owner = self._data = ''
 
-    def steps(self, owner: str, data: str) -> Steps[None]:
+    def steps(self, owner: str, data: str) -> DrillSteps[None]:
         """Ask the host that runs the application, then the others. :param data: its answer."""
         self._owner, self._data = owner, data
         through = [host for host in self._through if host != owner]
@@ -71,7 +71,7 @@ class PortCheck:
                 yield Step(PORT, host, SKIPPED, 'its port %d gives no answer' % self._port,
                            _FIREWALL % host)
 
-    def _ask_all(self, client: str, through: list[str]) -> Steps[None]:
+    def _ask_all(self, client: str, through: list[str]) -> DrillSteps[None]:
         owner, ask = self._owner, partial(self._ask, client)
         closed = (yield from self._wait.problems(ask, [owner], _DIRECT_S)).get(owner)
         if closed:

@@ -5,10 +5,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Generator
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, TypeVar, Union
 
 from ...from_dict import FromDict
+from ...operations.steps import Progress, Wait
 
 KEY = 'drill'
 PASSED, FAILED, SKIPPED, RUNNING, INTERRUPTED = (
@@ -31,6 +33,11 @@ class Step(FromDict):
     outcome: str = ''
     reason: str = ''
     remedy: str = ''
+
+
+_T = TypeVar('_T')
+# As the steps of any operation, and each Step of the drill when it has ended.
+DrillSteps = Generator[Union[Step, Progress, Wait], None, _T]
 
 
 @dataclass(frozen=True)

@@ -15,11 +15,12 @@ from ...cluster.versions import HostVersions
 from ...errors import RingfleetError
 from ...model import HostRow
 from ...names import WITNESS
+from ...operations.steps import Progress
+from ...operations.waiting import Waiting, Waits
 from . import participant
-from .result import CLEAN_UP, FAILED, MOVE, PASSED, PREPARE, SKIPPED, Step
+from .result import CLEAN_UP, FAILED, MOVE, PASSED, PREPARE, SKIPPED, DrillSteps, Step
 from .route import Facts, free_port, routes
 from .tour import Tour
-from .waiting import Steps, Waiting, Waits
 
 # Older versions would take the application for a user's, and keep its copies.
 SINCE = '1.6.0'
@@ -48,15 +49,16 @@ class Script:
         self._wanted = wanted
         self._port = port
 
-    def steps(self) -> Steps[None]:
-        """Yields each Step when it has ended, and None while it waits."""
+    def steps(self) -> DrillSteps[None]:
+        """Yields each Step when it has ended."""
         try:
             yield from self._steps()
         except RingfleetError as exc:
             yield Step(PREPARE, self._host, FAILED, exc.message,
                        exc.remedy or 'Run "ringfleet status".')
 
-    def _steps(self) -> Steps[None]:
+    def _steps(self) -> DrillSteps[None]:
+        yield Progress('preparing the hosts')
         rows = yield from self._wait.until(self._members.refresh, self._has_settled, _SETTLE_S)
         members = {row.host: row for row in rows if row.state != LEFT}
         if not self._host_versions.all_have(SINCE):
@@ -79,12 +81,13 @@ class Script:
                 yield Step(MOVE, host, SKIPPED, reason)
         for route in routes(able, self._wanted):
             yield from self._new_tour(self._wait, facts, port).steps(route)
+            yield Progress('removing the test application')
             yield from self._clean_up(list(facts))
 
     def _has_settled(self, rows: list[HostRow]) -> bool:
         return self._host_versions.all_have(SINCE) and all(row.state != JOINING for row in rows)
 
-    def _prepare(self, members: dict[str, HostRow]) -> Steps[dict[str, Facts]]:
+    def _prepare(self, members: dict[str, HostRow]) -> DrillSteps[dict[str, Facts]]:
         """The Facts of the hosts that are ready. What an interrupted drill has left goes first."""
         present, errors = [], {}
         absent = self._arming.gone()
@@ -111,7 +114,7 @@ class Script:
         return {host: Facts.from_dict(each) for host, each in answers.items()
                 if not isinstance(each, RingfleetError)}
 
-    def _clean_up(self, hosts: list[str]) -> Steps[None]:
+    def _clean_up(self, hosts: list[str]) -> DrillSteps[None]:
         left = yield from self._wait.problems(self._remove, hosts, _REMOVE_S)
         for host, text in sorted(left.items()):
             yield Step(CLEAN_UP, host, FAILED, text, 'Its watcher goes on trying.')

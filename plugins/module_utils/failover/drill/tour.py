@@ -25,13 +25,14 @@ from ...model import WorkloadRow
 from ...moves.migration import state_machine
 from ...moves.migration.api import ENDED
 from ...names import DRILL
+from ...operations.steps import Progress
+from ...operations.waiting import Waiting, Waits
 from ...rpc.registry import Registry
 from ...store.interface import Store
 from . import participant
 from .ports import PortCheck
-from .result import COPY, FAILED, FAILOVER, MOVE, NETWORK, PASSED, SKIPPED, START, Step
+from .result import COPY, FAILED, FAILOVER, MOVE, NETWORK, PASSED, SKIPPED, START, DrillSteps, Step
 from .route import Facts
-from .waiting import Steps, Waiting, Waits
 
 _T = TypeVar('_T')
 # Limits for busy hosts. Each step usually takes a few seconds.
@@ -67,10 +68,10 @@ class Tour:
         self._failed: set[str] = set()
         self._ports = PortCheck(wait, facts, port, lambda host: members.of(host).address)
 
-    def steps(self, route: list[str]) -> Steps[None]:
+    def steps(self, route: list[str]) -> DrillSteps[None]:
         """Yields as Script.steps. Leaves the application where it is at the end."""
         for step in self._steps(route):
-            if step is not None and step.outcome == FAILED:
+            if isinstance(step, Step) and step.outcome == FAILED:
                 rows = yield from self._wait.result(self._members.refresh)
                 parting = [row.host for row in rows if row.host in route and row.state in PARTING]
                 if parting:
@@ -79,12 +80,13 @@ class Tour:
                     return
             yield step
 
-    def _steps(self, route: list[str]) -> Steps[None]:
+    def _steps(self, route: list[str]) -> DrillSteps[None]:
         starters = [host for host in route if self._facts[host].has_busybox]
         if not starters:
             yield Step(START, route[0], SKIPPED, 'it has no BusyBox with a web server',
                        'Install busybox-static there.')
         for host in starters:
+            yield Progress('starting a test application on %s' % host)
             if (yield from self._try(START, host, self._start(host))) or self._row.owner:
                 break
         if not self._visited:
@@ -94,19 +96,23 @@ class Tour:
             yield Step(MOVE, route[0], SKIPPED, 'no other host can take the application')
         for host in (*others, self._row.owner):
             if host != self._row.owner:
+                yield Progress('moving it to %s' % host)
                 yield from self._try(MOVE, host, self._move(host))
             if not self._data:
                 return
             if host == self._row.owner:
+                yield Progress('trying its port through the other hosts')
                 yield from self._ports.steps(host, self._data)
         yield from self._ports.last_steps()
+        yield Progress('trying its name on a shared network')
         yield from self._ask_by_name()
+        yield Progress('copying its data to the backup hosts')
         copies = yield from self._copy()
         yield from self._fail_over([host for host in copies if host in route] or [
             host for host in copies
             if self._facts[host].architecture == self._facts[route[0]].architecture])
 
-    def _try(self, name: str, host: str, attempt: Waits[str]) -> Steps[bool]:
+    def _try(self, name: str, host: str, attempt: Waits[str]) -> DrillSteps[bool]:
         """A step that brings the application to a host. Returns whether it has passed."""
         try:
             step = Step(name, host, PASSED, (yield from attempt))
@@ -192,7 +198,7 @@ class Tour:
     def _read_row(self) -> WorkloadRow:
         return self._store.read(WorkloadRow, DRILL) or WorkloadRow(name=DRILL)
 
-    def _ask_by_name(self) -> Steps[None]:
+    def _ask_by_name(self) -> DrillSteps[None]:
         owner = self._row.owner
         clients = sorted(set(self._visited) - {owner})
         closed = [host for host in (owner, *clients) if not self._facts[host].has_tunnel]
@@ -216,7 +222,7 @@ class Tour:
             yield Step(NETWORK, owner, PASSED, 'containers on %s reach it by its name' % listed(
                 [host for host in clients if host not in wrong]))
 
-    def _copy(self) -> Steps[list[str]]:
+    def _copy(self) -> DrillSteps[list[str]]:
         """Wait for the standby copies. Returns the hosts that have one."""
         owner = self._row.owner
         ready = self._facts.keys() - self._failed
@@ -244,12 +250,13 @@ class Tour:
                            _SSH % {'source': owner, 'target': host})
         return found
 
-    def _fail_over(self, targets: list[str]) -> Steps[None]:
+    def _fail_over(self, targets: list[str]) -> DrillSteps[None]:
         pause = yield from self._wait.result(self._config.pause)
         if pause.reason or not targets:
             yield Step(FAILOVER, self._row.owner, SKIPPED, 'the fleet is paused (%s)' % pause.reason
                        if pause.reason else 'no other host can start it from a copy')
         else:
+            yield Progress('starting it from the copy on %s' % targets[0])
             yield from self._try(FAILOVER, targets[0], self._lose(targets[0]))
 
     def _lose(self, target: str) -> Waits[str]:

@@ -15,14 +15,13 @@ from ...cluster.lookups import Lookups
 from ...cluster.membership import Membership
 from ...cluster.scheduler.placement_labels import replaces
 from ...cluster.spec_store import Spec, kept
-from ...cluster.standby_copies import copies_of, end_copies
+from ...cluster.standby_copies import end_copies
 from ...cluster.versions import HostVersions
 from ...data.history.access import Access
 from ...data.history.branches import Branch, branch_of, can_replace
 from ...data.history.catalogue import Catalogue, History
-from ...data.history.placement import is_outside, lost_in_a_fire
+from ...data.history.placement import lost_in_a_fire
 from ...data.history.points import (
-    MANUAL,
     PERIODIC,
     REMOVAL,
     VERSION,
@@ -33,31 +32,34 @@ from ...data.history.points import (
     is_same_version,
 )
 from ...data.ledger import Ledger
-from ...data.standby.controller import StandbyCopier
 from ...data.transfer.ssh import SshTransfer
 from ...engine.history_label import policy_in_force
 from ...engine.labels import standby_s
 from ...errors import EngineError, HistoryError, ProtocolError, RingfleetError
+from ...lib.bulk import at_once
 from ...lib.clock import Clock
 from ...lib.moments import meaning_of
 from ...lib.texts import listed
 from ...lib.timestamps import time_of
-from ...lib.workers import Hurry, Workers
-from ...model import WorkloadRow
+from ...lib.workers import ForEach, Hurry, Workers
+from ...model import HostRow, WorkloadRow
 from ...names import application_of, check_workload_name, selects
+from ...operations.runner import OperationRunner, State
+from ...operations.steps import Ending, Steps
+from ...rpc import operation_record as record
 from ...rpc.history import COPY
+from ...rpc.operation_record import Operation
 from ...rpc.registry import method, query
 from ...settings import Settings
 from ...store.interface import Store
 from . import choice
-from .operations import FAILED, Operation, Operations
+from .backups import Backups, shown_point
 from .present import Present
 from .restorer import Restorer
 from .trials import Trials, copy_name
 
 # The first version with a history.
 SINCE = '1.9.0'
-TASK = 'restores'
 _RECENT_S = 30.0
 Answer = dict[str, Any]
 
@@ -72,10 +74,10 @@ class HistoryApi:
     def __init__(self, jobs: Workers, *, access: Access, catalogue: Catalogue, clock: Clock,
                  host: str, host_versions: HostVersions, hurry: Hurry, key: bytes, ledger: Ledger,
                  lookups: Lookups, members: Membership, new_id: Callable[[], str],
-                 of_replicas: Callable[[str], Spec | None], operations: Operations,
-                 restorer: Restorer, settings: Settings, standby: StandbyCopier, store: Store,
+                 of_replicas: Callable[[str], Spec | None], operations: OperationRunner,
+                 restorer: Restorer, settings: Settings, backups: Backups, store: Store,
                  transfer: SshTransfer, trials: Trials, present: Present,
-                 best_host: Callable[[str], str]) -> None:
+                 best_host: Callable[[str], str], for_each: ForEach) -> None:
         self._jobs = jobs
         self._best_host = best_host
         self._access = access
@@ -93,12 +95,15 @@ class HistoryApi:
         self._operations = operations
         self._restorer = restorer
         self._settings = settings
-        self._standby = standby
+        self._backups = backups
+        self._for_each = for_each
         self._store = store
         self._transfer = transfer
         self._trials = trials
         self._present = present
         self._recent, self._recent_until = History(), 0.0
+        for kind in (record.RESTORE, record.ROLLBACK):
+            operations.on_restart(kind, self._resume)
 
     @query('history.info')
     def info(self, name: str = '', recent: bool = False) -> Answer:
@@ -141,7 +146,8 @@ class HistoryApi:
 
     @method('history.backup')
     def backup(self, name: str, check: bool = False) -> Answer:
-        """Ask for a point now. Returns ``asked``, a time, and ``after``, a generation.
+        """Ask for a point now. Returns ``host`` and ``id`` of the operation, and the parameters
+        ``asked`` and ``after`` for history.asked.
 
         :raises HistoryError: the application cannot have one.
         """
@@ -159,35 +165,13 @@ class HistoryApi:
         self._check_versions()
         if row.owner != self._host:
             return self._ask(row.owner, 'history.backup', name=name, check=check)
-        if reason := self._standby.why_no_copy(row):
-            raise HistoryError('Application %s cannot get a point: %s' % (name, reason))
-        after = self._ledger.entry(name).number
-        asked = self._clock.wall() if check else self._standby.ask(row)
-        self._hurry('standby copies')
-        return {'name': name, 'host': row.owner, 'asked': asked, 'after': after}
+        return self._backups.start(row, check)
 
     @query('history.asked')
     def asked(self, name: str, asked: int, after: int = 0) -> Answer:
-        """The newest ``point`` that was asked for after a time of ``backup``, or None. ``waiting``:
-        the hosts that have its copy and have not stored it yet. ``missing``: the backup hosts that
-        lack it, and "offsite" if the repository outside lacks it or its images.
-        """
-        history, copies = self._catalogue.read(_checked(name)), copies_of(self._store, name).hosts
-        branches = {each.position.get('branch', '') for each in copies.values()}
-        # Neither the point of a wrong clock nor that of another fleet counts.
-        point = next((each for each in reversed(history.points)
-                      if each.why == MANUAL and each.taken_at >= asked
-                      if each.branch in branches and not 0 < each.generation <= after), None)
-        places = history.places[point.id] if point else ()
-        # A host with a later copy may have missed the requested one. Then it has nothing to store.
-        is_open = point is None or history.is_pending
-        missing = sorted(copies.keys() - set(places))
-        if history.has_offsite and not (point and is_outside(point, history)):
-            missing.append('offsite')
-        shown = point and dict(_point(point, history), offsite_doubt=history.offsite_doubt)
-        return {'point': shown, 'missing': missing, 'waiting': sorted(
-            host for host, each in copies.items()
-            if each.taken_at >= asked and host not in places and (each.is_asked or is_open))}
+        """The Delivery of a backup, for modules and owners before 1.13."""
+        found = self._backups.delivery(_checked(name), asked, after)
+        return {'point': found.shown(), 'missing': found.missing, 'waiting': found.waiting}
 
     @query('history.deployment')
     def deployment(self, name: str) -> Answer:
@@ -221,14 +205,17 @@ class HistoryApi:
 
     def _ask_all(self, called: str, here: Callable[[str], Answer], name: str) -> dict[str, Answer]:
         found = {}
-        for each in self._catalogue.keepers():
+
+        def ask(each: HostRow) -> None:
             # The plan names the hosts that do not answer. Older ones lack the method.
             with contextlib.suppress(EngineError, ProtocolError):
                 if each.host == self._host:
                     found[each.host] = here(name)
                 elif each.state != DOWN:
                     found[each.host] = self._ask(each.host, called, name=name)
-        return found
+
+        at_once(self._for_each, ask, self._catalogue.keepers())
+        return dict(sorted(found.items()))
 
     @query('history.edits')
     def edits(self, name: str) -> Answer:
@@ -308,17 +295,17 @@ class HistoryApi:
         offered = copy if not rollback and choice.fits(copy, point, to, now,
                                                        self._clock.zone()) else None
         return {'name': name, 'now_at': now,
-                'point': dict(_point(point, history), version=version.version),
+                'point': dict(shown_point(point, history), version=version.version),
                 'to_means': meaning_of(to, now, self._clock.zone()), 'former_host': point.host,
-                'version': found.version.id if found.version else '',
+                'version': found.version.id if found.version else '', 'is_rollback': rollback,
                 'host': self._host_for(row, point) if in_place else self._host,
                 'exists': bool(row.owner) or spec is not None, 'silent': history.silent,
                 'has_data': bool(row.owner or self._ledger.holder(name)),
                 'present': (head and head.version or '') if spec else '',
                 'is_other_version': is_other, 'health': found.health,
                 'changes': self._present.changes_to(version, head) if is_other else '',
-                'passed_over': [_point(each, history) for each in found.passed_over],
-                'other': found.other and _point(found.other, history),
+                'passed_over': [shown_point(each, history) for each in found.passed_over],
+                'other': found.other and shown_point(found.other, history),
                 'copy_at': offered.taken_at if offered and offered.why == PERIODIC else 0,
                 'deployed_at': found.deployed_at,
                 'lost_s': max(0, (found.deployed_at or now) - point.taken_at) // 1000}
@@ -378,58 +365,64 @@ class HistoryApi:
 
     @method('history.restore')
     def restore(self, name: str, point: str, host: str, version: str = '', copy: str = '',
-                folder: str = '', is_trial: bool = False, check: bool = False) -> Answer:
+                folder: str = '', is_trial: bool = False, check: bool = False,
+                rollback: bool = False) -> Answer:
         """Begin what ``plan`` has answered: in place, under the name ``copy``, into a ``folder``,
-        or as a trial. Returns ``host`` and ``id`` for ``operation``.
+        or as a trial. Returns ``host`` and ``id`` of the operation, which ``rollback`` names.
         """
         if host != self._host:
+            more = {'rollback': True} if rollback and self._host_versions.all_have('1.13.0') else {}
             return self._ask(host, 'history.restore', name=name, point=point, host=host,
                              version=version, copy=copy, folder=folder, is_trial=is_trial,
-                             check=check)
+                             check=check, **more)
         if bool(copy) + bool(folder) + is_trial > 1:
             raise HistoryError('A restore cannot be a copy, a folder and a trial at once',
                                'Choose one of them.')
         if not self._settings.docker_url:
             raise HistoryError('Host %s is a witness' % host, 'Run this on a host with Docker.')
         ident, name, restorer = self._new_id(), _checked(name), self._restorer
+        steps: Steps[str | Ending]
         if copy:
             restorer.check_copy(copy)
-            subject, steps = copy, restorer.beside(name, point, copy)
+            kind, claim, steps = record.RESTORE_AS, copy, restorer.beside(name, point, copy)
         elif folder:
             restorer.check_folder(folder)
-            subject, steps = folder, restorer.into(name, point, folder)
+            kind, claim, steps = record.RESTORE_INTO, folder, restorer.into(name, point, folder)
         elif is_trial:
-            subject, steps = copy_name(name), self._trials.try_point(name, point)
+            kind, claim, steps = record.TRIAL, copy_name(name), self._trials.try_point(name, point)
         else:
             restorer.resume()
-            subject = name
+            kind, claim = record.ROLLBACK if rollback else record.RESTORE, name
             steps = self._recorded(name, restorer.in_place(ident, name, point, version))
         if not check:
-            self._operations.start(ident, subject, steps)
-            self._hurry(TASK)
+            self._operations.start(Operation(ident, kind, name), steps, claim, copy=copy,
+                                   folder=folder)
         return {'host': host, 'id': ident}
 
-    def _recorded(self, name: str, steps: Operation) -> Operation:
+    def _resume(self, operation: Operation, state: State) -> Steps[Ending]:
+        return self._recorded(operation.subject, self._restorer.resume_in_place(operation, state))
+
+    def _recorded(self, name: str, steps: Steps[Ending]) -> Steps[Ending]:
         """Otherwise a change right after a restore would pass for the restored version."""
-        message = yield from steps
+        ending = yield from steps
+        if ending.outcome != record.DONE:
+            return ending
         # The restore has succeeded, and the next pass also records it.
         with contextlib.suppress(RingfleetError):
             row = self._store.read(WorkloadRow, name)
             if row is not None and row.owner == self._host:
                 self._present.record(row)
-        return message
+        return ending
 
     @query('history.operation')
     def operation(self, host: str, ident: str) -> Answer:
-        """``outcome``: open, done or failed. ``message``: what it does, or its result."""
+        """operation.get before 1.13. ``outcome``: open, done or failed, with a ``message``."""
         if host != self._host:
             return self._ask(host, 'history.operation', host=host, ident=ident)
         self._restorer.resume()
-        found = self._operations.of(ident)
-        if found is None:
-            return {'outcome': FAILED, 'message': 'The watcher of %s was restarted. "ringfleet '
-                    'history" shows whether the restore had ended before.' % host}
-        return {'outcome': found.outcome, 'message': found.message}
+        found = self._operations.get(ident)
+        return {'outcome': record.FAILED if found.outcome == record.CANCELLED else found.outcome,
+                'message': found.message or found.step or 'waiting for its turn'}
 
     def _ask(self, to: str, called: str, /, **params: object) -> Answer:
         found: Answer = self._transfer.call(self._members.row(to), called, **params)
@@ -444,13 +437,6 @@ def _is_due(copy: Point | None, history: History) -> bool:
     return copy is not None and copy.why != PERIODIC and copy.id not in history.places
 
 
-def _point(point: Point, history: History) -> Answer:
-    return {'id': point.id, 'taken_at': point.taken_at, 'version': point.version,
-            'size': point.size, 'why': point.why, 'has_data': point.has_data,
-            'unsaved': point.unsaved,
-            'places': [each.strip('()') for each in history.places.get(point.id, ())]}
-
-
 def _application(points: Sequence[Point], branch: Branch, history: History,
                  exists: bool) -> Answer:
     """``next_version``: the images that have replaced those of a point before a deployment."""
@@ -462,7 +448,7 @@ def _application(points: Sequence[Point], branch: Branch, history: History,
         if each.why != VERSION or each.id in runs:
             last = runs[each.id][-1] if each.id in runs else Point('', name)
             is_replaced = following is not None and not is_same_version(following, each)
-            shown.append(dict(_point(each, history), health=last.health, changes=last.changes,
+            shown.append(dict(shown_point(each, history), health=last.health, changes=last.changes,
                               next_version=following.version if following and is_replaced else '',
                               is_other_branch=each.id not in own))
         following = each if each.id in runs else following

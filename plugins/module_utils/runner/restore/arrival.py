@@ -26,32 +26,31 @@ from ...data.transfer.ssh import SshTransfer
 from ...engine.create_request import name_of
 from ...engine.health import STARTING, UNHEALTHY, health_of
 from ...errors import EngineError, HistoryError
-from ...lib.workers import Hurry
 from ...model import FAILOVER, MovePlan, WorkloadRow
 from ...moves.migration.admission import Admission
 from ...moves.migration.cluster_snapshot import ClusterSnapshot
 from ...moves.migration.request import plan_from
 from ...names import UP, WITNESS, application_of
+from ...operations.runner import OperationRunner
+from ...operations.steps import Steps
+from ...rpc.operation_record import PLACEMENT, Operation
 from ...rpc.registry import method, query
 from ...store.interface import Store
 from ...workloads.host_files import HostFiles
-from .api import TASK
-from .operations import Operation, Operations
 from .restorer import Restorer
 
 
 class Arrivals:
     """The scheduler chooses a host, and that host may decline, as in a failover."""
 
-    def __init__(self, *, fetcher: Fetcher, host: str, host_versions: HostVersions, hurry: Hurry,
+    def __init__(self, *, fetcher: Fetcher, host: str, host_versions: HostVersions,
                  key: bytes, ledger: Ledger, members: Membership,
                  new_admission: Callable[[], Admission], new_id: Callable[[], str],
-                 operations: Operations, records: HostFiles, restorer: Restorer,
+                 operations: OperationRunner, records: HostFiles, restorer: Restorer,
                  scheduler: ClusterSnapshot, store: Store, transfer: SshTransfer) -> None:
         self._fetcher = fetcher
         self._host = host
         self._host_versions = host_versions
-        self._hurry = hurry
         self._key = key
         self._ledger = ledger
         self._members = members
@@ -88,13 +87,13 @@ class Arrivals:
             return str(self._ask(host, 'history.find_host', name=name, point=point, host=host,
                                  version=version, near=near, awaited=awaited))
         ident = self._new_id()
-        self._operations.start(ident, 'the choice of a host for %s' % name,
-                               self._search(ident, name, point, version, near, awaited.split()))
-        self._hurry(TASK)
+        self._operations.start(Operation(ident, PLACEMENT, name),
+                               self._search(ident, name, point, version, near, awaited.split()),
+                               claim=ident)
         return ident
 
     def _search(self, ident: str, name: str, point_id: str, version: str, near: str,
-                awaited: Sequence[str]) -> Operation:
+                awaited: Sequence[str]) -> Steps[str]:
         point, history = self._restorer.find(name, point_id)
         folder = self._restorer.point_folder(ident)
         if version == point.id and point.has_data:
@@ -102,10 +101,12 @@ class Arrivals:
             version = bare.id if bare else ''
         try:
             # It describes the same containers, and has no data.
-            yield from self._fetcher.bring(version, 0, history.places.get(version, ()), folder)
+            yield from self._fetcher.bring(version, 0, history.places.get(version, ()), folder,
+                                           'its configuration files')
         except HistoryError:
             self._fetcher.check_room(point.size)
-            yield from self._fetcher.bring(point.id, point.size, history.places[point.id], folder)
+            yield from self._fetcher.bring(point.id, point.size, history.places[point.id], folder,
+                                           'the restore point')
         spec = manifest.read(self._files, folder, self._key, name).spec
         return self._choose(point, spec, _rules(spec, near, awaited))
 

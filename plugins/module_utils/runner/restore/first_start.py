@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Collection, Iterator
+from collections.abc import Collection
 from dataclasses import replace
 
 from ...cluster.spec_store import Spec
@@ -18,10 +18,12 @@ from ...engine.interface import Inspected
 from ...errors import HistoryError
 from ...lib.clock import Clock
 from ...lib.outcome import Step
+from ...lib.texts import listed
 from ...model import WorkloadRow
 from ...moves.migration.context import Watch
 from ...moves.migration.request import plan_from
 from ...names import LABEL_SERVICE
+from ...operations.steps import Progress, Steps, Wait
 from ...settings import Settings
 from ...workloads.workloads import Workloads
 from ..starter import Starter
@@ -46,10 +48,11 @@ class FirstStart:
         self._workloads = workloads
 
     def run(self, name: str, instance: str, spec: Spec, idle: Collection[str],
-            is_exclusive: bool) -> Iterator[str]:
+            is_exclusive: bool, can_cancel: bool = False) -> Steps[None]:
         """Yields what it waits for. :raises HistoryError: they do not become healthy."""
         plan = replace(plan_from(spec, WorkloadRow(name), None, id='', source='', target='',
                                  running=True), idle=tuple(idle))
+        yield Progress('waiting until it is healthy', can_cancel)
         began = self._clock.monotonic()
         patient_until = began + self._settings.health_wait_s + plan.health_grace
         restarted_at, again = -math.inf, list[str]()
@@ -76,7 +79,8 @@ class FirstStart:
             again = []
             if crashed and may_heal and now >= restarted_at + _AGAIN_S:
                 restarted_at, again = now, [each['Id'] for each in crashed]
-            yield 'waiting until it is healthy'
+            yield Wait(listed([name_of(each) for each in ran if each in crashed
+                               or health_of(each).check in (STARTING, UNHEALTHY)]))
 
     def symptoms(self, instance: str, idle: Collection[str]) -> dict[str, str]:
         """{container: what is wrong}. Without log lines: all hosts and readers see these texts."""

@@ -8,8 +8,9 @@ from __future__ import annotations
 import contextlib
 import posixpath
 import re
-from collections.abc import Callable, Generator
+from collections.abc import Callable
 from dataclasses import replace
+from typing import Protocol
 
 from ...cluster.spec_store import Spec, kept_if_any
 from ...data.history import manifest
@@ -20,16 +21,25 @@ from ...data.history.manifest import Manifest
 from ...data.history.points import Point
 from ...data.history.timelines import Timelines
 from ...engine.interface import Engine
-from ...errors import HistoryError, RingfleetError
+from ...errors import HistoryError, OperationRefused, RingfleetError
 from ...lib.texts import listed
 from ...lib.timestamps import time_of
 from ...model import WorkloadRow
+from ...operations.runner import OperationRunner, State, interrupted
+from ...operations.steps import Cancelled, Ending, Progress, Steps
+from ...rpc.operation_record import (
+    DONE,
+    READING_POINTS,
+    RESTORE,
+    RESTORE_AS,
+    RESTORE_INTO,
+    Operation,
+)
 from ...store.interface import Store
 from ...workloads.host_files import FILE, FOLDER, HostFiles
 from .cut_off import names_in, needs
 from .former_files import Fetched, FilePlan, FormerFiles
 from .journal import Entry, Journal
-from .operations import Operation, Operations
 from .sandbox import Sandbox
 from .switch import Switch
 
@@ -38,20 +48,34 @@ TRIAL = 'ringfleet-trial-'
 _COPY = 'as '
 # The generation of the data that a restore replaces, which is newer than each copy of its step.
 _AFTER_ALL_COPIES = 10 ** 12
+_LOOKING = Progress('asking the hosts for the restore point', True)
+_REMOVE = 'To remove it with its data: docker compose -p %s down'
+_INCOMPLETE = 'The files in %s may be incomplete. Delete them before you try again.'
+
+
+class ReplicaRollback(Protocol):
+    """What a restore needs from replicas.rollback.Rollback."""
+
+    def has_replicas(self, name: str) -> bool:
+        """Whether an application has any."""
+
+    def roll_out(self, name: str, spec: Spec, remember: Callable[[str], None]) -> Steps[Ending]:
+        """Give all replicas a Spec."""
+
+    def follow(self, name: str, digest: str) -> Steps[Ending]:
+        """Go on with that after a restart."""
 
 
 class Restorer:
-    """Methods that return an Operation do nothing before its first step.
+    """Methods that return Steps do nothing before the first one.
 
-    :param roll_out: returns the Operation that gives all replicas of an application a Spec, or
-        None if it has no replicas.
     :param announce: called with the name and the result of each restore in place.
     """
 
     def __init__(self, *, announce: Callable[[str, str], None], catalogue: Catalogue,
                  engine: Engine, fetcher: Fetcher, host: str,
-                 journal: Journal, key: bytes, operations: Operations, former_files: FormerFiles,
-                 records: HostFiles, roll_out: Callable[[str, Spec], Operation | None],
+                 journal: Journal, key: bytes, operations: OperationRunner,
+                 former_files: FormerFiles, records: HostFiles, replicas: ReplicaRollback,
                  sandbox: Sandbox, store: Store, switch: Switch, timelines: Timelines) -> None:
         self._announce = announce
         self._catalogue = catalogue
@@ -64,10 +88,12 @@ class Restorer:
         self._former_files = former_files
         self._timelines = timelines
         self._files = records
-        self._roll_out = roll_out
+        self._replicas = replicas
         self._sandbox = sandbox
         self._store = store
         self._switch = switch
+        operations.on_restart(RESTORE_AS, self._resume_beside)
+        operations.on_restart(RESTORE_INTO, self._resume_into)
 
     def point_folder(self, ident: str) -> str:
         """Where the restore in place with an id has its point."""
@@ -86,24 +112,29 @@ class Restorer:
         return point, history
 
     def fetch(self, point: Point, history: History,
-              folder: str) -> Generator[str, None, Manifest]:
+              folder: str) -> Steps[Manifest]:
         """Write a point into a folder, and give Docker its images."""
         self._fetcher.check_room(point.size)
-        yield from self._fetcher.bring(point.id, point.size, history.places[point.id], folder)
+        yield from self._fetcher.bring(point.id, point.size, history.places[point.id], folder,
+                                       'the restore point')
         found = manifest.read(self._files, folder, self._key, point.name)
         yield from self._fetcher.bring_images(
             found.spec.images, history, posixpath.join(posixpath.dirname(folder), 'image'))
         return found
 
-    def in_place(self, ident: str, name: str, point_id: str, version_id: str) -> Operation:
+    def in_place(self, ident: str, name: str, point_id: str, version_id: str) -> Steps[Ending]:
         """Replace an application. :param version_id: the point with its files, or ''."""
+        yield _LOOKING
         point, history = self.find(name, point_id)
         before = self._row(name)
         version = self.find(name, version_id)[0] if version_id not in ('', point_id) else point
         found = yield from self.fetch(point, history, self.point_folder(ident))
         restored = replace(point, spec_hash=found.spec.digest, digest=version.digest)
-        if (rolling := self._roll_out(name, found.spec)) is not None:
+        if self._replicas.has_replicas(name):
+            yield Progress('replacing its replicas one after the other')
             self._timelines.restored(restored, ident)
+            rolling = self._replicas.roll_out(
+                name, found.spec, lambda digest: self._operations.remember(ident, digest=digest))
             return (yield from self._announced(name, rolling, point))
         own = Fetched(found.spec, self.point_folder(ident))
         files = yield from self._gather_files(own, point, version, history)
@@ -111,7 +142,7 @@ class Restorer:
             # The data was copied while a service had no container.
             whole = yield from self.fetch(version, history, self._fetcher.folder(ident, 'whole'))
             found = replace(found, spec=replace(whole.spec, host_names=found.spec.host_names))
-        yield 'bringing the files to their disks'
+        yield Progress('bringing the files to their disks')
         row = self._row(name)
         if row.owner and row.instance != before.instance:
             raise HistoryError('Application %s was not restored: it has moved or was deployed '
@@ -124,17 +155,31 @@ class Restorer:
                       old_position=position and {**position, 'generation': _AFTER_ALL_COPIES})
         return (yield from self._announced(name, self._switch.begin(entry, found, files), point))
 
+    def resume_in_place(self, operation: Operation, state: State) -> Steps[Ending]:
+        """Go on after a restart. A restore that has changed nothing does not begin again: its host
+        may have been away for long, and the application may have new data.
+        """
+        name = operation.subject
+        if any(each.id == operation.id for each in self._journal.all()):
+            return (yield from self._announced(name, self._switch.resume(name)))
+        if 'ending' in state:
+            return Ending.from_dict(state['ending'])
+        if 'digest' in state:
+            return (yield from self._announced(name, self._replicas.follow(name, state['digest'])))
+        raise interrupted(operation, 'Nothing was changed. Run it again.')
+
     def _row(self, name: str) -> WorkloadRow:
         return self._store.read(WorkloadRow, name) or WorkloadRow(name)
 
     def _gather_files(self, own: Fetched, point: Point, version: Point,
-                      history: History) -> Generator[str, None, FilePlan]:
+                      history: History) -> Steps[FilePlan]:
         fetched = {point.id: own}
 
-        def fetch(other: Point) -> Generator[str, None, Fetched]:
+        def fetch(other: Point) -> Steps[Fetched]:
             if other.id not in fetched:
                 folder = posixpath.join(posixpath.dirname(own.folder), other.id)
-                yield from self._fetcher.bring(other.id, 0, history.places[other.id], folder)
+                yield from self._fetcher.bring(other.id, 0, history.places[other.id], folder,
+                                               'its configuration files')
                 fetched[other.id] = Fetched(
                     manifest.read(self._files, folder, self._key, other.name).spec, folder)
             return fetched[other.id]
@@ -152,16 +197,19 @@ class Restorer:
                                          not (row.owner and is_same),
                                          with_keys=point.has_data or not row.owner)
 
-    def _announced(self, name: str, steps: Operation, point: Point | None = None) -> Operation:
+    def _announced(self, name: str, steps: Steps[Ending],
+                   point: Point | None = None) -> Steps[Ending]:
         try:
-            result = yield from steps
+            ending = yield from steps
         except HistoryError as exc:
             self._announce(name, exc.message)
             raise
-        self._announce(name, result.partition('\n')[0] + ('' if point is None else (
-            ' That is %s%s.' % (point.version, ' with the data of %s' % time_of(point.taken_at)
-                                if point.has_data else ''))))
-        return result
+        text = ending.message.splitlines()[0]
+        if point is not None and ending.outcome == DONE:
+            data = ' with the data of %s' % time_of(point.taken_at) if point.has_data else ''
+            text += ' That is %s%s.' % (point.version, data)
+        self._announce(name, text)
+        return ending
 
     def check_copy(self, name: str) -> None:
         """:raises HistoryError: a copy cannot have this name."""
@@ -174,8 +222,9 @@ class Restorer:
         if is_here or row is not None:
             raise HistoryError('The name %s is in use' % name, 'Choose another one.')
 
-    def beside(self, name: str, point_id: str, copy: str) -> Operation:
+    def beside(self, name: str, point_id: str, copy: str) -> Steps[str]:
         """Start a point under the name ``copy``, cut off."""
+        yield _LOOKING
         point, history = self.find(name, point_id)
         self._files.delete(posixpath.dirname(self.copy_folder(copy)))
         found = yield from self.fetch(point, history, self.copy_folder(copy))
@@ -187,14 +236,26 @@ class Restorer:
             # Its database may be all that is needed.
             lines = ['%s was started on %s as in point %s, but %s.' % (
                 copy, self._host, point.id, exc)]
-        except RingfleetError:
+        except (RingfleetError, Cancelled):
             self._sandbox.remove(copy)
             raise
-        lacks = needs(found.spec.request)
+        if lacks := needs(found.spec.request):
+            lines.append('Unlike %s, it has no %s.' % (name, listed(lacks)))
         return '\n'.join([
-            *lines, *['Unlike %s, it has no %s.' % (name, listed(lacks))] * bool(lacks),
+            *lines,
             'Its containers: %s.' % ', '.join(sorted(names_in(found.spec.request, copy).values())),
-            'To remove it with its data: docker compose -p %s down' % copy])
+            _REMOVE % copy])
+
+    def _resume_beside(self, operation: Operation, state: State) -> Steps[str]:
+        # A person may be using these containers by now.
+        if self._sandbox.exists(state['copy']):
+            raise interrupted(operation, 'The copy may be incomplete. ' + _REMOVE % state['copy'])
+        raise interrupted(operation, 'No copy was made. Run it again.')
+
+    def _resume_into(self, operation: Operation, state: State) -> Steps[str]:
+        if self._files.children(state['folder']):
+            raise interrupted(operation, _INCOMPLETE % state['folder'])
+        raise interrupted(operation, 'No file was written. Run it again.')
 
     def check_folder(self, folder: str) -> None:
         """:raises HistoryError: a point must not be written there."""
@@ -203,8 +264,9 @@ class Restorer:
         if self._files.kind(folder) == FILE or self._files.children(folder):
             raise HistoryError('%s is not empty' % folder, 'Choose a new folder.')
 
-    def into(self, name: str, point_id: str, folder: str) -> Operation:
+    def into(self, name: str, point_id: str, folder: str) -> Steps[str]:
         """Only write the files of a point."""
+        yield _LOOKING
         point, history = self.find(name, point_id)
         self.check_folder(folder)
         self._files.create_empty(folder, FOLDER)
@@ -213,29 +275,34 @@ class Restorer:
         room = self._files.room(folder)
         if room is not None and room.free < point.size:
             raise HistoryError('The disk of %s is too small for the point' % folder)
-        yield from self._fetcher.bring(point.id, point.size, history.places[point.id], folder)
+        try:
+            yield from self._fetcher.bring(point.id, point.size, history.places[point.id], folder,
+                                           'the restore point')
+        except Cancelled:
+            raise Cancelled(_INCOMPLETE % folder) from None
         result = 'Point %s of %s is in %s on %s.' % (point.id, name, folder, self._host)
         if not is_private:
             result += ' Other users may be able to read it: the mode of the folder cannot be set.'
         return result
 
     def resume(self) -> None:
-        """Go on with the restores that a former watcher has begun."""
+        """Go on with the restores that have no operation, such as those of an older watcher."""
         for entry in self._journal.all():
-            if entry.id not in self._operations.open():
+            # The second look is for a restore that has ended since the first one.
+            if not self._operations.get(entry.id).is_open and entry in self._journal.all():
+                operation = Operation(entry.id, RESTORE, entry.name)
                 # Another restore of this application may just have been asked for.
-                with contextlib.suppress(HistoryError):
-                    self._operations.start(entry.id, entry.name, self._announced(
-                        entry.name, self._switch.resume(entry.name)))
+                with contextlib.suppress(OperationRefused):
+                    self._operations.start(operation, self.resume_in_place(operation, {}),
+                                           entry.name)
 
     def tidy(self) -> None:
         """Delete the restored files that nothing needs any more. Their points still exist."""
         for path in self._files.children(self._fetcher.folder()):
-            name, open_now = posixpath.basename(path), self._operations.open()
+            name, open_now = posixpath.basename(path), self._operations.claims(READING_POINTS)
             copy = name.removeprefix(_COPY) if name.startswith(_COPY) else ''
             if name in {*open_now, *self._fetcher.sending(),
-                        *(each.id for each in self._journal.all())} or (
-                    copy in {each.subject for each in open_now.values()}):
+                        *(each.id for each in self._journal.all())} or copy in open_now.values():
                 continue
             if copy.startswith(TRIAL):
                 self._sandbox.remove(copy)

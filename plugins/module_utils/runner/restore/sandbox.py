@@ -6,13 +6,13 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterator
 
 from ...data.history.manifest import Manifest, files_in
 from ...engine import images
 from ...engine.interface import Engine
 from ...errors import NoSuchContainer
 from ...names import LABEL_PROJECT
+from ...operations.steps import Progress, Steps
 from ...workloads.host_files import MISSING, HostFiles
 from ...workloads.workloads import Workloads
 from .cut_off import cut_off, names_in
@@ -31,8 +31,9 @@ class Sandbox:
         self._files = records
         self._workloads = workloads
 
-    def run(self, name: str, manifest: Manifest, folder: str) -> Iterator[str]:
+    def run(self, name: str, manifest: Manifest, folder: str) -> Steps[None]:
         """Start the point in a folder. :raises HistoryError: it does not become healthy."""
+        yield Progress('creating the containers of the copy', True)
         spec, names = manifest.spec, names_in(manifest.spec.request, name)
         inspected = {
             image: self._engine.image(images.ref_of(self._engine, image, each.id, each.layers))
@@ -43,7 +44,8 @@ class Sandbox:
             new: spec.host_names.get(old, '') for old, new in names.items()})
         self._places.fill_layers(spec, folder, self._workloads.inspect(instance), names)
         yield from self._first_start.run(
-            name, instance, spec, [names[each] for each in manifest.idle if each in names], False)
+            name, instance, spec, [names[each] for each in manifest.idle if each in names], False,
+            can_cancel=True)
 
     def may_need_others(self, name: str, manifest: Manifest) -> bool:
         """Whether each failing container of a copy shares a network with other applications."""

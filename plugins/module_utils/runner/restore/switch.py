@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import contextlib
 import posixpath
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from logging import Logger
 
@@ -39,6 +39,9 @@ from ...errors import (
 from ...lib.clock import Clock
 from ...model import RUNNING, Placement, WorkloadRow
 from ...names import LABEL_MOVE, UP, leftover_name
+from ...operations.runner import OperationRunner
+from ...operations.steps import Ending, Progress, Steps, Wait
+from ...rpc.operation_record import FAILED
 from ...store.interface import Store
 from ...workloads.data import LAYER, VOLUME, Data, data_in, layer_of
 from ...workloads.host_files import FILE, FOLDER, HostFiles
@@ -49,7 +52,6 @@ from ..stops import Stops
 from .first_start import FirstStart
 from .former_files import FilePlan
 from .journal import FINISHING, PLACING, PREPARING, STARTING, STOPPING, UNDOING, Entry, Journal
-from .operations import Operation
 from .places import Places
 
 _BY, _LOCK_S = 'ringfleet restore', 1800
@@ -69,7 +71,8 @@ class Switch:
                  first_start: FirstStart, folder_of: Callable[[str], str], host: str,
                  journal: Journal, key: bytes, last_pass: LastPass, ledger: Ledger, log: Logger,
                  places: Places, records: HostFiles, starter: Starter, stops: Stops, store: Store,
-                 workloads: Workloads) -> None:
+                 workloads: Workloads, operations: OperationRunner) -> None:
+        self._operations = operations
         self._accepted = accepted
         self._clock = clock
         self._engine = engine
@@ -88,7 +91,7 @@ class Switch:
         self._store = store
         self._workloads = workloads
 
-    def begin(self, entry: Entry, manifest: Manifest, files: FilePlan) -> Operation:
+    def begin(self, entry: Entry, manifest: Manifest, files: FilePlan) -> Steps[Ending]:
         """Run a new restore."""
         spec, before = manifest.spec, self._row(entry.name)
         last = kept_if_any(self._store, self._key, entry.name, before.spec_hash)
@@ -113,8 +116,8 @@ class Switch:
             self._journal.put(replace(self._journal.of(entry.name), failure=str(exc)))
         return (yield from self.resume(entry.name))
 
-    def resume(self, name: str) -> Operation:
-        """Bring a restore in the journal to its end. :raises HistoryError: it was undone."""
+    def resume(self, name: str) -> Steps[Ending]:
+        """Bring a restore in the journal to its end."""
         failing_since = None
         while (entry := self._journal.of(name)).stage not in (PREPARING, FINISHING, UNDOING):
             try:
@@ -124,7 +127,7 @@ class Switch:
                 failing_since = failing_since or self._clock.monotonic()
                 if isinstance(exc, (StoreError, EngineUnavailable)) and (
                         self._clock.monotonic() < failing_since + _PATIENCE_S):
-                    yield 'waiting for the ring and for Docker'
+                    yield Wait('the ring and Docker')
                     continue
                 entry = self._journal.of(name)
                 # After the loss of all hosts, it may only wait for another application.
@@ -132,15 +135,16 @@ class Switch:
                     exc, HistoryError) and self._row(name).instance == entry.instance
                 self._journal.put(replace(self._journal.settle(entry), failure=str(exc),
                                           stage=FINISHING if stays else UNDOING))
+        yield Progress('cleaning up' if entry.stage == FINISHING else 'undoing the restore')
         while True:
             try:
                 return self._end(self._journal.of(name))
             except HistoryError:
                 raise
             except RingfleetError as exc:
-                yield 'cannot end yet: %s' % exc
+                yield Wait('another try (%s)' % exc)
 
-    def _end(self, entry: Entry) -> str:
+    def _end(self, entry: Entry) -> Ending:
         readers = []
         if entry.stage == FINISHING:
             self._finish(entry)
@@ -152,17 +156,12 @@ class Switch:
         row = self._row(entry.name)
         if row.locked_by == _BY:
             self._store.swap(row, released(row))
+        ending = _ending(entry, self._host, row.owner, readers)
+        # Without the entry, a new watcher could not tell this restore from one that never began.
+        self._operations.remember(entry.id, ending=ending.to_dict())
         self._journal.drop(entry)
         self._last_pass.look_again()
-        failure = entry.failure.rstrip('.') or 'the watcher was restarted'
-        if entry.stage != FINISHING:
-            raise HistoryError('Application %s was not restored: %s' % (entry.name, failure),
-                               'It has its former version and data.' if entry.old else '')
-        if entry.failure:
-            raise HistoryError('Application %s is back on %s, but %s' % (
-                entry.name, self._host, failure), 'It may need another application.')
-        return _result(entry, self._host) + ''.join(
-            '\nContainer %s may still read the former data. Restart it.' % each for each in readers)
+        return ending
 
     # -- forward ----------------------------------------------------------------------------------
 
@@ -194,7 +193,7 @@ class Switch:
             policies={name_of(each): each['HostConfig'].get('RestartPolicy') or NO_RESTART
                       for each in old}))
 
-    def _advance(self, entry: Entry) -> Iterator[str]:
+    def _advance(self, entry: Entry) -> Steps[None]:
         """Take the next stage."""
         spec = kept(self._store, self._key, entry.name, entry.spec_hash)
         row, before = self._row(entry.name), WorkloadRow.from_dict(dict(entry.before))
@@ -203,7 +202,7 @@ class Switch:
                 before.owner, before.epoch, before.instance):
             raise HistoryError('another host has taken it over')
         if entry.stage == STOPPING:
-            yield 'replacing its containers'
+            yield Progress('replacing its containers')
             self._create(entry, spec)
         elif entry.stage == PLACING:
             entry = self._journal.rename_all(entry)
@@ -384,7 +383,18 @@ class Switch:
                 self._journal.put(replace(entry, failure='%s; and %s' % (entry.failure, exc)))
 
 
-def _result(entry: Entry, host: str) -> str:
+def _ending(entry: Entry, host: str, owner: str, readers: Iterable[str]) -> Ending:
+    failure = entry.failure.rstrip('.') or 'the watcher was restarted'
+    if entry.stage != FINISHING:
+        state = '. It has its former version and data.' if entry.old else ''
+        return Ending('Application %s was not restored: %s%s' % (entry.name, failure, state),
+                      FAILED)
+    if owner not in ('', host):
+        return Ending('Application %s was restored on %s, but %s has taken it over, and may have '
+                      'its former data.' % (entry.name, host, owner), FAILED)
+    if entry.failure:
+        return Ending('Application %s is back on %s, but %s. It may need another application.' % (
+            entry.name, host, failure), FAILED)
     lines = ['%s runs on %s as in point %s.' % (entry.name, host, entry.point)]
     if entry.with_data and entry.former:
         lines.append('Its former data is put aside there ("ringfleet data"), and becomes a point.')
@@ -393,4 +403,5 @@ def _result(entry: Entry, host: str) -> str:
     if entry.untouched:
         lines.append('Not taken back: %s. "ringfleet restore %s --to %s --into FOLDER" writes what '
                      'the point has.' % (', '.join(entry.untouched), entry.name, entry.point))
-    return '\n'.join(lines)
+    lines += ['Container %s may still read the former data. Restart it.' % each for each in readers]
+    return Ending('\n'.join(lines))

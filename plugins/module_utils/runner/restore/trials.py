@@ -9,12 +9,12 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Callable, Generator, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 
 from ...cluster.last_pass import LastPass
 from ...data.history.catalogue import FAILED, NOT_STARTED, PASSED, Catalogue, History, Trial
-from ...data.history.fetch import Fetcher, Steps
+from ...data.history.fetch import Fetcher
 from ...data.history.manifest import Manifest
 from ...data.history.placement import is_outside
 from ...data.history.points import OFFSITE, Point, image_key, new_id
@@ -29,10 +29,13 @@ from ...lib.files.record import Record
 from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
 from ...lib.texts import listed
+from ...operations.runner import OperationRunner
+from ...operations.steps import Steps
+from ...rpc import operation_record
+from ...rpc.operation_record import READING_POINTS, Operation
 from ...store.interface import Store
 from ...workloads.host_files import HostFiles
 from .cut_off import needs
-from .operations import Operation, Operations
 from .restorer import TRIAL, Restorer
 from .sandbox import Sandbox
 
@@ -72,7 +75,7 @@ class Trials:
 
     def __init__(self, *, catalogue: Catalogue, clock: Clock, free_memory: Callable[[], int],
                  fetcher: Fetcher, host: str, last_pass: LastPass, new_id_of: Callable[[], str],
-                 operations: Operations, records: HostFiles, repository: Repository,
+                 operations: OperationRunner, records: HostFiles, repository: Repository,
                  restorer: Restorer, sandbox: Sandbox, space: Space, store: Store,
                  timelines: Timelines) -> None:
         self._catalogue = catalogue
@@ -111,7 +114,8 @@ class Trials:
                  if each.has_data and now - each.taken_at >= _DAY_MS}
         names = {name for name in names if _is_due(own.get(name), now)} | {
             name for name, each in own.items() if each.outcome == FAILED}
-        if not names or self._operations.open() or self._last_pass.last_run_at is None:
+        is_busy = self._operations.claims(READING_POINTS)
+        if not names or is_busy or self._last_pass.last_run_at is None:
             return
         history = self._catalogue.read()
         points = history.pasts(self._timelines.heads())
@@ -122,18 +126,18 @@ class Trials:
             number = last.turn if last else 0
             turn = next_turn(points.get(name, ()), history, number)
             if turn and turn[1] == self._host and not is_gone and _is_due(last, now):
-                self._operations.start(self._new_id(), copy_name(name),
-                                       self._trial(turn[0], history, turn[2]))
+                self._operations.start(Operation(self._new_id(), operation_record.TRIAL, name),
+                                       self._trial(turn[0], history, turn[2]), copy_name(name))
                 return
 
-    def try_point(self, name: str, point_id: str) -> Operation:
+    def try_point(self, name: str, point_id: str) -> Steps[str]:
         """Try a point now. Only the repository outside can disprove a failure there."""
         point, history = self._restorer.find(name, point_id)
         last = history.trials.get(name, Trial())
         is_again = (last.outcome, last.place) == (FAILED, OFFSITE) and history.has_offsite
         return (yield from self._trial(point, history, OFFSITE if is_again else ''))
 
-    def _trial(self, point: Point, history: History, place: str) -> Operation:
+    def _trial(self, point: Point, history: History, place: str) -> Steps[str]:
         """:param place: the only one to read, or '' for any."""
         copy, was_read = copy_name(point.name), True
         folder = self._restorer.copy_folder(copy)
@@ -164,14 +168,15 @@ class Trials:
         return 'Point %s of %s: %s.' % (point.id, point.name,
                                         ': '.join(filter(None, (outcome, reason))))
 
-    def _read_images(self, found: Manifest, history: History, folder: str) -> Steps:
+    def _read_images(self, found: Manifest, history: History, folder: str) -> Steps[None]:
         """Docker has them now, but would not have them after a fire."""
         for name, image in found.spec.images.items():
             key = image_key(name, image.layers)
             if key not in history.places and any(key in each for each in history.coming.values()):
                 continue
             try:
-                yield from self._fetcher.bring(key, image.size, history.places.get(key, ()), folder)
+                yield from self._fetcher.bring(key, image.size, history.places.get(key, ()), folder,
+                                               'the image %s' % name)
             except HistoryError as exc:
                 raise HistoryError('its image %s: %s' % (name, exc.message)) from exc
             with self._files.opened(posixpath.join(folder, IMAGE_FILE)) as stream:
@@ -180,7 +185,7 @@ class Trials:
             self._files.delete(folder)
 
     def _outcome(self, point: Point, found: Manifest, copy: str,
-                 folder: str) -> Generator[str, None, tuple[str, str]]:
+                 folder: str) -> Steps[tuple[str, str]]:
         lacks = needs(found.spec.request)
         if self._memory_of(point.name) > self._free_memory():
             lacks.append('more memory than is free')

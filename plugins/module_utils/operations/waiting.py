@@ -1,26 +1,25 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lets the steps of a drill wait without a thread: a generator yields None until the next pass."""
+"""Lets the steps of an operation wait for a condition, or for the answers of other hosts."""
 
 from __future__ import annotations
 
 import contextlib
 from collections.abc import Callable, Generator, Mapping
 from functools import partial
-from typing import Any, Optional, TypeVar
+from typing import Any, TypeVar
 
-from ...errors import EngineUnavailable, RingfleetError, StoreError, WatcherUnavailable
-from ...lib.clock import Clock
-from ...lib.workers import Hurry
-from ...rpc import peers
-from ...store.interface import Store
-from .result import Step
+from ..errors import EngineUnavailable, RingfleetError, StoreError, WatcherUnavailable
+from ..lib.clock import Clock
+from ..lib.texts import listed
+from ..lib.workers import Hurry
+from ..rpc import peers
+from ..store.interface import Store
+from .steps import Wait
 
 _T = TypeVar('_T')
-Waits = Generator[None, None, _T]
-# The same for a generator that also yields each Step when it has ended.
-Steps = Generator[Optional[Step], None, _T]
+Waits = Generator[Wait, None, _T]
 Answer = dict[str, Any]
 
 _RING_S = 20.0
@@ -38,9 +37,10 @@ class Waiting:
         self._store = store
 
     def until(self, look: Callable[[], _T], is_done: Callable[[_T], bool],
-              limit_s: float) -> Waits[_T]:
+              limit_s: float, what: str = '') -> Waits[_T]:
         """The first result of ``look`` that ``is_done``, or the last one after ``limit_s``.
 
+        :param what: as in Wait.
         :raises StoreError, EngineUnavailable: still after that time.
         """
         deadline = self._clock.monotonic() + limit_s
@@ -49,12 +49,12 @@ class Waiting:
                 found = look()
                 if is_done(found):
                     return found
-            yield
+            yield Wait(what)
         return look()
 
     def result(self, call: Callable[[], _T]) -> Waits[_T]:
         """The result of a call, which is repeated while the ring fails for a moment."""
-        return self.until(call, lambda _found: True, _RING_S)
+        return self.until(call, lambda _found: True, _RING_S, 'the ring')
 
     def pause(self, seconds: float) -> Waits[None]:
         """Let time pass."""
@@ -82,7 +82,7 @@ class Waiting:
                     found[host] = answer
             return len(found) == len(sent)
 
-        yield from self.until(collect, bool, _ANSWER_S)
+        yield from self.until(collect, bool, _ANSWER_S, 'an answer of %s' % listed(sorted(sent)))
         return {host: found.get(host, WatcherUnavailable(
             'its watcher has not answered within %d s' % _ANSWER_S,
             'Run "ringfleet status" on %s.' % host)) for host in sent}
