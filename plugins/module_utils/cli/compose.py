@@ -35,6 +35,7 @@ from .compose_replicas import AllReplicas, concerns_all
 from .compose_words import Words, split
 from .data import confirm
 from .engine_link import EngineLink, in_background, serve_until_end
+from .progress import ProgressDisplay
 
 # A lock of this length is renewed in time even if the ring is silent for a while. After a crash of
 # this host it ends by itself.
@@ -81,7 +82,7 @@ def _become(
     """Become Docker Compose for the project on a host. :param place: answer of compose.place."""
     words, sent = split(arguments.words), {}
     if place['row'] is not None:
-        sent = _prepare(client, words, project, place, arguments.say)
+        sent = _prepare(client, words, project, place, arguments.progress)
     if arguments.output == 'json':
         # For the module "compose". The standard output belongs to Compose.
         is_edited = place.get('replicas') and place['row'] is None and words.deploys and (
@@ -195,7 +196,7 @@ def _prepare(
     words: Words,
     project: Project,
     place: dict[str, Any],
-    say: Callable[[str], None],
+    progress: ProgressDisplay,
 ) -> dict[str, list[str]]:
     """What Compose cannot do for a project on another host: prevent mistakes, and bring the
     configuration files. Returns the answer of the method compose.send, or {}.
@@ -208,9 +209,9 @@ def _prepare(
             % words.command,
         )
     if words.deletes_volumes:
-        say('This deletes the volumes of %s on %s.' % (project.name, host))
+        progress.say('This deletes the volumes of %s on %s.' % (project.name, host))
         if sys.stdin.isatty():
-            confirm('Go on?', say)
+            confirm('Go on?', progress)
     if not words.deploys or not project.folder:
         return {}
     sent: dict[str, list[str]] = Client(client.path, _SEND_S).call(

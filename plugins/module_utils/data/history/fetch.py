@@ -119,7 +119,8 @@ class Fetcher:
             try:
                 self.check_room(2 * image.size)
                 yield from self.bring(key, image.size, history.places.get(key, ()), folder,
-                                      'the image %s' % name, partial(self._load, name, image, folder))
+                                      'the image %s' % name,
+                                      partial(self._load, name, image, folder))
             except HistoryError as exc:
                 yield Progress('pulling the image %s' % name, True)
                 if images.fetch(self._engine, name, image.digest, image.layers):

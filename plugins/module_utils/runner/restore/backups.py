@@ -50,8 +50,9 @@ class Delivery:
 
     def shown(self) -> Answer | None:
         """The point as commands get it."""
-        return self.point and dict(shown_point(self.point, self.history),
-                                   offsite_doubt=self.history.offsite_doubt)
+        if self.point is None:
+            return None
+        return dict(shown_point(self.point, self.history), offsite_doubt=self.history.offsite_doubt)
 
 
 class Backups:

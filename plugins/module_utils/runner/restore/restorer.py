@@ -26,7 +26,7 @@ from ...lib.texts import listed
 from ...lib.timestamps import time_of
 from ...model import WorkloadRow
 from ...operations.runner import OperationRunner, State, interrupted
-from ...operations.steps import Cancelled, Ending, Progress, Steps
+from ...operations.steps import Cancelled, Ending, Progress, Steps, Wait
 from ...rpc.operation_record import (
     DONE,
     READING_POINTS,
@@ -48,7 +48,7 @@ TRIAL = 'ringfleet-trial-'
 _COPY = 'as '
 # The generation of the data that a restore replaces, which is newer than each copy of its step.
 _AFTER_ALL_COPIES = 10 ** 12
-_LOOKING = Progress('asking the hosts for the restore point', True)
+_LISTED_S = 120
 _REMOVE = 'To remove it with its data: docker compose -p %s down'
 _INCOMPLETE = 'The files in %s may be incomplete. Delete them before you try again.'
 
@@ -103,13 +103,19 @@ class Restorer:
         """Where the copy with a name has its point."""
         return self._fetcher.folder(_COPY + name, 'point')
 
-    def find(self, name: str, ident: str) -> tuple[Point, History]:
+    def find(self, name: str, ident: str) -> Steps[tuple[Point, History]]:
         """A point of an application. :raises HistoryError: no repository has it."""
-        history = self._catalogue.read_for(name, ident)
-        point = next((each for each in history.points if each.id == ident), None)
-        if point is None:
-            raise HistoryError('%s finds no point %s of %s' % (self._host, ident, name))
-        return point, history
+        yield Progress('asking the hosts for the restore point', True)
+        for _second in range(_LISTED_S):
+            history = self._catalogue.read_for(name, ident)
+            for point in history.points:
+                if point.id == ident:
+                    return point, history
+            if not history.is_pending:
+                break
+            # A watcher may have restarted since the plan.
+            yield Wait('a repository to be listed', 1.0)
+        raise HistoryError('%s finds no point %s of %s' % (self._host, ident, name))
 
     def fetch(self, point: Point, history: History,
               folder: str) -> Steps[Manifest]:
@@ -124,10 +130,11 @@ class Restorer:
 
     def in_place(self, ident: str, name: str, point_id: str, version_id: str) -> Steps[Ending]:
         """Replace an application. :param version_id: the point with its files, or ''."""
-        yield _LOOKING
-        point, history = self.find(name, point_id)
+        point, history = yield from self.find(name, point_id)
         before = self._row(name)
-        version = self.find(name, version_id)[0] if version_id not in ('', point_id) else point
+        version = point
+        if version_id not in ('', point_id):
+            version, _history = yield from self.find(name, version_id)
         found = yield from self.fetch(point, history, self.point_folder(ident))
         restored = replace(point, spec_hash=found.spec.digest, digest=version.digest)
         if self._replicas.has_replicas(name):
@@ -224,8 +231,7 @@ class Restorer:
 
     def beside(self, name: str, point_id: str, copy: str) -> Steps[str]:
         """Start a point under the name ``copy``, cut off."""
-        yield _LOOKING
-        point, history = self.find(name, point_id)
+        point, history = yield from self.find(name, point_id)
         self._files.delete(posixpath.dirname(self.copy_folder(copy)))
         found = yield from self.fetch(point, history, self.copy_folder(copy))
         lines = ['%s runs on %s as in point %s, without ports and without a way out.' % (
@@ -266,8 +272,7 @@ class Restorer:
 
     def into(self, name: str, point_id: str, folder: str) -> Steps[str]:
         """Only write the files of a point."""
-        yield _LOOKING
-        point, history = self.find(name, point_id)
+        point, history = yield from self.find(name, point_id)
         self.check_folder(folder)
         self._files.create_empty(folder, FOLDER)
         # Only Docker's own folder protects the files in volumes.

@@ -132,7 +132,7 @@ class Trials:
 
     def try_point(self, name: str, point_id: str) -> Steps[str]:
         """Try a point now. Only the repository outside can disprove a failure there."""
-        point, history = self._restorer.find(name, point_id)
+        point, history = yield from self._restorer.find(name, point_id)
         last = history.trials.get(name, Trial())
         is_again = (last.outcome, last.place) == (FAILED, OFFSITE) and history.has_offsite
         return (yield from self._trial(point, history, OFFSITE if is_again else ''))
