@@ -165,7 +165,7 @@ def test_the_proxy_of_the_host_carries_messages_pings_and_mail(authority, closed
     assert ("through the proxy" in reason, "407" in reason, TOKEN in f"{reason} {commands}") == (True, True, False), reason
 
 
-@pytest.mark.parametrize(("status", "no_proxy"), [(200, "example.com, 127.0.0.0/8"), (403, "")])
+@pytest.mark.parametrize(("status", "no_proxy"), [(200, "example.com, 127.0.0.0/8"), (403, ""), (200, "")])
 def test_a_service_in_the_own_network_needs_no_proxy(status, no_proxy):
     with Http() as server, Http() as proxy:
         proxy.status = status
@@ -173,8 +173,21 @@ def test_a_service_in_the_own_network_needs_no_proxy(status, no_proxy):
     assert (len(server.got), proxy.got) == (1, [])
 
 
+def test_a_full_disk_does_not_turn_a_delivery_into_a_failure():
+    courier = real()
+    courier._scope = ["sh", "-c", 'exec "$@" 2>/dev/full', "sh"]
+    with Http() as server:
+        assert courier.send(f"json://{server.place}", SHORT) == SENT
+
+
+def test_a_program_that_cannot_start_has_sent_nothing(closed_port):
+    courier = real()
+    courier._scope = ["/nonexistent"]
+    assert courier.send(f"json://127.0.0.1:{closed_port}", SHORT).fate == Fate.UNREACHABLE
+
+
 def test_the_password_of_a_malformed_proxy_stays_secret(closed_port):
-    reason = real(http_proxy=f"http://localhost:{TOKEN}/x@127.0.0.1:{closed_port}").ping(f"http://127.0.0.1:{closed_port}").reason
+    reason = real(https_proxy=f"http://localhost:{TOKEN}/x@127.0.0.1:{closed_port}").ping(f"https://127.0.0.1:{closed_port}").reason
     assert ("proxy" in reason, TOKEN in reason) == (True, False), reason
 
 

@@ -22,8 +22,11 @@ def scope(description: str, *properties: str) -> list[str]:
 
 def execute(argv: Sequence[str], text: str, environment: Mapping[str, str],
             timeout_s: float) -> tuple[int | None, str]:
-    """As ``run_program``, but the text of a failure includes the exit status."""
-    status, failure = run_program(argv, text, environment, timeout_s)
+    """As ``run_program``, but never raises, and the text of a failure has the exit status."""
+    try:
+        status, failure = run_program(argv, text, environment, timeout_s)
+    except OSError as exc:
+        return None, 'cannot be started: %s' % exc.strerror
     return status, 'exited with status %d: %s' % (status, failure) if status else failure
 
 
@@ -34,6 +37,7 @@ def run_program(argv: Sequence[str], text: str, environment: Mapping[str, str],
 
     :return: its exit status, or None if it has none, and a text. The text is '' after status 0,
         otherwise the last line of the standard error, or why there is no status.
+    :raises OSError: it cannot be started.
     """
     # Files instead of pipes: a child that survives the kill would keep a pipe open and block this
     # thread. The input stays in memory, because it may contain a password.
@@ -41,13 +45,9 @@ def run_program(argv: Sequence[str], text: str, environment: Mapping[str, str],
         stdin.write(text.encode('utf-8'))
         stdin.flush()
         stdin.seek(0)
-        try:
-            process = subprocess.Popen(
-                argv, stdin=stdin, stdout=subprocess.DEVNULL, stderr=errors, cwd='/',
-                start_new_session=True,
-                env={'PATH': os.environ.get('PATH', os.defpath), **environment})
-        except OSError as exc:
-            return None, 'cannot be started: %s' % exc.strerror
+        process = subprocess.Popen(
+            argv, stdin=stdin, stdout=subprocess.DEVNULL, stderr=errors, cwd='/',
+            start_new_session=True, env={'PATH': os.environ.get('PATH', os.defpath), **environment})
         try:
             status = process.wait(timeout_s)
         except subprocess.TimeoutExpired:

@@ -110,7 +110,7 @@ class OperationApi:
             return self._replicas(wanted.subject)
         if wanted.host == self._host:
             return self._runner.get(wanted.id)
-        if not self._is_lost(wanted.host):
+        if not self._is_down(wanted.host):
             # The host knows more than the ring, and also answers while the ring does not.
             with contextlib.suppress(EngineError, WatcherUnavailable):
                 return self._ask('operation.get', wanted)
@@ -142,8 +142,11 @@ class OperationApi:
         return self._heartbeats.ages_of(host)[0] or 0.0
 
     def _is_lost(self, host: str) -> bool:
+        return self._is_down(host) or self._silent_s(host) >= _LOST_S
+
+    def _is_down(self, host: str) -> bool:
         row = self._members.of(host)
-        return row is not None and row.state in (DOWN, LEFT) or self._silent_s(host) >= _LOST_S
+        return row is not None and row.state in (DOWN, LEFT)
 
     def _move(self, move: Answer) -> Operation:
         done = total = 0

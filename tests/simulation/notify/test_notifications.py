@@ -298,3 +298,11 @@ def test_the_test_sends_from_every_host(is_well):
     assert (titles(fleet), well) == (["test from h1", "test from h2"], is_well)
     assert text.splitlines()[2:] == ["h2: URL 1 of ringfleet_notify (ntfy): sent",
                                      "h2: ringfleet_ping_url: " + ("sent" if is_well else "FAILED: it answers with status 503"), "h3: has no URL"]
+
+
+def test_a_refused_recipient_is_a_problem(monkeypatch):
+    fleet = notifying()
+    monkeypatch.setattr(fleet["h1"].watcher.notify_api._courier, "send", lambda *_arguments: SendResult(Fate.PARTLY_SENT, "one is refused"))
+    problem_of(fleet["h3"], "its disk is nearly full")
+    fleet.run(300)
+    assert [each["code"] for each in fleet["h3"].call("fleet.status")["problem_details"]] == ["notification-failed", "disk-full"]

@@ -22,7 +22,7 @@ from ansible_collections.ringfleet.core.plugins.modules import operation_info
 from simulator.fixtures import replicas
 from simulator.fixtures.command_line import connect, ringfleet
 from simulator.fixtures.drill import settled, traces
-from simulator.fixtures.exclusive import power_off
+from simulator.fixtures.exclusive import cut_off, power_off
 from simulator.fixtures.history import (
     CONTAINER,
     begin,
@@ -197,3 +197,12 @@ def test_a_cancelled_drill_leaves_nothing():
     ringfleet(fleet["h3"], "operations", "--cancel", ident)
     assert fleet["h3"].call("drill.info")["outcome"] == "interrupted"
     fleet.run_until(lambda: not traces(fleet))
+
+
+def test_a_host_is_still_asked_after_minutes_without_the_ring():
+    fleet = fleet_with_history()
+    ident = fleet["h3"].call("history.backup", name="shop")["id"]
+    fleet.run(40)
+    cut_off(fleet["h3"], alone=False)
+    fleet.run(310)
+    assert fleet["h3"].call("operation.get", ident=ident, kind="backup", subject="shop", host="h1")["outcome"] == "done"

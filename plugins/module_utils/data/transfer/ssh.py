@@ -327,6 +327,10 @@ def _limited(process, ends_at):
         timer.start()
     try:
         yield
+    except BaseException:
+        # rsync goes on when its output is closed.
+        process.terminate()
+        raise
     finally:
         timer.cancel()
 

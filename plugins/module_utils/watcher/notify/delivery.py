@@ -42,6 +42,8 @@ class _Failure(NamedTuple):
 
     def is_lasting(self) -> bool:
         """Whether another host should try. It would repeat an unconfirmed message at once."""
+        if self.fate == Fate.PARTLY_SENT:
+            return False
         return self.at - self.since >= (_PROBLEM_S if self.fate == Fate.UNCONFIRMED else _CUT_OFF_S)
 
 
@@ -95,7 +97,7 @@ class Delivery:
             missing = [ident for ident, each in waiting.items()
                        if self._digests[url] not in each.reached]
             due = [ident for ident in missing if self._postponed.ready((url, ident))]
-            if not missing:
+            if not missing and not self._is_partial(name):
                 self._tries.forget(url)
                 self._failures.drop(name)
             elif not due and (last := self._failure(name)):
@@ -154,6 +156,11 @@ class Delivery:
         found: _Failure | None = self._failures.get(name)
         return found if found and self._clock.monotonic() - found.at < _PROBLEM_S else None
 
+    def _is_partial(self, name: str) -> bool:
+        """Whether a recipient of the last message was refused. Nothing waits for such a URL."""
+        found = self._failure(name)
+        return found is not None and found.fate == Fate.PARTLY_SENT
+
     def is_cut_off(self) -> bool:
         """Whether all URLs keep failing here. Another host may reach them."""
         found = [self._failure(self._receivers.name(url)) for url in self._receivers.urls]
@@ -166,7 +173,8 @@ class Delivery:
             digest not in each.reached and now - each.at >= after_s * 1000
             for _ident, each in journal.waiting())]
         names += [PING] if ping and ping.at - ping.since >= after_s else []
-        return [self._problem(name) for name in names]
+        names += filter(self._is_partial, map(self._receivers.name, self._receivers.urls))
+        return [self._problem(name) for name in dict.fromkeys(names)]
 
     def _problem(self, name: str) -> Problem:
         failure, url = self._failure(name), name.partition(' (')[0]

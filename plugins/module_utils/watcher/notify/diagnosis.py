@@ -23,6 +23,8 @@ _REMEDIES = {401: _LOGIN, 403: _LOGIN, 404: 'Check the path in the URL',
              429: 'Raise the rate limit there'}
 # X509_V_ERR_* of OpenSSL.
 _WRONG_TIME, _WRONG_NAME, _UNKNOWN_AUTHORITY = (9, 10), (62, 64), (2, 18, 19, 20, 21)
+# Python 3.13 refuses an authority without these extensions.
+_LAX_AUTHORITY = (86, 89, 92)
 # These functions wait for the answer to a message.
 _WAITING = {('http.client', 'getresponse'), ('smtplib', 'data')}
 
@@ -104,6 +106,9 @@ def _certificate_remedy(code: int) -> str:
     if code in _UNKNOWN_AUTHORITY:
         return ('Put its authority into /usr/local/share/ca-certificates on each host, '
                 'and run update-ca-certificates')
+    if code in _LAX_AUTHORITY:
+        return ('Issue the certificate of its authority again, with keyUsage=keyCertSign, '
+                'basicConstraints=critical,CA:true and subjectKeyIdentifier=hash')
     if code in _WRONG_NAME:
         return 'Use a name in the URL that the certificate has'
     if code in _WRONG_TIME:

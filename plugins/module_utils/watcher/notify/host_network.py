@@ -11,6 +11,7 @@ import socket
 import ssl
 from base64 import b64encode
 from collections.abc import Mapping
+from ipaddress import ip_address
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
@@ -45,6 +46,23 @@ def authorities(variables: Mapping[str, str], public_bundle: str) -> bytes:
             ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_verify_locations(path)
             found.append(Path(path).read_bytes())
     return b'\n'.join(found)
+
+
+def needs_no_proxy(url: str, timeout_s: float) -> bool:
+    """Services in the own network are often missing from no_proxy. A proxy would read their
+    tokens, and may answer in their place.
+    """
+    parts = urlsplit(url)
+    place = parts.hostname, parts.port or (443 if parts.scheme == 'https' else 80)
+    try:
+        address = ip_address(socket.getaddrinfo(*place)[0][4][0])
+        if address.is_global:
+            return False
+        if not (address.is_loopback and parts.scheme == 'http'):
+            socket.create_connection(place, timeout_s).close()
+    except OSError:
+        return False
+    return True
 
 
 def connect_through(proxy: str, host: str, port: int, timeout_s: float) -> socket.socket:

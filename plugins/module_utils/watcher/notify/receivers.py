@@ -90,8 +90,12 @@ class Courier:
 
     def _run(self, prefix: list[str], **order: object) -> SendResult:
         order['variables'] = network_variables(self._environment_file, self._environment)
-        status, reason = self._run_program([*prefix, *_PROGRAM], json.dumps(order),
-                                           {'LC_ALL': 'C.UTF-8'}, TIMEOUT_S)
+        try:
+            status, reason = self._run_program([*prefix, *_PROGRAM], json.dumps(order),
+                                               {'LC_ALL': 'C.UTF-8'}, TIMEOUT_S)
+        except OSError as exc:
+            return SendResult(Fate.UNREACHABLE,
+                              'the sending program cannot be started: %s' % exc.strerror)
         if status is None:
             return SendResult(Fate.UNCONFIRMED,
                               'the sending program %s. Check the load of this host' % reason)

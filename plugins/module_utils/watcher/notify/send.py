@@ -23,7 +23,7 @@ from typing import Any
 
 from ...lib.redaction import credentials_in, parts_of, redacted
 from .diagnosis import SendLog
-from .host_network import PROXIES, authorities, connect_through
+from .host_network import PROXIES, authorities, connect_through, needs_no_proxy
 from .result import Fate, SendResult
 from .shortening import shortened
 
@@ -97,6 +97,8 @@ def _try(call: Callable[[], bool], log: SendLog) -> SendResult:
 
     def observed(adapter: Any, request: Any, **options: Any) -> Any:
         log.has_used_proxy = bool(requests.utils.select_proxy(request.url, options.get('proxies')))
+        if log.has_used_proxy and needs_no_proxy(request.url, _CONNECT_S):
+            log.has_used_proxy, options['proxies'] = False, {}
         log.status, log.error = 0, None
         answer = send(adapter, request, **options)
         log.status = answer.status_code
@@ -118,7 +120,6 @@ def _deliver(call: Callable[[], bool], hide: Callable[[str], str]) -> SendResult
     result = _try(call, log)
     if not log.has_used_proxy or result.fate in (Fate.SENT, Fate.UNCONFIRMED):
         return result
-    # Services in the own network are often missing from no_proxy.
     os.environ['no_proxy'] = '*'
     direct = _try(call, SendLog(hide))
     if direct.fate in (Fate.SENT, Fate.UNCONFIRMED) or direct == result:
@@ -223,7 +224,9 @@ def main() -> int:
     except Exception as exc:  # pylint: disable=broad-except
         # A traceback could show the URL.
         result = SendResult(Fate.REFUSED, hide('%s: %s' % (type(exc).__name__, exc)))
-    sys.stderr.write(result.reason + '\n')
+    # A full disk must not change the exit status, or the message would be sent again.
+    with contextlib.suppress(OSError):
+        os.write(2, result.reason.encode('utf-8', 'replace') + b'\n')
     return int(result.fate)
 
 

@@ -26,4 +26,5 @@ def shortened(text: str, fits: Callable[[str], bool], omitted: int = 0) -> tuple
         return '\n'.join([*lines[:count], note, last])
 
     kept = bisect_left(range(1, len(lines)), True, key=lambda count: not fits(first(count)))
-    return first(kept), total - kept
+    # An SMS has room for one line, and the first says more than the last.
+    return (first(kept), total - kept) if kept else (text.partition('\n')[0], 0)

@@ -12,6 +12,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems.proble
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify import wording
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify.batching import Batch
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify.journal import MOST_WAITING, NotifyJournal, Message, ToldProblem
+from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify.shortening import shortened
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify.survey import FleetState
 from hypothesis import given, settings
 from hypothesis import strategies as st
@@ -63,3 +64,7 @@ def test_texts_of_applications_cannot_add_lines_or_reach_the_title():
     found = wording.message(Batch(begun, {}, {}), FleetState(begun), NotifyJournal(problems=dict.fromkeys(begun, ToldProblem("", 0))), "fleet", "h1", 0)
     assert (found.title, "\nOVER" in found.body, "\x1b" in found.body, len(found.body) < 11000) == ("fleet: 600 new problems", False, False, True)
     assert (found.body.count("PROBLEM: "), found.omitted, "\n... and 585 more lines.\nSeen by" in found.body) == (15, 585, True)
+
+
+def test_an_sms_gets_the_first_line():
+    assert shortened("h1 is down.\nPROBLEM: host h1: down\nSeen by h2.", lambda text: len(text) < 30)[0] == "h1 is down."

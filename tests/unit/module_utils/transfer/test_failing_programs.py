@@ -179,3 +179,13 @@ def test_the_error_tells_how_rsync_has_ended(transfer, program, data, script, ki
     program('rsync', script)
     with pytest.raises(kind, match=text):
         transfer.copy(TARGET, MOVE, 0, data)
+
+
+def test_rsync_ends_when_its_transfer_is_cancelled(transfer, tmp_path):
+    def cancel(_done):
+        raise InterruptedError
+
+    (tmp_path / 'old').write_bytes(os.urandom(4 << 20))
+    with pytest.raises(InterruptedError):
+        transfer._run(['rsync', '--info=progress2', '--bwlimit=200', str(tmp_path / 'old'), str(tmp_path / 'new')], cancel, None)
+    assert not (tmp_path / 'new').exists()
