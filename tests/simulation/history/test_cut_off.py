@@ -75,7 +75,7 @@ def test_a_point_that_does_not_become_healthy_is_a_problem():
 def test_a_damaged_point_is_a_problem_until_a_trial_passes():
     fleet = fleet_with_history()
     restore(fleet, asked="h2", is_trial=True)
-    fleet["h2"].restic.restore, real = lambda where, _snapshot, target: real(where, "damaged", target), fleet["h2"].restic.restore
+    fleet["h2"].restic.restore, real = lambda where, _snapshot, target, _progress: real(where, "damaged", target), fleet["h2"].restic.restore
     assert "ciphertext" in tried_after(fleet, 8 * DAY_S)["reason"]
     assert any("has failed its trial" in each for each in problems(fleet))
     fleet["h2"].restic.restore = real
