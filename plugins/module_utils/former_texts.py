@@ -103,3 +103,12 @@ def obstacles_to_point(name: str, problems: list[str]) -> list[str]:
     signs = ('no restore point of %s ' % name, 'the data of %s could not be copied' % name,
              'keeps no restore points', 'repository of restore points')
     return [each for each in problems if any(sign in each for sign in signs)]
+
+
+# Older hosts take a long move for stuck unless its note begins so. So all versions write it.
+COPYING_DATA = 'copying data: '
+
+
+def is_copying_data(source_note: str) -> bool:
+    """Whether the source of a move has reported progress since its last step."""
+    return source_note.startswith(COPYING_DATA)

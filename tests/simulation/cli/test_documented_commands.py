@@ -21,6 +21,8 @@ NOT_RUN = {'events -f', 'compose', 'use-copy', 'take-back', 'delete-data', 'acce
 NOT_RUN.add('scale')
 # tests/simulation/history/test_commands.py runs these.
 NOT_RUN.update(('backup', 'restore', 'rollback', 'password --offsite'))
+# It needs an operation. tests/simulation/operations/test_following.py runs it.
+NOT_RUN.add('operations --wait')
 # This one needs an application that has replaced another one.
 UNDO = 'move shop --undo'
 # Kinds of credentials in AWX, such as "ringfleet reader".

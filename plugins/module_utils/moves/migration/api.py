@@ -19,7 +19,7 @@ from ...cluster.scheduler.decision_log import Considered, DecisionLog
 from ...cluster.scheduler.host_view import predicted
 from ...cluster.versions import HostVersions
 from ...errors import MoveRefused, ProtocolError, UnknownMove
-from ...former_texts import limits_of
+from ...former_texts import is_copying_data, limits_of
 from ...lib.bulk import at_once
 from ...lib.clock import Clock
 from ...lib.ids import made_at
@@ -217,9 +217,7 @@ class MigrationApi:
         """Whole seconds for which an open move has been stuck, or 0. Without a part in the move, this host judges by the time of the last step. While
         an image is being transferred, the limit is that of the transfer. A copy of data may take hours, and ends by itself if the connection is lost.
         """
-        # Between its other steps, a source writes a note while it sends data.
-        is_sending = move.source_note and move.source_step not in (state_machine.IMAGE_SENT, state_machine.STOPPED, *state_machine.SOURCE_ENDS)
-        if move.target_step == state_machine.CREATED and is_sending:
+        if move.target_step == state_machine.CREATED and is_copying_data(move.source_note):
             return 0
         limit_s = STUCK_S
         if move.target_step == state_machine.IMAGE_WANTED and move.source_step not in state_machine.SOURCE_ENDS:
