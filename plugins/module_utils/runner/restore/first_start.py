@@ -79,8 +79,9 @@ class FirstStart:
             again = []
             if crashed and may_heal and now >= restarted_at + _AGAIN_S:
                 restarted_at, again = now, [each['Id'] for each in crashed]
-            yield Wait(listed([name_of(each) for each in ran
-                               if each in crashed or health_of(each).check in (STARTING, UNHEALTHY)]))
+            unwell = [each for each in ran
+                      if each in crashed or health_of(each).check in (STARTING, UNHEALTHY)]
+            yield Wait(listed([name_of(each) for each in unwell]))
 
     def symptoms(self, instance: str, idle: Collection[str]) -> dict[str, str]:
         """{container: what is wrong}. Without log lines: all hosts and readers see these texts."""
