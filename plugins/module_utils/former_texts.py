@@ -47,7 +47,7 @@ def key_of_problem(text: str) -> str:
 
 def host_of_problem(text: str) -> str:
     """The host that a problem or its key begins with, or ''."""
-    return found[1] if (found := _HOST.match(text)) else ''
+    return found[1] if (found := _HOST.match(text) or re.match(r'if host (\S+) ', text)) else ''
 
 
 def code_of_problem(text: str) -> str:

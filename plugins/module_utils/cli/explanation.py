@@ -57,7 +57,7 @@ class Explanation(NamedTuple):
     # The answer of failover.plan for its host.
     plan: Mapping[str, Any] | None = None
     host_names: Mapping[str, str] | None = None
-    # The applications of failed hosts, as in fleet.info.
+    # The applications of failed hosts, as in fleet.info, with ``is_paused``.
     pending: Sequence[Mapping[str, Any]] = ()
 
     def text(self, wide: bool = False) -> str:
@@ -103,7 +103,8 @@ class Explanation(NamedTuple):
         text = 'is down with its host %(host)s. '
         if pending['under_way']:
             return (text + 'Its failover is under way: %(reason)s.') % pending
-        return (text + 'It does not start elsewhere: %(reason)s. Bring %(host)s back.') % pending
+        remedy = 'Run "ringfleet unpause".' if pending['is_paused'] else 'Bring %(host)s back.'
+        return (text + 'It does not start elsewhere: %(reason)s. ' + remedy) % pending
 
     def _problems(self) -> Iterator[str]:
         # The command starts faster without their dataclasses.

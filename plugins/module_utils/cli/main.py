@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import argparse
 import contextlib
+import io
 import json
 import sys
 import textwrap
@@ -185,6 +186,8 @@ def _waiting(arguments):
 def main(argv=None, out=sys.stdout, err=sys.stderr):
     """Entry point. Returns the exit status."""
     argv = sys.argv[1:] if argv is None else argv
+    # Python has no stream for a standard error that is closed.
+    err = err or io.StringIO()
     if argv[:1] in (['--completion'], ['--words']):
         out.write('%s\n' % (SCRIPT if argv[0] == '--completion' else ' '.join(words(Client(), argv[1:], COMMANDS, ALIASES))))
         return HEALTHY

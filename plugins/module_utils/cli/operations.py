@@ -11,7 +11,7 @@ from ..errors import OperationRefused
 from ..notation import size_text
 from ..rpc.client import Client, person
 from ..rpc.history import patient
-from ..rpc.operation_record import CANCELLED, DONE, Operation
+from ..rpc.operation_record import CANCELLED, DONE, REPLICAS, RESTORE, ROLLBACK, Operation
 from ..rpc.operations import naming, wait
 from .data import Answer
 from .tables import Table, clock
@@ -37,18 +37,31 @@ def operations(client: Client, arguments: Namespace) -> Answer:
 
 
 def _chosen(found: list[Operation], name: str, note: str) -> Operation:
-    """The only open operation, otherwise the newest one."""
+    """The only open operation, otherwise the newest one, unless that could hide a failure."""
     if not name:
         raise OperationRefused('Name an operation', 'Add its id, or its application or host. '
                                '"ringfleet operations" lists them.')
+    if note:
+        found = [each for each in found if each.is_open or each.id == name]
     if not found:
         raise OperationRefused('No operation %s is recorded' % name,
                                note or '"ringfleet operations --all" lists them.')
-    under_way = ['%s (%s)' % (each.id, each.kind) for each in found if each.is_open]
+    under_way = [each for each in found if each.is_open]
+    if any(each.kind in (RESTORE, ROLLBACK) for each in under_way):
+        # The update of the replicas is one of its steps.
+        under_way = [each for each in under_way if each.kind != REPLICAS]
     if len(under_way) > 1:
-        raise OperationRefused('Several operations work on %s' % name,
-                               'Name one of them: %s.' % ', '.join(under_way))
-    return found[0]
+        raise OperationRefused('Several operations work on %s' % name, _name_one(under_way))
+    last = list({each.kind: each for each in reversed(found)}.values())
+    if not under_way and len({each.outcome for each in last}) > 1:
+        raise OperationRefused('The last operations on %s have ended differently' % name,
+                               _name_one(last))
+    return (under_way or found)[0]
+
+
+def _name_one(found: list[Operation]) -> str:
+    return 'Name one of them: %s.' % ', '.join(
+        '%s (%s, %s)' % (each.id, each.kind, each.outcome) for each in found)
 
 
 def _follow(client: Client, arguments: Namespace, found: Operation) -> Answer:

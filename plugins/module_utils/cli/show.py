@@ -50,7 +50,10 @@ def why(client, arguments):
         # There is no forecast for a host that is down.
         with contextlib.suppress(StateRefused):
             plan = client.call('failover.plan', hosts=[row['owner']])
-    pending = client.call('fleet.info')['failover']['pending'] if row['not_reporting'] else ()
+    pending = []
+    if row['not_reporting']:
+        fleet, going_on = client.call('fleet.info'), client.call('failover.going_on')
+        pending = [dict(each, under_way=each['name'] in going_on, is_paused=bool(fleet['pause']['reason'])) for each in fleet['failover']['pending']]
     return dict(zip(('workloads', 'load', 'decisions', 'moves'), answers)), Explanation(name, *answers, files, plan, host_names, pending), True
 
 

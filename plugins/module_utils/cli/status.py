@@ -10,8 +10,6 @@ from argparse import Namespace
 from collections.abc import Iterator
 from typing import Any
 
-from ..lib.problems import kinds
-from ..lib.problems.problem import Problem
 from ..rpc.client import Client
 from . import tables
 
@@ -30,7 +28,7 @@ def status(client: Client, arguments: Namespace) -> tuple[dict[str, Any], str, b
         if is_well or time.monotonic() >= deadline:
             break
         time.sleep(_POLL_S)
-    lines = [answer['headline'], answer['summary'], *_lines(_problems(answer)), answer['remedy'],
+    lines = [answer['headline'], answer['summary'], *_lines(answer), answer['remedy'],
              *('UNDER WAY: %s' % each['text'] for each in answer.get('under_way', ())),
              *('NOTE: %s' % each for each in answer.get('remarks', ())),
              tables.dependencies(answer.get('dependencies', {})),
@@ -38,14 +36,14 @@ def status(client: Client, arguments: Namespace) -> tuple[dict[str, Any], str, b
     return answer, '\n'.join(filter(None, lines)), is_well
 
 
-def _problems(answer: dict[str, Any]) -> list[Problem]:
-    """During an upgrade, the watcher may still be older than this command."""
-    if 'problem_details' not in answer:
-        return [Problem(kinds.UNCLASSIFIED, text) for text in answer['problems']]
-    return [Problem.from_dict(each) for each in answer['problem_details']]
-
-
-def _lines(problems: list[Problem]) -> Iterator[str]:
+def _lines(answer: dict[str, Any]) -> Iterator[str]:
+    # During an upgrade, the watcher may still be older than this command.
+    if not answer.get('problem_details'):
+        yield from ('PROBLEM: %s' % text for text in answer['problems'])
+        return
+    # The command starts faster without its dataclass.
+    from ..lib.problems.problem import Problem
+    problems = [Problem.from_dict(each) for each in answer['problem_details']]
     alike: dict[tuple[str, str, str], list[str]] = {}
     for each in problems:
         if each.is_risk and each.application:

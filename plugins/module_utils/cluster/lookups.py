@@ -64,7 +64,7 @@ class Lookups:
                 if any(each.name == name for each in workload.containers):
                     raise UnknownWorkload('Container %s is part of the Compose project %s' % (name, workload.name), 'Use the name %s.' % workload.name)
             raise UnknownWorkload('No application %s is managed in this fleet' % name,
-                                  'Add the label ringfleet.managed=true to manage it. See workload_info for all managed applications.')
+                                  'Add the label ringfleet.managed=true to manage it. See "ringfleet ps" for all managed applications.')
         others = self._store.scan(WorkloadRow) if not row.owner and self._has_replicas(name) else ()
         return sorted((each for each in others if each.owner and application_of(each.name) == name), key=lambda each: each.name) or [row]
 

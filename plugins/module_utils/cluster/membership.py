@@ -131,7 +131,7 @@ class Membership:
     def _set_maintenance(self, until_of, host):
         before = self._store.read(HostRow, host)
         if before is None or before.state not in MEMBERS:
-            raise UnknownHost('Host %s is not a member of the fleet' % host, 'See its state with host_info.')
+            raise UnknownHost('Host %s is not a member of the fleet' % host, 'See its state with "ringfleet hosts".')
         until = until_of(before.maintenance_until)
         if until == before.maintenance_until:
             return before

@@ -51,6 +51,9 @@ def _remedy(verdict: Verdict, name: str) -> str:
     elif verdict.has_copies and not verdict.holder and verdict.kind is not Kind.OLDER:
         remedy = ('To get the former data back: ringfleet restore %s --to copy. If the data here '
                   'is right' % name)
+        if not verdict.is_chosen:
+            # A copy lacks the last writes.
+            remedy = 'First check that its disk is mounted. ' + remedy
     elif verdict.kind is Kind.EMPTIED:
         remedy = 'If that is right'
     elif verdict.holder:

@@ -104,8 +104,8 @@ class Forecast:
         row, reason = self._rows[departure.name], departure.reason
         others = [self._hosts[host] for host in copies.hosts if host in self._hosts and host != row.owner]
         kind = obstacle(row, report, copies, bool(copies.usable(others, report)), refusals.is_awaited(row.name))
-        if report is not None and report.standby and report.data and not report.pinned and (not copies.hosts or kind == UNDER_WAY and departure.pinned):
-            reason = 'no other host has a copy of its present data yet'
+        if report is not None and report.standby and report.data and not report.pinned and not copies.hosts:
+            reason = 'no other host has a copy of its data yet'
         return {'name': row.name, 'reason': reason, 'stopped': False, 'obstacle': kind}
 
     def _waits(self, host, running):

@@ -99,12 +99,14 @@ class PendingWorkloads:
     def known(self):
         """[{name, host, coordinator, reason, under_way}] of the workloads of all failed hosts, sorted by name."""
         not_armed, suspects = self._arming.not_armed_reason(), set(self._detector.suspects())
-        failed = {row.host: row for row in self._members.hosts() if row.state == DOWN or (not_armed and row.state in MEMBERS and row.host in suspects)}
+        down = {row.host for row in self._members.hosts() if row.state == DOWN or (not_armed and row.state in MEMBERS and row.host in suspects)}
+        # Without a lease, the exclusive workloads are stopped even if their host lives.
+        failed = {row.host: row for row in self._members.hosts() if row.host in down or row.lease_expired and row.state in MEMBERS}
         if not failed:
             return []
         reasons = {host: self._reasons(row) for host, row in failed.items()}
         found = [(row, not_armed or reasons[row.owner].get(row.name)) for row in sorted(self._store.scan(WorkloadRow), key=lambda each: each.name)
-                 if row.owner in failed and not is_replica(row.name) and selects('', row.name)]
+                 if row.owner in failed and (row.exclusive or row.owner in down) and not is_replica(row.name) and selects('', row.name)]
         return [_describe(row, failed[row.owner], reason, self._moves(row, reason)) for row, reason in found]
 
     def _moves(self, row, reason):
@@ -134,7 +136,7 @@ def _describe(row, host, reason, moves):
     """One workload of a failed host. The state in its own row takes precedence over the coordinator's reason."""
     stopped = row.desired_state != RUNNING
     shown = STOPPED_BY_USER if stopped else MOVING % row.move_to if moves else reason or BEING_PLACED
-    return {'name': row.name, 'host': row.owner, 'coordinator': host.coordinator if host.state == DOWN else '', 'reason': shown,
+    return {'name': row.name, 'host': row.owner, 'coordinator': host.coordinator if host.state == DOWN or host.lease_expired else '', 'reason': shown,
             'under_way': not stopped and (moves or not reason)}
 
 

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from typing import Any
 
 from ..from_dict import FromDict
@@ -41,5 +41,5 @@ class HostOperations(FromDict):
 
 def _brief(operation: Operation) -> dict[str, Any]:
     if len(operation.message) > _CHARACTERS:
-        operation = replace(operation, message=operation.message[:_CHARACTERS] + '...')
+        operation = operation._replace(message=operation.message[:_CHARACTERS] + '...')
     return {key: value for key, value in operation.to_dict().items() if value}

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Callable, Collection, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from functools import partial
 from logging import Logger
 from typing import Any
@@ -50,7 +50,7 @@ class _Run:
         operation, meter = self.operation, self.meter
         if meter is None or not (meter.total and operation.is_open):
             return operation
-        return replace(operation, done_bytes=min(meter.done, meter.total), total_bytes=meter.total)
+        return operation._replace(done_bytes=min(meter.done, meter.total), total_bytes=meter.total)
 
 
 class OperationRunner:
@@ -75,7 +75,7 @@ class OperationRunner:
         self._is_saved = True
         self._runs = Notes()
         for each in records.read_record(_RECORD).get('runs', ()):
-            operation = replace(Operation.from_dict(each['operation']), can_cancel=False)
+            operation = Operation.from_dict(each['operation'])._replace(can_cancel=False)
             self._runs.put(operation.id,
                            _Run(operation, each['claim'], each['state'], each['is_cancelled']))
 
@@ -114,7 +114,7 @@ class OperationRunner:
                         'Wait for its end: ringfleet operations --wait %s' % each.operation.id)
             for ident in [each.id for each in self.all() if not each.is_open][:-_REMEMBERED]:
                 self._runs.drop(ident)
-            operation = replace(operation, host=self._host, began_at=self._clock.wall())
+            operation = operation._replace(host=self._host, began_at=self._clock.wall())
             self._runs.put(operation.id, _Run(operation, claim, state, steps=steps))
         self._changed()
 
@@ -183,14 +183,14 @@ class OperationRunner:
         with self._lock:
             if run.is_cancelled:
                 run.is_cancelled = False
-                run.operation = replace(run.operation, can_cancel=False)
+                run.operation = run.operation._replace(can_cancel=False)
                 return False
             if isinstance(step, Wait):
-                run.operation = replace(run.operation, waits_for=step.what)
+                run.operation = run.operation._replace(waits_for=step.what)
             else:
                 run.meter = step.meter
-                run.operation = replace(run.operation, step=step.step, waits_for='',
-                                        can_cancel=step.can_cancel)
+                run.operation = run.operation._replace(step=step.step, waits_for='',
+                                                       can_cancel=step.can_cancel)
             return True
 
     def _resumed(self, run: _Run) -> Steps[str | Ending]:
@@ -202,7 +202,7 @@ class OperationRunner:
     def _end(self, run: _Run, ending: Ending) -> None:
         ended = run.operation.ended(ending.outcome, ending.message, self._clock.wall())
         with self._lock:
-            run.operation, run.state = replace(ended, result=ending.result), {}
+            run.operation, run.state = ended._replace(result=ending.result), {}
         self._changed()
         log = self._log.warning if ending.outcome == FAILED else self._log.info
         log('%s: %s: %s', ended.title, ended.outcome, ended.message)

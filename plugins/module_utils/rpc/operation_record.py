@@ -6,10 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field, replace
-from typing import Any
-
-from ..from_dict import FromDict
+from typing import Any, NamedTuple
 
 OPEN, DONE, FAILED, CANCELLED = 'open', 'done', 'failed', 'cancelled'
 # Its host is down or has long been silent. The host reports the outcome when it returns.
@@ -21,8 +18,8 @@ RESTORE, ROLLBACK, RESTORE_AS, RESTORE_INTO, TRIAL, PLACEMENT = READING_POINTS =
 MOVE, DRAIN, REPLICAS = 'move', 'drain', 'replicas'
 
 
-@dataclass(frozen=True)
-class Operation(FromDict):
+# No dataclass: their module would slow down the start of every command.
+class Operation(NamedTuple):
     """Every member and every reader sees it, so it must have no secret."""
 
     id: str = ''
@@ -43,7 +40,16 @@ class Operation(FromDict):
     can_cancel: bool = False
     # The result for people, and for programs.
     message: str = ''
-    result: Mapping[str, Any] = field(default_factory=dict)
+    result: Mapping[str, Any] = {}
+
+    @classmethod
+    def from_dict(cls, data: Mapping[str, Any]) -> Operation:
+        """Ignores the keys of newer versions. A module gets None for a time that is unknown."""
+        return cls(**{key: data[key] for key in cls._fields if data.get(key) is not None})
+
+    def to_dict(self) -> dict[str, Any]:
+        """All fields."""
+        return dict(self._asdict(), result=dict(self.result))
 
     @property
     def is_open(self) -> bool:
@@ -81,8 +87,8 @@ def of_move(move: Mapping[str, Any]) -> Operation:
     times = [each['at'] for each in move['steps']] or [0]
     found = Operation(move['id'], MOVE, move['name'], move['source'], times[0])
     if move['outcome'] in ('open', 'committed'):
-        return replace(found, step=_step_of(move),
-                       waits_for=move['waits_for'] if move['stuck_s'] else '')
+        return found._replace(step=_step_of(move),
+                              waits_for=move['waits_for'] if move['stuck_s'] else '')
     return found.ended(DONE if move['outcome'] == 'done' else FAILED, outcome_of(move), times[-1])
 
 
@@ -132,8 +138,8 @@ def of_drain(status: Mapping[str, Any]) -> Operation:
     awaited += [name for name in left if name not in reasons]
     if len(awaited) > 3:
         awaited[3:] = ['%d more' % (len(awaited) - 3)]
-    return replace(found, step='moving its applications away', waits_for=', '.join(awaited),
-                   can_cancel=True)
+    return found._replace(step='moving its applications away', waits_for=', '.join(awaited),
+                          can_cancel=True)
 
 
 def of_replicas(info: Mapping[str, Any]) -> Operation:
@@ -141,5 +147,5 @@ def of_replicas(info: Mapping[str, Any]) -> Operation:
     found = Operation('%s:%s' % (REPLICAS, info['name']), REPLICAS, info['name'])
     if info['ended']:
         return found.ended(FAILED if info['failure'] or info['shortage'] else DONE, info['message'])
-    return replace(found, step=info['message'], waits_for=', '.join(
+    return found._replace(step=info['message'], waits_for=', '.join(
         each['name'] for each in info['replicas'] if each['state'] != 'healthy'))

@@ -7,7 +7,6 @@ from __future__ import annotations
 import contextlib
 import math
 import time
-from dataclasses import replace
 
 from ..errors import DrillRefused, EngineError, MoveRefused, ProtocolError, ScaleRefused, StoreUnavailable, WatcherUnavailable
 from .envelope import INVALID_PARAMS
@@ -40,7 +39,7 @@ def wait(client, operation, show=bool, timeout_s=math.inf):
 def wait_for_restore(client, operation, show=bool):
     """As ``wait``, also with a watcher before 1.13."""
     def read(answer):
-        return replace(operation, step=answer['message']) if answer['outcome'] == OPEN else operation.ended(answer['outcome'], answer['message'])
+        return operation._replace(step=answer['message']) if answer['outcome'] == OPEN else operation.ended(answer['outcome'], answer['message'])
 
     try:
         return wait(client, operation, show)

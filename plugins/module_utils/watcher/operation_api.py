@@ -7,15 +7,14 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Callable, Iterable
-from dataclasses import replace
 from typing import Any
 
 from ..cluster.detector.heartbeats import Heartbeats
-from ..cluster.host_states import DOWN, LEAVING, LEFT
+from ..cluster.host_states import DOWN, DRAINED, LEAVING, LEFT
 from ..cluster.membership import Membership
 from ..data.transfer.ssh import SshTransfer
-from ..errors import EngineError, StoreError, WatcherUnavailable
-from ..model import FleetRow
+from ..errors import EngineError, ProtocolError, StoreError, WatcherUnavailable
+from ..model import FleetRow, WorkloadRow
 from ..operations.published import KEY, HostOperations
 from ..operations.runner import OperationRunner, check_cancel
 from ..rpc import operation_record as record
@@ -53,7 +52,8 @@ class OperationApi:
         """
         found, is_complete = self._runner.all(), True
         try:
-            found += self._in_ring(name, ended)
+            others = [*self._in_ring(name, ended), *self._at_owner(name)]
+            found += {each.id: each for each in others}.values()
         except StoreError:
             is_complete = False
         found.sort(key=lambda each: (each.is_open, each.began_at), reverse=True)
@@ -61,19 +61,37 @@ class OperationApi:
             each.to_dict() for each in found
             if name in ('', each.id, each.subject) and (ended or each.is_open)]}
 
+    @query('operation.own')
+    def own(self, name: str) -> list[Answer]:
+        """The operations of this host on an application."""
+        return [each.to_dict() for each in self._runner.all() if each.subject == name]
+
+    def _at_owner(self, name: str) -> list[Operation]:
+        """The ring lacks an operation that has just begun, and a person may want to cancel it."""
+        row = self._store.read(WorkloadRow, name) if name else None
+        if row is None or row.owner in ('', self._host) or self._silent_s(row.owner) >= _SILENT_S:
+            return []
+        try:
+            found = self._transfer.call(self._members.row(row.owner), 'operation.own', name=name)
+        except (EngineError, ProtocolError, WatcherUnavailable):
+            # Its records in the ring count then.
+            return []
+        return list(map(Operation.from_dict, found))
+
     def _in_ring(self, name: str, ended: bool) -> list[Operation]:
         rows, found = {row.key: row for row in self._store.scan(FleetRow)}, []
         for row in self._members.hosts():
             if row.host != self._host:
                 published = value_in(rows.get(KEY % row.host), HostOperations)
                 found += [self._judged(each) for each in published.operations()]
-            if row.state == LEAVING or name == '%s:%s' % (DRAIN, row.host):
+            if row.state == LEAVING or ended and row.state == DRAINED or (
+                    name == '%s:%s' % (DRAIN, row.host)):
                 found.append(self._drain(row.host))
         moves = self._api.call('move.info', open=not ended, hours=24 if ended else 0)['moves']
         found += [self._move(each) for each in moves]
         # Replicas keep no record of past updates.
         return found + [each for each in map(self._replicas, self._replicated())
-                        if each.outcome != record.DONE or each.id == name]
+                        if each.outcome != record.DONE or name in (each.id, each.subject)]
 
     @query('operation.get')
     def get(self, ident: str, kind: str, subject: str, host: str) -> Answer:
@@ -102,7 +120,7 @@ class OperationApi:
         if wanted.kind == MOVE:
             move = self._api.call('move.info', id=wanted.id)['moves'][0]
             # If the target declines, the owner starts a new move to the next best host.
-            return self._read(replace(wanted, id=move['next'])) if move['next'] else (
+            return self._read(wanted._replace(id=move['next'])) if move['next'] else (
                 self._move(move))
         if wanted.kind == DRAIN:
             return self._drain(wanted.subject)
@@ -135,7 +153,7 @@ class OperationApi:
         if found.is_open and self._is_lost(found.host):
             return found.lost()
         if found.is_open and self._silent_s(found.host) >= _SILENT_S:
-            return replace(found, waits_for='the watcher of %s, which is silent' % found.host)
+            return found._replace(waits_for='the watcher of %s, which is silent' % found.host)
         return found
 
     def _silent_s(self, host: str) -> float:
@@ -152,7 +170,7 @@ class OperationApi:
         done = total = 0
         if record.is_sending(move):
             done, total = self._published(move['source']).transfers.get(move['id'], (0, 0))
-        return replace(record.of_move(move), done_bytes=done, total_bytes=total)
+        return record.of_move(move)._replace(done_bytes=done, total_bytes=total)
 
     def _drain(self, host: str) -> Operation:
         return record.of_drain(self._api.call('drain.status', host=host, brief=True))

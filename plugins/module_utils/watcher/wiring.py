@@ -1012,8 +1012,8 @@ class Watcher:
         self.notifier = notifier.Notifier(
             clock=self.clock, delivery=delivery, election=self.election, fleet=fleet,
             hook=self.hooks, host=self.host, journal=journal, new_id=self.new_id,
-            look=Surveyor(self.api, self.host_versions, self.members, self.pending_workloads,
-                          self.routes, self._uptime_s).look,
+            look=Surveyor(self.api, self.host_versions, self.members, self.routes,
+                          self._uptime_s).look,
             reporter=Reporter(self.store, self.clock, self.ledger.entry))
         self.notify_api = NotifyApi(
             clock=self.clock, courier=outside.courier, delivery=delivery,

@@ -192,7 +192,7 @@ def test_without_restic_status_says_what_is_missing_and_copies_go_on():
     write(fleet["h1"], "first")
     deploy(fleet["h1"])
     fleet.run(60)
-    assert (len(ledger.copied(fleet)), ["restic is not installed" in each for each in problems(fleet)]) == (2, [True] * 2)
+    assert (len(ledger.copied(fleet)), ["restic is not installed" in each for each in problems(fleet)]) == (2, [True] * 3)
     for host in fleet.hosts.values():
         host.restic.lacks = ""
     fleet.run(60)

@@ -19,7 +19,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify impo
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify.result import Fate, SendResult
 from simulator.fixtures import history
 from simulator.fixtures.exclusive import cut_off, power_off, power_on, reconnect
-from simulator.fixtures.host_down import ALWAYS
+from simulator.fixtures.host_down import ALWAYS, add_pinned_and_stopped, fleet_of
 from simulator.fixtures.notifications import CHAT, MAIL, PING, notifying, titles, told
 
 
@@ -306,3 +306,13 @@ def test_a_refused_recipient_is_a_problem(monkeypatch):
     problem_of(fleet["h3"], "its disk is nearly full")
     fleet.run(300)
     assert [each["code"] for each in fleet["h3"].call("fleet.status")["problem_details"]] == ["notification-failed", "disk-full"]
+
+
+def test_a_risk_is_not_over_when_it_comes_true():
+    fleet = fleet_of(3)
+    add_pinned_and_stopped(fleet)
+    notifying(fleet)
+    power_off(fleet["h1"])
+    fleet.run(150)
+    assert "OVER" not in str(told(fleet))
+    assert "2 consequences" in titles(fleet)[-1] and "STILL: host h1: down\n  - pending: pinned" in told(fleet)[-1].body

@@ -206,3 +206,13 @@ def test_a_host_is_still_asked_after_minutes_without_the_ring():
     cut_off(fleet["h3"], alone=False)
     fleet.run(310)
     assert fleet["h3"].call("operation.get", ident=ident, kind="backup", subject="shop", host="h1")["outcome"] == "done"
+
+
+def test_a_backup_does_not_store_what_a_restore_has_brought_since():
+    fleet = fleet_with_history()
+    task = fleet["h1"].replace_task("standby copies", lambda: None)
+    ident = fleet["h3"].call("history.backup", name="shop")["id"]
+    fleet.run(3)
+    ringfleet(fleet["h3"], "restore", "shop", "--yes")
+    fleet["h1"].replace_task("standby copies", task)
+    assert "has given way to a restore" in ringfleet(fleet["h3"], "operations", "--wait", ident, code=1)

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import io
 import threading
-from dataclasses import replace
 from unittest.mock import Mock
 
 import pytest
@@ -31,7 +30,7 @@ def shown(stream, operations):
 
 
 def test_a_file_gets_plain_lines():
-    copying = [replace(BACKUP, done_bytes=count * 10**7) for count in range(1, 11)]
+    copying = [BACKUP._replace(done_bytes=count * 10**7) for count in range(1, 11)]
     assert shown(io.StringIO(), copying + [Operation(step="storing it", waits_for="h2")] * 10).splitlines() == [
         "  Copying its data.", "    90.0 MB of 1.0 GB, 10.0 MB/s, 91 s left", "  Storing it.", "    still waiting for h2 after 8 s", "End."]
 
@@ -40,7 +39,7 @@ def test_a_terminal_gets_a_bar_that_is_erased(monkeypatch):
     monkeypatch.setenv("TERM", "xterm")
     terminal = io.StringIO()
     terminal.isatty = lambda: True
-    text = shown(terminal, [replace(BACKUP, done_bytes=count * 10**8) for count in range(1, 6)])
+    text = shown(terminal, [BACKUP._replace(done_bytes=count * 10**8) for count in range(1, 6)])
     assert text.split("\r\033[K")[-2:] == ["    [##########----------] 500 MB of 1.0 GB, 100 MB/s, 5 s left", "End.\n"]
 
 

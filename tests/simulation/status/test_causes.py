@@ -44,6 +44,15 @@ def test_a_dead_host_is_one_problem(lost):
     assert not during(fleet, 30) & {"tunnel-blocked", "ring-port-closed", "copy-failed"}
 
 
+def test_an_application_that_was_stopped_with_its_watcher_is_shown_as_down():
+    fleet = history.fleet_with_history()
+    fleet["h1"].up = False
+    fleet.run(70)
+    assert causes(fleet["h2"]) == ["watcher-down"]
+    assert ringfleet(fleet["h2"], "status", code=1).startswith("Still down: shop")
+    assert "Its failover is under way" in ringfleet(fleet["h2"], "why", "shop")
+
+
 def test_a_lost_ring_is_one_problem():
     fleet = history.fleet_with_history()
     cut_off(fleet["h2"], alone=False)
@@ -93,7 +102,7 @@ def test_a_first_copy_is_under_way_until_it_is_overdue(fleet):
     assert ("UNDER WAY: application shop" in text, "All is well" in text, "but not of h1" in text) == (True, False, True)
     ringfleet(fleet["h2"], "status", "--wait", "1", code=1)
     fleet.run(80)
-    assert "stays down: no other host has a copy of its present data yet [failover-impossible]" in ringfleet(fleet["h2"], "status", code=1)
+    assert "stays down: no other host has a copy of its data yet [failover-impossible]" in ringfleet(fleet["h2"], "status", code=1)
 
 
 def test_a_first_copy_that_fails_is_a_problem_at_once(fleet):

@@ -47,7 +47,7 @@ def taken(row, lock, now):
     if before is not None and before.by != lock.by:
         raise LockRefused('Application %s is %s, for %d s more' % (row.name, before, before.left_s), 'Wait until the lock expires, or ask %s.' % before.by)
     if before is None and row.move:
-        raise LockRefused('Application %s is in move %s' % (row.name, row.move), 'Wait until the move has ended; see move_info.')
+        raise LockRefused('Application %s is in move %s' % (row.name, row.move), 'Wait until the move has ended; see "ringfleet moves".')
     if not row.owner:
         raise LockRefused('Application %s is on no host' % row.name, 'Start it on a host of the fleet first.')
     until = lock.until

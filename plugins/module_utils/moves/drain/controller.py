@@ -223,7 +223,7 @@ class DrainController:
         self._failures.note(last)
         if self._clock.monotonic() - at >= _AGAIN_S:
             return None
-        return (last.source_note, 'See move_info for details. The move is retried automatically.')
+        return (last.source_note, 'See "ringfleet moves" for details. The move is retried automatically.')
 
     def _knows_last(self, name):
         """Whether ``_failed`` needs no request to the ring."""

@@ -100,7 +100,7 @@ class ExitApi:
         if row is None or row.owner != host:
             return
         if row.move:
-            raise ExitRefused('Application %s of %s is in move %s' % (name, host, row.move), 'Wait until the move ends; see move_info.')
+            raise ExitRefused('Application %s of %s is in move %s' % (name, host, row.move), 'Wait until the move ends; see "ringfleet moves".')
         self._store.swap(row, released(replace(row, owner='', instance='')))
         self._events.send(RELEASED, name, detail='its host %s has left the fleet' % host)
 

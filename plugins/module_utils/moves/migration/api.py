@@ -89,7 +89,7 @@ class MigrationApi:
         if not row.owner:
             raise MoveRefused('Application %s has no owner' % name, 'Start it on a host of the fleet, or adopt it with the module workload.')
         if row.move:
-            raise MoveRefused('Application %s is in move %s' % (name, row.move), 'Wait for the move to end; move_info shows its progress.')
+            raise MoveRefused('Application %s is in move %s' % (name, row.move), 'Wait for the move to end; "ringfleet moves" shows its progress.')
         if row.owner != target and self._lookups.is_docker_silent(row.owner):
             raise MoveRefused('Application %s cannot be moved by hand: Docker on %s does not answer' % (name, row.owner),
                               _WITHOUT_DOCKER % round(self._settings.docker_wait_s / 60))
@@ -158,7 +158,7 @@ class MigrationApi:
         if id:
             move = self._store.move(id) if is_move(id) else None
             if move is None:
-                raise UnknownMove('No move %s' % id, 'Run move_info without an id to list the recorded moves.')
+                raise UnknownMove('No move %s' % id, 'Run "ringfleet moves --all" to list the recorded moves.')
             moves = [move]
         else:
             moves = self._reader.read(self._recent(hours)) if open or hours else self._store.moves()

@@ -278,7 +278,7 @@ class Planner:
             raise MoveRefused('Application %s is not owned by %s' % (name, self._host),
                               'Its owner is %s.' % row.owner if row and row.owner else 'It has no owner.')
         if row.move:
-            raise MoveRefused('Application %s is in move %s' % (name, row.move), 'Wait for the move to end; move_info shows its progress.')
+            raise MoveRefused('Application %s is in move %s' % (name, row.move), 'Wait for the move to end; "ringfleet moves" shows its progress.')
         self._check_unlocked(row)
 
     def _check_unlocked(self, row):

@@ -25,7 +25,7 @@ from ...model import WorkloadRow
 from ...operations.runner import OperationRunner, State
 from ...operations.steps import Cancelled, Ending, Progress, Steps, Wait
 from ...rpc.history import no_point, whereabouts
-from ...rpc.operation_record import BACKUP, Operation
+from ...rpc.operation_record import BACKUP, RESTORE, ROLLBACK, Operation
 from ...store.interface import Store
 
 _T = TypeVar('_T')
@@ -142,6 +142,7 @@ class Backups:
             meter = standby.copying.get(name)
             yield Progress('copying its data to the backup hosts', True, meter and replace(meter))
             row = yield from self._read(partial(self._own_row, name))
+            self._check_restores(name)
             if not is_asked:
                 self._ask(row)
             obstacle = '' if meter else '; '.join(failures.values()) or (
@@ -151,6 +152,17 @@ class Backups:
             if now - clear_at >= _GRACE_S or now - worked_at >= _PATIENCE_S:
                 raise no_point(name, obstacle or '%s does not begin to copy it' % self._host)
             yield Wait('the copies of %s' % listed(others) if others and not meter else '', _LOOK_S)
+
+    def _check_restores(self, name: str) -> None:
+        """Otherwise the point would have the restored data, and not that of the request."""
+        is_later = False
+        for each in (each for each in self._operations.all() if each.subject == name):
+            is_later = is_later or each.kind == BACKUP and each.is_open
+            if each.kind in (RESTORE, ROLLBACK) and (each.is_open or is_later):
+                self._standby.withdraw(name)
+                raise HistoryError('The backup of %s has given way to a %s' % (name, each.kind),
+                                   'Data that it replaces becomes a point: see "ringfleet '
+                                   'history %s".' % name)
 
     def _own_row(self, name: str) -> WorkloadRow:
         row: WorkloadRow = self._store.read(WorkloadRow, name) or WorkloadRow(name)

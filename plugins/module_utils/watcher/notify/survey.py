@@ -15,7 +15,6 @@ from ...cluster.membership import Membership
 from ...cluster.scheduler.cooldown import DOWN
 from ...cluster.versions import HostVersions
 from ...errors import RingfleetError
-from ...failover.pending import PendingWorkloads
 from ...lib.problems import kinds
 from ...lib.problems.problem import Problem, code_and_host
 from ...lib.texts import listed
@@ -59,7 +58,7 @@ class FleetState:
         if self.is_blind:
             return True
         if code in _RISKS:
-            return not self.knows_risks
+            return not self.knows_risks or host in self.silent
         if code in OF_LIVENESS:
             return host in self.silent
         return host in self.unseen and code not in _OBSERVED
@@ -69,12 +68,10 @@ class Surveyor:
     """:param uptime_s: returns that of the watcher of a host."""
 
     def __init__(self, api: Registry, versions: HostVersions, members: Membership,
-                 pending: PendingWorkloads, routes: Routes,
-                 uptime_s: Callable[[str], float]) -> None:
+                 routes: Routes, uptime_s: Callable[[str], float]) -> None:
         self._api = api
         self._versions = versions
         self._members = members
-        self._pending = pending
         self._routes = routes
         self._uptime_s = uptime_s
 
@@ -100,7 +97,7 @@ class Surveyor:
             (each.host for each in problems
              if each.kind in (kinds.DOCKER_SILENT, kinds.MORE_PROBLEMS)))
         moves = api.call('move.info', open=True)['moves']
-        going_on = self._pending.going_on(api.call('fleet.info')['failover']['pending'])
+        going_on = api.call('failover.going_on')
         is_changing = bool(going_on) or any(each['trigger'] == DOWN for each in moves)
         return FleetState(
             self._by_key(problems, told), silent=frozenset(silent), unseen=frozenset(unseen),

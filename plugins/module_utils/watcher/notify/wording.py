@@ -38,7 +38,7 @@ def message(batch: Batch, found: FleetState, journal: NotifyJournal, fleet: str,
     begun = batch.begun.values()
     news = sorted(batch.news.values(), key=lambda each: (each.kind, each.name, each.at))
     # Services cut long messages, so the most important lines come first.
-    lines = [*_problem_lines(batch, journal),
+    lines = [*_problem_lines(batch, found, journal),
              *('%s: %s' % ('FAILOVER' if each.kind == FAILOVER else 'RESTORE', line(each.text))
                for each in news),
              *('OVER: ' + line(text) for text in batch.ended.values())]
@@ -66,22 +66,23 @@ def delayed(late: Message, found: FleetState, host: str, now: int) -> Message:
         line('NOW, seen by %s at %s: %s' % (host, time_of(now), ' '.join(state)))]))
 
 
-def _problem_lines(batch: Batch, journal: NotifyJournal) -> list[str]:
-    """A consequence is below its cause, unless an earlier message had the cause."""
+def _problem_lines(batch: Batch, found: FleetState, journal: NotifyJournal) -> list[str]:
+    """A consequence is below its cause, also if an earlier message had the cause."""
+    texts = {each.key: line(each.text) for each in found.problems.values()}
     groups: dict[str, list[str]] = {each.key: [] for each in _causes(batch)}
     for key, each in batch.begun.items():
         text = with_remedy(each) + (_FLAPPING if journal.problems[key].is_flapping else '')
         if each.key in groups:
             groups[each.key].append('PROBLEM: %s [%s]' % (text, each.kind.code))
         else:
-            groups[each.cause].append('  - %s' % text)
+            heading = 'STILL: %s' % texts.get(each.cause, 'an earlier problem')
+            groups.setdefault(each.cause, [heading]).append('  - %s' % text)
     return [text for group in groups.values() for text in group]
 
 
 def _causes(batch: Batch) -> list[Problem]:
-    """The new problems that no other new one explains, the most severe first."""
-    keys = {each.key for each in batch.begun.values()}
-    return sorted((each for each in batch.begun.values() if each.cause not in keys),
+    """The new problems that no other one explains, the most severe first."""
+    return sorted((each for each in batch.begun.values() if not each.cause),
                   key=lambda each: (each.kind != kinds.HOST_DOWN,
                                     each.kind.severity != kinds.CRITICAL))
 
@@ -93,7 +94,8 @@ def _title(batch: Batch) -> str:
         return 'the state of the fleet is unknown'
     down = [each.host for each in causes if each.kind == kinds.HOST_DOWN]
     failovers = sum(each.kind == FAILOVER for each in batch.news.values())
-    counts = ((0 if down else len(causes), 'new problem%s'), (failovers, 'failover%s'),
+    counts = ((0 if down else len(causes), 'new problem%s'),
+              (0 if causes else len(batch.begun), 'consequence%s'), (failovers, 'failover%s'),
               (len(batch.news) - failovers, 'restore%s'), (len(batch.ended), 'problem%s over'))
     parts = ['%s %s down' % (listed(down), 'is' if len(down) == 1 else 'are')] if down else []
     return ', '.join(parts + ['%d %s' % (count, what % ('s' * (count > 1)))

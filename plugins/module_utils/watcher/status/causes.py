@@ -23,7 +23,7 @@ AGAINST_COPIES = (kinds.WRONG_DATA, kinds.SERVICE_MISSING, kinds.APPLICATION_MIS
 # {consequence: its possible causes, the likeliest first}. No chain may lead back to its start.
 _CAUSES: dict[ProblemKind, dict[str, tuple[ProblemKind, ...]]] = {
     kinds.LEASE_EXPIRED: {_HOST: _SILENT},
-    kinds.FAILOVER_PENDING: {_HOST: _SILENT},
+    kinds.FAILOVER_PENDING: {_HOST: (*_SILENT, kinds.LEASE_EXPIRED)},
     kinds.WITHOUT_DOCKER: {_HOST: (kinds.DOCKER_SILENT,)},
     kinds.START_WAITS_FOR_RING: {_FLEET: (kinds.FLEET_UNKNOWN,)},
     kinds.MOVE_STUCK: {_PEER: (*_SILENT, kinds.DOCKER_SILENT)},

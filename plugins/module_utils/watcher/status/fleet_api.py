@@ -36,6 +36,11 @@ class FleetApi:
                 'failover': {'armed': not reason, 'reason': reason, 'tolerance': {'hosts': tolerance.hosts, 'reasons': list(tolerance.reasons)},
                              'pending': self._pending_workloads.known()}}
 
+    @query('failover.going_on')
+    def going_on(self):
+        """The names of the pending workloads whose failover needs no person."""
+        return sorted(self._pending_workloads.going_on(self._pending_workloads.known()))
+
     def _with_age(self, pause):
         age = max(0, self._clock.wall() - pause.since_at) // 1000 if pause.reason else 0
         return dict(asdict(pause), age_s=age)

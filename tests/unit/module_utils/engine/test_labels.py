@@ -8,13 +8,16 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils import names
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.interface import Summary
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.snapshot import with_unknown
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems import kinds
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems.problem import Problem
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.workload import group
 
 ID = 'abcdef012345' + '0' * 52
 
 
 def reported(labels, problems=None, name='web'):
-    return with_unknown(problems or {}, group([Summary(ID, name, 'running', 'web:1', labels)]))
+    before = {key: Problem(kinds.NAME_CONFLICT, text) for key, text in (problems or {}).items()}
+    return {key: str(each) for key, each in with_unknown(before, group([Summary(ID, name, 'running', 'web:1', labels)])).items()}
 
 
 @pytest.mark.parametrize(('label', 'nearest'), [
