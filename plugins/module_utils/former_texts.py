@@ -51,9 +51,9 @@ def host_of_problem(text: str) -> str:
 
 
 def code_of_problem(text: str) -> str:
-    """The code of a problem, from its text or its key."""
+    """The code of a problem, from its text or its key; '' if it is unknown."""
     text = text[found.end():] if (found := _HOST.match(text)) else text
-    return next((code for start, code in _CODES.items() if re.match(start, text)), 'unclassified')
+    return next((code for start, code in _CODES.items() if re.match(start, text)), '')
 
 
 def is_timed_wait(reason: str) -> bool:

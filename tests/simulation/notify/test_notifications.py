@@ -314,5 +314,5 @@ def test_a_risk_is_not_over_when_it_comes_true():
     notifying(fleet)
     power_off(fleet["h1"])
     fleet.run(150)
-    assert "OVER" not in str(told(fleet))
+    assert not any("\nOVER" in each.body for each in told(fleet))
     assert "2 consequences" in titles(fleet)[-1] and "STILL: host h1: down\n  - pending: pinned" in told(fleet)[-1].body

@@ -213,6 +213,6 @@ def test_a_backup_does_not_store_what_a_restore_has_brought_since():
     task = fleet["h1"].replace_task("standby copies", lambda: None)
     ident = fleet["h3"].call("history.backup", name="shop")["id"]
     fleet.run(3)
-    ringfleet(fleet["h3"], "restore", "shop", "--yes")
+    ringfleet(fleet["h3"], "restore", "shop", "--to", "latest", "--yes")
     fleet["h1"].replace_task("standby copies", task)
     assert "has given way to a restore" in ringfleet(fleet["h3"], "operations", "--wait", ident, code=1)

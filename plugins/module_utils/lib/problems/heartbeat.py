@@ -35,8 +35,8 @@ def encoded(problems: Iterable[Problem]) -> tuple[tuple[str, ...], tuple[dict[st
 def decoded(texts: Sequence[str], fields: Sequence[Mapping[str, Any]]) -> list[Problem]:
     """The opposite of ``encoded``. Hosts before 1.13 send no fields."""
     if len(fields) != len(texts):
-        return [Problem(kinds.BY_CODE[former_texts.code_of_problem(text)], text,
-                        subject=former_texts.key_of_problem(text)) for text in texts]
+        return [Problem(kinds.BY_CODE.get(former_texts.code_of_problem(text), kinds.UNCLASSIFIED),
+                        text, subject=former_texts.key_of_problem(text)) for text in texts]
     return [_problem(text, fields[number]) for number, text in enumerate(texts)]
 
 

@@ -395,8 +395,8 @@ class HistoryApi:
             kind, claim = record.ROLLBACK if rollback else record.RESTORE, name
             steps = self._recorded(name, restorer.in_place(ident, name, point, version))
         if not check:
-            self._operations.start(Operation(ident, kind, name), steps, claim, copy=copy,
-                                   folder=folder)
+            self._operations.start(Operation(ident, kind, name, can_cancel=True), steps, claim,
+                                   copy=copy, folder=folder)
         return {'host': host, 'id': ident}
 
     def _resume(self, operation: Operation, state: State) -> Steps[Ending]:
