@@ -442,10 +442,11 @@ releases:
         - The modules ``restore``, ``rollback`` and ``recover`` no longer fail when
           they name a newer copy, other data or a version that they pass over.
         - backup - the point has a file that was just edited.
+        - recover - an application that was deployed without its former data is a
+          warning. As before 1.12, an application that the fleet has does not fail
+          the playbook.
         - recover - fails if no host can read the repository outside, names an application
           that was deployed seconds before, and downloads data once.
-        - recover - an application that was deployed without its former data is a
-          warning. As before 1.12, an application that the fleet has does not fail the playbook.
         - recover - starts the services that wait for an unhealthy one.
         - restore - brings back missing keys, and folders that only a later version
           writes to. It fills a large read-only mount that is empty, and names other
@@ -463,6 +464,75 @@ releases:
           host could read the files of volumes in it.
     fragments:
       - 1.12.1.yml
+    release_date: '2027-01-01'
+  1.13.0:
+    changes:
+      bugfixes:
+        - A backup survives a restart of the watcher, and ends with the reason if
+          its host dies or the application moves. It used to wait for six hours.
+        - A container that was only unhealthy, paused or slow to start is not reported
+          as crashing, and a crash has its true exit code.
+        - A copy that exceeds ``standby_pause_s`` names that setting. One that a deployment
+          interrupts is no problem.
+        - A restore does not bring back the ``authorized_keys`` of a deleted subfolder.
+        - After ``docker compose down -v``, ``status`` reports the lost data once,
+          and names the restore.
+        - Notifications - a long message is cut to the 4,096 bytes that ntfy takes.
+          It says how many lines are missing, and keeps its last line.
+        - Notifications - a slow service, a change of the sender, a refused ``cc``
+          address or a delay of over an hour no longer repeats a message again and
+          again.
+        - Notifications - messages and pings use the certificate authorities of the
+          host, and the proxy in ``/etc/environment``. Errors name their cause and
+          a remedy.
+        - Notifications - waiting messages keep their order. They have ``(delayed)``
+          in the title, and end with the present state.
+        - The result of a restore outlives a restart of the watcher, and a rollback
+          of replicas is followed to its end.
+        - '``restore --into`` warns if other users can enter the folder.'
+        - '``ringfleet copies`` shows the true age of a copy after a restore, and
+          why a copy is not usable.'
+        - '``rollback --to latest`` notices edited files as ``rollback`` does.'
+        - '``status`` and ``why`` show that an exclusive application is down when
+          only the watcher of its host has failed.'
+        - recover - the message of a failure lists the result of every application.
+      minor_changes:
+        - A host that is down is notified within a minute. What followed may come
+          in a second message.
+        - Commands that wait show their step on standard error at least every ten
+          seconds, and transfers show their bytes and the time left.
+        - Each problem has a stable code and a severity, in ``status``, its JSON (``problem_details``),
+          the metric ``ringfleet_problem``, the page, notifications and the hook.
+        - The first copy of data or images after a deployment is no problem until
+          it fails or is overdue. ``status --wait`` still waits for it.
+        - '``ringfleet --help`` groups the commands by task.'
+        - '``ringfleet history`` lists a copy once, and calls periodic points ``automatic``.
+          Its JSON is unchanged.'
+        - '``ringfleet operations`` and the module ``operation_info`` list backups,
+          restores, rollbacks, drills, moves, drains and updates of replicas on any
+          host. ``--wait`` follows one again, and ``--cancel`` ends it where that
+          is safe.'
+        - '``ringfleet undrain HOST`` ends a drain, and ``ringfleet unpause`` a pause.
+          ``resume`` still does both.'
+        - '``ringfleet why`` begins with whether the application runs, where and why.
+          Scores, ids and the epoch come with ``-o wide``.'
+        - '``status`` shows a dead host as one problem, with its consequences below
+          it, and without advice about its ports.'
+      release_summary: Problems have codes, and ``status`` shows their causes. Operations
+        can be listed, followed and cancelled on any host.
+    fragments:
+      - notification-delivery.yml
+      - operations.yml
+      - plain-messages.yml
+      - problems.yml
+      - restores.yml
+    modules:
+      - description: Show backups, restores, moves and other operations
+        name: operation_info
+        namespace: ''
+      - description: List the problems of a fleet
+        name: problem_info
+        namespace: ''
     release_date: '2027-01-01'
   1.2.0:
     changes:

@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decodes what hosts before 1.13 send only as text. No other file may read a sentence. Pure.
 
-The patterns describe released versions, so they do not follow a change of wording.
+The patterns describe released versions, so they do not follow a change of wording. Three texts
+are part of the protocol between versions. They are written here too, and must not be reworded.
 """
 
 from __future__ import annotations

@@ -203,7 +203,7 @@ from ..runner.restore.doubts import Doubts
 from ..runner.restore.first_start import FirstStart
 from ..runner.restore.former_data import FormerData
 from ..runner.restore.former_files import FormerFiles
-from ..runner.restore.journal import Entry, Journal
+from ..runner.restore.journal import Journal, Restore
 from ..runner.restore.places import Places
 from ..runner.restore.present import Present
 from ..runner.restore.restorer import Restorer
@@ -1371,7 +1371,7 @@ class Watcher:
         self.restorer.resume()
         self.operations.run()
 
-    def _restored(self, entry: Entry) -> None:
+    def _restored(self, entry: Restore) -> None:
         # An older watcher may have begun the restore.
         if entry.restored:
             self.timelines.restored(Point.from_dict(dict(entry.restored)), entry.id)

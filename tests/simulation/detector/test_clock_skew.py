@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.watcher.status.problems import host_problems
 from ansible_collections.ringfleet.core.plugins.module_utils.cli.tables import hosts
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector import clock_skew
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import StoreUnavailable
@@ -55,7 +54,7 @@ def test_a_clock_that_is_five_seconds_off_is_reported_by_all_others(fleet, by_s)
     assert number(fleet, 'h2', 'host_clock_ahead_seconds', host='h3') == pytest.approx(by_s, abs=1.6)
     result = fleet['h1'].call('host.info')
     way = 'ahead of' if by_s > 0 else 'behind'
-    assert host_problems(result) == ["the clock of host h3 is at least %.1f s %s this host's" % (abs(clock(fleet, 'h3')['ahead_s']), way)]
+    assert result['problems'] == ["the clock of host h3 is at least %.1f s %s this host's" % (abs(clock(fleet, 'h3')['ahead_s']), way)]
     row = hosts(result).text(wide=True).splitlines()[3]
     assert row.startswith('h3 ') and ' %s ' % clock(fleet, 'h3')['ahead_s'] in row
     # Clock skew has no effect on liveness.
@@ -83,7 +82,7 @@ def test_a_clock_that_is_an_hour_behind_is_reported_although_its_heartbeats_stop
     fleet['h3'].clock.jump(-3_600_000)
     fleet.run(KNOWN_S + STILL_S)
     assert (clocks_off(fleet, 'h1'), clocks_off(fleet, 'h2')) == (['h3'], ['h3'])
-    assert host_problems(fleet['h1'].call('host.info')) == ["the clock of host h3 is at least %.1f s behind this host's" % -clock(fleet, 'h3')['ahead_s']]
+    assert fleet['h1'].call('host.info')['problems'] == ["the clock of host h3 is at least %.1f s behind this host's" % -clock(fleet, 'h3')['ahead_s']]
 
 
 @variants('pause_s', [1.5, 3, 8, 60], regular=(1,))

@@ -9,6 +9,7 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.failover import obstacles
 from simulator.fake_images import image_of
 from simulator.fixtures.forecast import would_wait
 from simulator.fixtures.host_down import ALWAYS, coordinator_of, die, runs
@@ -57,7 +58,8 @@ CAUSES = [(take_port, 'port 8080/tcp is taken on h2 by another program'),
 
 @pytest.mark.parametrize(('cause', 'text'), CAUSES)
 def test_a_reason_is_shown_proves_true_and_its_end_starts_the_application(
-        cause: Callable[[Any], Callable[[], None]], text: str) -> None:
+        cause: Callable[[Any], Callable[[], None]], text: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(obstacles, '_OVERDUE_S', 120)
     fleet = fleet_of(**PORTS)
     assert would_wait(fleet) == ''
     undo = [cause(fleet[name]) for name in ('h2', 'h3')]

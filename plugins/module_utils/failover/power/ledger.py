@@ -37,7 +37,7 @@ class Fencings(FromDict):
     def opened(self, host: str, generation: int, by: str, now: int) -> Fencings:
         """The ledger in which ``by`` may switch a host off."""
         return Fencings({**self.open, host: by}, {**self.generations, host: generation},
-                      {**self.began_at, host: now})
+                        {**self.began_at, host: now})
 
     def pruned(self, members: Container[str], silent: Container[str], now: int) -> Fencings:
         """The ledger without the entries that their hosts will not close."""

@@ -22,7 +22,7 @@ from ...errors import EngineError, FilesError
 from ...store.interface import Store
 from ...workloads.host_files import MISSING, HostFiles
 from ...workloads.pinned import left_out
-from .journal import Entry
+from .journal import Restore
 
 
 class FormerData:
@@ -42,7 +42,7 @@ class FormerData:
         self._store = store
         self._transfer = transfer
 
-    def hold(self, entry: Entry) -> None:
+    def hold(self, entry: Restore) -> None:
         """Copy it into one folder for restic. If that fails, it is only put aside, and "ringfleet
         status" says so. Can be repeated. Raises as the store does.
         """

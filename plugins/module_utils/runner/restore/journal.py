@@ -25,7 +25,7 @@ FINISHING, UNDOING = 'finishing', 'undoing'
 
 
 @dataclass(frozen=True)
-class Entry(FromDict):
+class Restore(FromDict):
     """One restore. ``id`` is also the label ringfleet.move of the new containers.
 
     The new application: ``spec_hash``, ``instance``, ``idle`` containers; ``point`` is its id.
@@ -82,41 +82,41 @@ class Journal:
         self._files = files
         self._record = Record(files, 'restore-journal')
 
-    def all(self) -> list[Entry]:
+    def all(self) -> list[Restore]:
         """All Entries."""
-        return [Entry.from_dict(each) for each in self._record.entries().values()]
+        return [Restore.from_dict(each) for each in self._record.entries().values()]
 
-    def of(self, name: str) -> Entry:
-        """The Entry of an application."""
-        return Entry.from_dict(self._record.entries()[name])
+    def of(self, name: str) -> Restore:
+        """The Restore of an application."""
+        return Restore.from_dict(self._record.entries()[name])
 
     def switching(self) -> frozenset[str]:
         """The names of the applications whose containers are being replaced."""
         return frozenset(name for name, each in self._record.entries().items()
                          if each['stage'] != PREPARING)
 
-    def put(self, entry: Entry) -> Entry:
-        """Write an Entry, and return it."""
+    def put(self, entry: Restore) -> Restore:
+        """Write a Restore, and return it."""
         self._record.put(entry.name, entry.to_dict())
         return entry
 
-    def drop(self, entry: Entry) -> None:
+    def drop(self, entry: Restore) -> None:
         """The restore has ended."""
         self._record.drop(entry.name)
 
-    def rename_all(self, entry: Entry) -> Entry:
+    def rename_all(self, entry: Restore) -> Restore:
         """Do the renames that are left."""
         while entry.done < len(entry.renames):
             entry = self._rename_next(entry)
         return entry
 
-    def settle(self, entry: Entry) -> Entry:
+    def settle(self, entry: Restore) -> Restore:
         """A crash may have come between a rename and its record. Complete that one if possible."""
         with contextlib.suppress(FilesError):
             return self._rename_next(entry) if entry.done < len(entry.renames) else entry
         return entry
 
-    def undo_renames(self, entry: Entry) -> Entry:
+    def undo_renames(self, entry: Restore) -> Restore:
         """Undo those that are done, last first. ``settle`` must have been called once before."""
         while entry.done:
             former, present = entry.renames[entry.done - 1]
@@ -124,7 +124,7 @@ class Journal:
             entry = self.put(replace(entry, done=entry.done - 1))
         return entry
 
-    def _rename_next(self, entry: Entry) -> Entry:
+    def _rename_next(self, entry: Restore) -> Restore:
         self._rename(*entry.renames[entry.done])
         return self.put(replace(entry, done=entry.done + 1))
 

@@ -27,7 +27,7 @@ from ...workloads.file_versions import hidden, is_below
 from ...workloads.host_files import FILE, FOLDER, MISSING, HostFiles
 from ...workloads.local_data import LocalData
 from .former_files import FilePlan, is_inside
-from .journal import Entry, Journal
+from .journal import Journal, Restore
 
 
 class Places:
@@ -41,8 +41,8 @@ class Places:
         self._files = records
         self._transfer = transfer
 
-    def prepare(self, entry: Entry, spec: Spec, folder: str, present: Spec | None,
-                plan: FilePlan) -> Entry:
+    def prepare(self, entry: Restore, spec: Spec, folder: str, present: Spec | None,
+                plan: FilePlan) -> Restore:
         """Bring the restored data and files beside their places, and plan the renames of files.
 
         :param folder: has the point. :raises HistoryError: the application would lack data.
@@ -180,8 +180,8 @@ class Places:
                                    'present data' % posixpath.dirname(new)) from exc
             self._files.duplicate(path, new)
 
-    def plan_data(self, entry: Entry, spec: Spec, new: Sequence[Inspected],
-                  old: Sequence[Inspected]) -> Entry:
+    def plan_data(self, entry: Restore, spec: Spec, new: Sequence[Inspected],
+                  old: Sequence[Inspected]) -> Restore:
         """Add the renames of the data. :param old: the former containers, under their own names.
 
         :raises HistoryError: another container uses a place.
@@ -225,7 +225,7 @@ class Places:
                     raise HistoryError('container %s also uses %s' % (other.name, path),
                                        'Remove that container, or let it mount the data read-only.')
 
-    def readers(self, entry: Entry) -> list[str]:
+    def readers(self, entry: Restore) -> list[str]:
         """The running containers of others that still have the data which a restore put aside."""
         return sorted(each.name for each in self._engine.containers()
                       if each.state in UP and each.labels.get(LABEL_MOVE) != entry.id

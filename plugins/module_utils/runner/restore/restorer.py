@@ -39,7 +39,7 @@ from ...store.interface import Store
 from ...workloads.host_files import FILE, FOLDER, HostFiles
 from .cut_off import names_in, needs
 from .former_files import Fetched, FilePlan, FormerFiles
-from .journal import Entry, Journal
+from .journal import Journal, Restore
 from .sandbox import Sandbox
 from .switch import Switch
 
@@ -158,8 +158,9 @@ class Restorer:
             # A service that was stopped for that backup or deployment may have been started since.
             found = replace(found, idle=tuple(each for each in found.idle if each in row.stopped))
         position = self._timelines.read(name).head.position
-        entry = Entry(ident, name, point.id, with_data=point.has_data, restored=restored.to_dict(),
-                      old_position=position and {**position, 'generation': _AFTER_ALL_COPIES})
+        entry = Restore(
+            ident, name, point.id, with_data=point.has_data, restored=restored.to_dict(),
+            old_position=position and {**position, 'generation': _AFTER_ALL_COPIES})
         return (yield from self._announced(name, self._switch.begin(entry, found, files), point))
 
     def resume_in_place(self, operation: Operation, state: State) -> Steps[Ending]:

@@ -51,7 +51,7 @@ from ..starter import Starter
 from ..stops import Stops
 from .first_start import FirstStart
 from .former_files import FilePlan
-from .journal import FINISHING, PLACING, PREPARING, STARTING, STOPPING, UNDOING, Entry, Journal
+from .journal import FINISHING, PLACING, PREPARING, STARTING, STOPPING, UNDOING, Journal, Restore
 from .places import Places
 
 _BY, _LOCK_S = 'ringfleet restore', 1800
@@ -63,11 +63,11 @@ _DEPLOYED = ('owner', 'instance', 'spec_hash', 'image', 'desired_state', 'stoppe
 
 
 class Switch:
-    """:param accepted: is called with each Entry that has succeeded.
+    """:param accepted: is called with each Restore that has succeeded.
     :param folder_of: returns the folder with the point of a restore, by its id.
     """
 
-    def __init__(self, *, accepted: Callable[[Entry], None], clock: Clock, engine: Engine,
+    def __init__(self, *, accepted: Callable[[Restore], None], clock: Clock, engine: Engine,
                  first_start: FirstStart, folder_of: Callable[[str], str], host: str,
                  journal: Journal, key: bytes, last_pass: LastPass, ledger: Ledger, log: Logger,
                  places: Places, records: HostFiles, starter: Starter, stops: Stops, store: Store,
@@ -91,7 +91,7 @@ class Switch:
         self._store = store
         self._workloads = workloads
 
-    def begin(self, entry: Entry, manifest: Manifest, files: FilePlan) -> Steps[Ending]:
+    def begin(self, entry: Restore, manifest: Manifest, files: FilePlan) -> Steps[Ending]:
         """Run a new restore."""
         spec, before = manifest.spec, self._row(entry.name)
         last = kept_if_any(self._store, self._key, entry.name, before.spec_hash)
@@ -144,7 +144,7 @@ class Switch:
             except RingfleetError as exc:
                 yield Wait('another try (%s)' % exc)
 
-    def _end(self, entry: Entry) -> Ending:
+    def _end(self, entry: Restore) -> Ending:
         readers = []
         if entry.stage == FINISHING:
             self._finish(entry)
@@ -168,7 +168,7 @@ class Switch:
     def _row(self, name: str) -> WorkloadRow:
         return self._store.read(WorkloadRow, name) or WorkloadRow(name)
 
-    def _lock(self, entry: Entry, before: WorkloadRow, present: Spec) -> None:
+    def _lock(self, entry: Restore, before: WorkloadRow, present: Spec) -> None:
         row, now = self._row(entry.name), self._clock.wall()
         here = [each for each in self._workloads.list() if each.name == entry.name]
         if (row.owner, row.epoch, row.instance) != (before.owner, before.epoch, before.instance):
@@ -193,7 +193,7 @@ class Switch:
             policies={name_of(each): each['HostConfig'].get('RestartPolicy') or NO_RESTART
                       for each in old}))
 
-    def _advance(self, entry: Entry) -> Steps[None]:
+    def _advance(self, entry: Restore) -> Steps[None]:
         """Take the next stage."""
         spec = kept(self._store, self._key, entry.name, entry.spec_hash)
         row, before = self._row(entry.name), WorkloadRow.from_dict(dict(entry.before))
@@ -214,7 +214,7 @@ class Switch:
                                              is_exclusive(spec.labels))
             self._journal.put(replace(entry, stage=FINISHING))
 
-    def _create(self, entry: Entry, spec: Spec) -> None:
+    def _create(self, entry: Restore, spec: Spec) -> None:
         old, first = list(map(self._engine.inspect, entry.old)), entry.before['instance']
         if any(each['State']['Status'] in UP for each in old):
             # Docker would start them at a boot, with data that is not theirs.
@@ -235,7 +235,7 @@ class Switch:
             entry, spec, new, [dict(each, Name='/' + entry.old[each['Id']]) for each in old])
         self._journal.put(replace(entry, stage=PLACING, instance=instance))
 
-    def _name(self, row: WorkloadRow, entry: Entry, spec: Spec) -> None:
+    def _name(self, row: WorkloadRow, entry: Restore, spec: Spec) -> None:
         """Let the row name the new containers. Only then may exclusive ones start."""
         after = replace(
             row, owner=self._host, epoch=row.epoch + (not row.owner), instance=entry.instance,
@@ -247,7 +247,7 @@ class Switch:
 
     # -- the end ----------------------------------------------------------------------------------
 
-    def _finish(self, entry: Entry) -> None:
+    def _finish(self, entry: Restore) -> None:
         spec = kept(self._store, self._key, entry.name, entry.spec_hash)
         local = self._workloads.data
         self._register(entry, entry.aside, entry.volumes)
@@ -275,7 +275,7 @@ class Switch:
                                     self._workloads.inspect(entry.instance))
             self._accepted(entry)
 
-    def _start_waiting(self, entry: Entry) -> None:
+    def _start_waiting(self, entry: Restore) -> None:
         """Docker never starts the containers that have waited in vain for an unhealthy one."""
         ran = [name_of(each) for each in self._workloads.inspect(entry.instance)
                if each['State']['Status'] != 'created']
@@ -284,8 +284,8 @@ class Switch:
         except EngineError as exc:
             self._log.warning('application %s: %s', entry.name, exc)
 
-    def _keep_layers(self, entry: Entry) -> Entry:
-        """The former containers may have files that are in no volume. They join Entry.former."""
+    def _keep_layers(self, entry: Restore) -> Restore:
+        """The former containers may have files that are in no volume. They join Restore.former."""
         layers = {}
         for ident, name in entry.old.items():
             with contextlib.suppress(NoSuchContainer):
@@ -300,7 +300,7 @@ class Switch:
         parts = {received.name_of(Data(LAYER, '', name)): path for name, path in found.items()}
         return replace(entry, former={**entry.former, **parts}) if entry.former else entry
 
-    def _undo(self, entry: Entry) -> None:
+    def _undo(self, entry: Restore) -> None:
         new = [each.id for each in self._engine.matching(LABEL_MOVE, entry.id)]
         self._stops.announce(new)
         for ident in new:
@@ -323,7 +323,7 @@ class Switch:
         if is_ours:
             self._start_former(entry, before)
 
-    def _keep_restored(self, entry: Entry) -> None:
+    def _keep_restored(self, entry: Restore) -> None:
         """Clients may have written to the restored data while it was unhealthy."""
         places = {path: place for path, place in entry.renames if path in entry.sources.values()}
         kept_at = {place: path.replace('new' + entry.id[:12], entry.id[:12])
@@ -335,7 +335,7 @@ class Switch:
                 self._files.rename(path, kept_at[place])
         self._register(entry, kept_at, entry.volumes)
 
-    def _register(self, entry: Entry, paths: Mapping[str, str],
+    def _register(self, entry: Restore, paths: Mapping[str, str],
                   volumes: Mapping[str, Mapping[str, object]]) -> None:
         """Let "ringfleet data" show what was put aside."""
         files = self._files
@@ -352,7 +352,7 @@ class Switch:
             with contextlib.suppress(NoSuchContainer):
                 self._engine.remove(ident)
 
-    def _unname(self, entry: Entry, before: WorkloadRow) -> bool:
+    def _unname(self, entry: Restore, before: WorkloadRow) -> bool:
         """Let the row name the former containers again. Returns whether they may run."""
         row = self._row(entry.name)
         if before.owner:
@@ -372,7 +372,7 @@ class Switch:
                     images.for_creation(self._engine, name, image, entry.name)
         return (row.owner, row.instance, row.move) == (self._host, before.instance, '')
 
-    def _start_former(self, entry: Entry, before: WorkloadRow) -> None:
+    def _start_former(self, entry: Restore, before: WorkloadRow) -> None:
         """runner/controller.py starts exclusive ones, and those whose start fails here."""
         if entry.old and not before.exclusive:
             try:
@@ -383,7 +383,7 @@ class Switch:
                 self._journal.put(replace(entry, failure='%s; and %s' % (entry.failure, exc)))
 
 
-def _ending(entry: Entry, host: str, owner: str, readers: Iterable[str]) -> Ending:
+def _ending(entry: Restore, host: str, owner: str, readers: Iterable[str]) -> Ending:
     failure = entry.failure.rstrip('.') or 'the watcher was restarted'
     if entry.stage != FINISHING:
         state = '. It has its former version and data.' if entry.old else ''

@@ -17,7 +17,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.data.history.manife
 from ansible_collections.ringfleet.core.plugins.module_utils.data.standby.received import name_of
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
 from ansible_collections.ringfleet.core.plugins.module_utils.runner.restore.former_files import FilePlan
-from ansible_collections.ringfleet.core.plugins.module_utils.runner.restore.journal import Entry, Journal
+from ansible_collections.ringfleet.core.plugins.module_utils.runner.restore.journal import Journal, Restore
 from ansible_collections.ringfleet.core.plugins.module_utils.runner.restore.places import Places
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.data import Data
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import FOLDER, HostFiles
@@ -32,7 +32,7 @@ def files(tmp_path):
 
 
 def entry_in(folder):
-    return Entry("id", "shop", renames=((f"{folder}/data", f"{folder}/aside/data"), (f"{folder}/restored", f"{folder}/data")))
+    return Restore("id", "shop", renames=((f"{folder}/data", f"{folder}/aside/data"), (f"{folder}/restored", f"{folder}/data")))
 
 
 def content(folder):
@@ -90,5 +90,5 @@ def test_a_lost_project_comes_back_with_its_mounted_files_and_links(files, tmp_p
         shop.mkdir()
     journal = Journal(files)
     places = Places(engine=None, journal=journal, local=Mock(), records=files, transfer=None)
-    journal.rename_all(places.prepare(Entry("a" * 12, "shop"), spec, str(point), None, FilePlan()))
+    journal.rename_all(places.prepare(Restore("a" * 12, "shop"), spec, str(point), None, FilePlan()))
     assert ({path: path.read_text() for path in texts}, link.is_symlink(), link.read_text()) == (texts, True, "key")

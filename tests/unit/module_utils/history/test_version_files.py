@@ -17,7 +17,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.data.history.versio
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.images import ImageIdentity
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import HistoryError
 from ansible_collections.ringfleet.core.plugins.module_utils.runner.restore.former_files import Fetched, FormerFiles
-from ansible_collections.ringfleet.core.plugins.module_utils.runner.restore.journal import Entry, Journal
+from ansible_collections.ringfleet.core.plugins.module_utils.runner.restore.journal import Journal, Restore
 from ansible_collections.ringfleet.core.plugins.module_utils.runner.restore.places import Places
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import HostFiles
 
@@ -49,7 +49,7 @@ class Project:
         self.files.extract(base64.b64decode(spec.request["files"]), files_in(point.folder))
         plan = FormerFiles(self.reader, self.files).gather(point, point, point, self.spec(), True, with_keys=True)
         places = Places(engine=None, journal=journal, local=Mock(), records=self.files, transfer=None)
-        return journal.rename_all(places.prepare(Entry("a" * 12, "shop"), spec, point.folder, None, plan))
+        return journal.rename_all(places.prepare(Restore("a" * 12, "shop"), spec, point.folder, None, plan))
 
 
 @pytest.fixture
