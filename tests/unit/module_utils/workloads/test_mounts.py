@@ -73,7 +73,7 @@ def test_the_path_of_a_volume_in_its_container_hides_nothing_of_the_host():
 @pytest.mark.parametrize('options, mounts', [
     ({'type': 'none', 'o': 'rw,bind', 'device': '/srv/db'}, Mounts(data=(Data(FOLDER, '/srv/db'),))),
     ({'type': 'ext4', 'o': 'bind', 'device': '/srv/db'}, Mounts(data=(Data(VOLUME, '/data', 'web', 'db'),))),
-    ({'type': 'nfs', 'device': ':/db'}, Mounts(shared=('volume db (nfs, :/db)',))),
+    ({'type': 'nfs', 'device': ':/db'}, Mounts(shared=('volume db (nfs, :/db)',), shared_volumes=('db',))),
     ({'type': 'tmpfs', 'device': 'tmpfs'}, Mounts()),
 ])
 def test_a_volume_counts_as_what_its_driver_mounts(options, mounts):
