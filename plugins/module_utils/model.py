@@ -119,6 +119,7 @@ class HostLoad(FromDict):
     problems: tuple = ()
     # For each of those texts, as in lib/problems/heartbeat.py.
     problem_fields: tuple = ()
+    under_way: tuple = ()
     states: dict = field(default_factory=dict)
     rehearsed: int = 0
     shared: int = 0

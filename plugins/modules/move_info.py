@@ -102,6 +102,10 @@ moves:
     waits_for:
       description: What the move waits for, if the answering host is its source or target.
       type: str
+    stopped:
+      description: Whether all its containers stay stopped on the target.
+      type: bool
+      version_added: 1.13.0
     stuck_s:
       description:
         - Seconds without progress, if more than three minutes or, during the transfer of an image, more than its time limit. Otherwise 0.

@@ -11,12 +11,22 @@ from ..errors import OperationRefused
 from ..notation import size_text
 from ..rpc.client import Client, person
 from ..rpc.history import patient
-from ..rpc.operation_record import CANCELLED, DONE, REPLICAS, RESTORE, ROLLBACK, Operation
+from ..rpc.operation_record import (
+    CANCELLED,
+    DONE,
+    OPEN,
+    REPLICAS,
+    RESTORE,
+    ROLLBACK,
+    UNKNOWN,
+    Operation,
+)
 from ..rpc.operations import naming, wait
 from .data import Answer
 from .tables import Table, clock
 
-_WITHOUT_RING = 'The ring does not answer, so only the operations of this host are known.'
+_INCOMPLETE = ('The ring or the host of the application does not answer, so operations may be '
+               'missing. Name one by its id.')
 
 
 def operations(client: Client, arguments: Namespace) -> Answer:
@@ -24,7 +34,7 @@ def operations(client: Client, arguments: Namespace) -> Answer:
     client, name = patient(client), arguments.operation
     answer = client.call('operation.info', name=name, ended=arguments.all or bool(name))
     found = [Operation.from_dict(each) for each in answer['operations']]
-    note = '' if answer['is_complete'] else _WITHOUT_RING
+    note = '' if answer['is_complete'] else _INCOMPLETE
     if arguments.wait or arguments.cancel:
         return _follow(client, arguments, _chosen(found, name, note))
     if not found:
@@ -42,7 +52,7 @@ def _chosen(found: list[Operation], name: str, note: str) -> Operation:
         raise OperationRefused('Name an operation', 'Add its id, or its application or host. '
                                '"ringfleet operations" lists them.')
     if note:
-        found = [each for each in found if each.is_open or each.id == name]
+        found = [each for each in found if each.outcome in (OPEN, UNKNOWN) or each.id == name]
     if not found:
         raise OperationRefused('No operation %s is recorded' % name,
                                note or '"ringfleet operations --all" lists them.')

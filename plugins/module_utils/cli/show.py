@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 import time
 
-from ..errors import StateRefused
+from ..errors import ProtocolError, StateRefused
 from . import tables
 from .explanation import Explanation
 
@@ -52,8 +52,12 @@ def why(client, arguments):
             plan = client.call('failover.plan', hosts=[row['owner']])
     pending = []
     if row['not_reporting']:
-        fleet, going_on = client.call('fleet.info'), client.call('failover.going_on')
-        pending = [dict(each, under_way=each['name'] in going_on, is_paused=bool(fleet['pause']['reason'])) for each in fleet['failover']['pending']]
+        fleet, going_on = client.call('fleet.info'), ()
+        # A watcher before 1.13 lacks the method.
+        with contextlib.suppress(ProtocolError):
+            going_on = client.call('failover.going_on')
+        pending = [dict(each, under_way=each['under_way'] or each['name'] in going_on, is_paused=bool(fleet['pause']['reason']))
+                   for each in fleet['failover']['pending']]
     return dict(zip(('workloads', 'load', 'decisions', 'moves'), answers)), Explanation(name, *answers, files, plan, host_names, pending), True
 
 

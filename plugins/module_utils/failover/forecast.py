@@ -13,6 +13,7 @@ from ..cluster.config import ClusterConfig
 from ..cluster.detector.detector import FailureDetector
 from ..cluster.detector.fault_tolerance import no_majority
 from ..cluster.detector.range_quorum import Quorums
+from ..cluster.host_states import NORMAL
 from ..cluster.leases import lease_rules
 from ..cluster.membership import Membership
 from ..cluster.scheduler.evacuate import Leaver, pinned
@@ -24,7 +25,7 @@ from ..names import DRILL
 from ..settings import Settings
 from ..store.interface import Store
 from ..store.partitioner import token_of
-from .obstacles import UNDER_WAY, obstacle
+from .obstacles import NO_PLACE, UNDER_WAY, obstacle
 from .pending import NO_LEASE, STOPPED_BY_USER
 from .rehearsal.refusals import FleetRefusals
 
@@ -104,6 +105,8 @@ class Forecast:
         row, reason = self._rows[departure.name], departure.reason
         others = [self._hosts[host] for host in copies.hosts if host in self._hosts and host != row.owner]
         kind = obstacle(row, report, copies, bool(copies.usable(others, report)), refusals.is_awaited(row.name))
+        if kind == UNDER_WAY and not any(self._hosts[host].state == NORMAL for host in self._backups.get(row.owner, ()) if host in self._hosts):
+            kind = NO_PLACE
         if report is not None and report.standby and report.data and not report.pinned and not copies.hosts:
             reason = 'no other host has a copy of its data yet'
         return {'name': row.name, 'reason': reason, 'stopped': False, 'obstacle': kind}

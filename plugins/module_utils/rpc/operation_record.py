@@ -111,6 +111,8 @@ def _step_of(move: Mapping[str, Any]) -> str:
         return 'copying its data to %s while it runs' % target
     if step == 'created' and move['mode'] == 'stop-first':
         return 'stopping it on %s, and copying what has changed' % move['source']
+    if move.get('stopped'):
+        return 'handing it over to %s' % target
     return 'starting it on %s, and waiting until it is healthy' % target
 
 
@@ -123,6 +125,8 @@ def outcome_of(move: Mapping[str, Any]) -> str:
     if move['outcome'] == 'unhealthy':
         return ('Application %(name)s runs on %(target)s now but is not healthy: %(target_note)s. '
                 'Check its log, or move it again.' % move)
+    if move.get('stopped'):
+        return 'Application %(name)s is on %(target)s now, and stays stopped.' % move
     return 'Application %(name)s runs on %(target)s.' % move
 
 

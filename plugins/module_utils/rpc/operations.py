@@ -10,7 +10,7 @@ import time
 
 from ..errors import DrillRefused, EngineError, MoveRefused, ProtocolError, ScaleRefused, StoreUnavailable, WatcherUnavailable
 from .envelope import INVALID_PARAMS
-from .operation_record import DRILL, MOVE, OPEN, Operation, of_replicas
+from .operation_record import DRILL, MOVE, OPEN, UNKNOWN, Operation, of_replicas
 
 _ENDED = ('done', 'unhealthy', 'aborted')
 # Rows follow new replicas within this time, unless their host has a problem that "ringfleet status" shows.
@@ -69,7 +69,9 @@ def move(client, name, host, by, timeout_s, show=None, **more):
     ident, deadline = client.call('move.ask', name=name, target=host, by=by, **more)['id'], time.monotonic() + timeout_s
     if show:
         with contextlib.suppress(ProtocolError, StoreUnavailable, WatcherUnavailable):
-            wait(client, Operation(ident, MOVE, name), show, timeout_s)
+            found = wait(client, Operation(ident, MOVE, name), show, timeout_s)
+            if found.outcome == UNKNOWN:
+                raise MoveRefused(found.message)
 
     def has_ended(answer):
         return answer['moves'][0]['outcome'] in _ENDED

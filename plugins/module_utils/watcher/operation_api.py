@@ -12,6 +12,7 @@ from typing import Any
 from ..cluster.detector.heartbeats import Heartbeats
 from ..cluster.host_states import DOWN, DRAINED, LEAVING, LEFT
 from ..cluster.membership import Membership
+from ..cluster.scheduler import cooldown
 from ..data.transfer.ssh import SshTransfer
 from ..errors import EngineError, ProtocolError, StoreError, WatcherUnavailable
 from ..model import FleetRow, WorkloadRow
@@ -45,15 +46,17 @@ class OperationApi:
 
     @query('operation.info')
     def info(self, name: str = '', ended: bool = False) -> Answer:
-        """``operations``: the open ones, newest first. ``is_complete``: False without the ring.
+        """``operations``: the open ones, newest first. ``is_complete``: False without the ring,
+        or without the host of the named application.
 
         :param name: only those with this id or subject.
         :param ended: also the last ones that have ended.
         """
         found, is_complete = self._runner.all(), True
         try:
-            others = [*self._in_ring(name, ended), *self._at_owner(name)]
-            found += {each.id: each for each in others}.values()
+            others, newest = self._in_ring(name, ended), self._at_owner(name)
+            found += {each.id: each for each in (*others, *(newest or ()))}.values()
+            is_complete = newest is not None
         except StoreError:
             is_complete = False
         found.sort(key=lambda each: (each.is_open, each.began_at), reverse=True)
@@ -66,15 +69,19 @@ class OperationApi:
         """The operations of this host on an application."""
         return [each.to_dict() for each in self._runner.all() if each.subject == name]
 
-    def _at_owner(self, name: str) -> list[Operation]:
-        """The ring lacks an operation that has just begun, and a person may want to cancel it."""
+    def _at_owner(self, name: str) -> list[Operation] | None:
+        """The ring lacks an operation that has just begun. None if the owner does not answer."""
         row = self._store.read(WorkloadRow, name) if name else None
-        if row is None or row.owner in ('', self._host) or self._silent_s(row.owner) >= _SILENT_S:
+        if row is None or row.owner in ('', self._host):
             return []
+        if self._silent_s(row.owner) >= _SILENT_S:
+            return None
         try:
             found = self._transfer.call(self._members.row(row.owner), 'operation.own', name=name)
-        except (EngineError, ProtocolError, WatcherUnavailable):
-            # Its records in the ring count then.
+        except (EngineError, WatcherUnavailable):
+            return None
+        except ProtocolError:
+            # A host before 1.13 has no operations.
             return []
         return list(map(Operation.from_dict, found))
 
@@ -167,6 +174,9 @@ class OperationApi:
         return row is not None and row.state in (DOWN, LEFT)
 
     def _move(self, move: Answer) -> Operation:
+        if move['outcome'] == 'open' and not move['mode'] and move['trigger'] != cooldown.DOWN:
+            # Only its source plans a move, and no other host ends one without a plan.
+            return self._judged(record.of_move(move))
         done = total = 0
         if record.is_sending(move):
             done, total = self._published(move['source']).transfers.get(move['id'], (0, 0))

@@ -125,7 +125,7 @@ from ..lib.fingerprint import without_figures
 from ..lib.observability.hooks import FAILOVER_DONE, HOST_RETURNED, Hooks
 from ..lib.observability.own_problems import OwnProblems
 from ..lib.observability.prometheus import Metrics
-from ..lib.problems.heartbeat import encoded
+from ..lib.problems.heartbeat import encoded, work_under_way
 from ..lib.problems.problem import Problem
 from ..lib.workers import Workers
 from ..model import HostLoad, MovePlan
@@ -969,7 +969,8 @@ class Watcher:
             backups=Backups(
                 catalogue=self.catalogue, clock=self.clock, host=self.host, hurry=self.hurry,
                 last_pass=self.last_pass, ledger=self.ledger, new_id=self.new_id,
-                operations=self.operations, standby=self.standby, store=self.store),
+                operations=self.operations, standby=self.standby, store=self.store,
+                heartbeats=self.heartbeats),
             present=Present(
                 inspect=self._inspect_now, reader=self.version_reader, clock=self.clock,
                 journal=self.journal, key=self.key, ledger=self.ledger, recorder=self.recorder,
@@ -1243,7 +1244,7 @@ class Watcher:
             lambda: self.standby.problems().values(), self.standby.unprotected,
             self.disks.problems, self.rehearsal.creations.problems, self.replicas.problems,
             self.dead_docker.problems, self.power.problems, self.renewed.problems,
-            self.recorder.problems, self.doubts.problems,
+            self.recorder.problems, self.doubts.problems, self.restorer.problems,
             self.drills.problems, self.keeper.problems, self.offsite.problems, self.trials.problems,
             self.auditor.problems, self.replenisher.problems, self.notifier.problems,
             partial(summary.unchecked, self.last_pass, self.loop, self.engine_watch),
@@ -1475,6 +1476,7 @@ class Watcher:
         texts, fields = encoded(self.own_problems.all())
         load: HostLoad = replace(
             self.load.host(), problems=texts, problem_fields=fields,
+            under_way=work_under_way(self.own_problems.all()),
             states=self.applications.shared_states(),
             rehearsed=self.rehearsal.number or former.rehearsed,
             shared=self.shared_networks.number or former.shared, replicas=self.sets.announced(),

@@ -16,10 +16,12 @@ from ansible_collections.ringfleet.core.plugins.module_utils.errors import (
     HistoryError,
     StoreUnavailable,
 )
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems.heartbeat import encoded
 from ansible_collections.ringfleet.core.plugins.module_utils.operations import runner
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc import client
+from ansible_collections.ringfleet.core.plugins.module_utils.watcher import wiring
 from ansible_collections.ringfleet.core.plugins.modules import operation_info
-from simulator.fixtures import replicas
+from simulator.fixtures import host_down, replicas
 from simulator.fixtures.command_line import connect, ringfleet
 from simulator.fixtures.drill import settled, traces
 from simulator.fixtures.exclusive import cut_off, power_off
@@ -216,3 +218,69 @@ def test_a_backup_does_not_store_what_a_restore_has_brought_since():
     ringfleet(fleet["h3"], "restore", "shop", "--to", "latest", "--yes")
     fleet["h1"].replace_task("standby copies", task)
     assert "has given way to a restore" in ringfleet(fleet["h3"], "operations", "--wait", ident, code=1)
+
+
+def test_a_restore_that_only_reads_ends_no_backup():
+    fleet = fleet_with_history()
+    fleet["h2"].watcher.fetcher._jobs = Mock()
+    task = fleet["h1"].replace_task("standby copies", lambda: None)
+    begin(fleet)
+    fleet.run(3)
+    ident = fleet["h3"].call("history.backup", name="shop")["id"]
+    fleet.run(3)
+    fleet["h1"].replace_task("standby copies", task)
+    assert "is on h2, h3" in ringfleet(fleet["h3"], "operations", "--wait", ident)
+
+
+def test_nor_does_a_restore_while_the_point_is_being_stored(monkeypatch):
+    fleet = fleet_with_history()
+    first = points(fleet)[0]["id"]
+    for host in ("h2", "h3"):
+        monkeypatch.setattr(fleet[host].watcher.keeper, "_try_hold", lambda _hold: None)
+    ident = fleet["h3"].call("history.backup", name="shop")["id"]
+    fleet.run(15)
+    fleet["h1"].replace_task("standby copies", lambda: None)
+    restore(fleet, to=first)
+    fleet.run(30)
+    monkeypatch.undo()
+    assert "is on h2, h3" in ringfleet(fleet["h3"], "operations", "--wait", ident)
+
+
+def test_a_backup_names_why_an_older_host_cannot_store_it(monkeypatch):
+    monkeypatch.setattr(wiring, "encoded", lambda problems: (encoded(problems)[0], ()))
+    fleet = fleet_with_history()
+    fleet["h2"].watcher.keeper.failure = lambda _name: ""
+    fleet["h2"].restic.backup = fleet["h2"].restic.copy = Mock(side_effect=HistoryError("bad sector"))
+    assert "bad sector" in ringfleet(fleet["h3"], "backup", "shop")
+
+
+def test_a_restore_that_cannot_end_is_a_problem(monkeypatch):
+    fleet = fleet_with_history()
+    monkeypatch.setattr(fleet["h1"].engine, "remove", Mock(side_effect=EngineError("device or resource busy")))
+    progress = begin(fleet)
+    fleet.run(60)
+    assert "[restore-stuck]" in ringfleet(fleet["h3"], "status", code=1)
+    monkeypatch.undo()
+    fleet.run(60)
+    assert (progress()["outcome"], ringfleet(fleet["h3"], "status")[:11]) == ("done", "All is well")
+
+
+def test_a_move_ends_if_its_source_has_just_died():
+    fleet = host_down.fleet_of(3)
+    power_off(fleet["h1"])
+    assert "Host h1 has stopped answering" in ringfleet(fleet["h3"], "move", "web", "h2", code=2)
+
+
+def test_a_stopped_application_stays_stopped_after_its_move():
+    fleet = host_down.fleet_of(3)
+    host_down.add_pinned_and_stopped(fleet)
+    assert "stays stopped" in ringfleet(fleet["h3"], "move", "stopped", "h2")
+
+
+def test_the_drill_of_a_dead_host_is_not_running():
+    fleet = host_down.fleet_of(3)
+    fleet["h1"].call("drill.start", by="ada")
+    fleet.run(3)
+    power_off(fleet["h1"])
+    fleet.run(30)
+    assert fleet["h3"].call("drill.info")["outcome"] == "interrupted"

@@ -44,7 +44,7 @@ def test_without_the_ring_a_former_operation_does_not_count():
     fleet = fleet_with_history()
     ringfleet(fleet["h3"], "restore", "shop", "--into", "/srv/look")
     cut_off(fleet["h3"], alone=False)
-    assert "The ring does not answer" in ringfleet(fleet["h3"], "operations", "--wait", "shop", code=2)
+    assert "operations may be missing" in ringfleet(fleet["h3"], "operations", "--wait", "shop", code=2)
 
 
 def test_a_drain_that_has_ended_is_found():
@@ -60,3 +60,13 @@ def test_a_restore_can_be_cancelled_at_once():
     fleet.run(4)
     begin_slow_restore(fleet)
     assert "restore of shop was cancelled" in ringfleet(fleet["h3"], "operations", "--cancel", "shop")
+
+
+def test_a_former_backup_does_not_pass_for_that_of_a_dead_host():
+    fleet = fleet_with_history()
+    ringfleet(fleet["h3"], "backup", "shop")
+    fleet.run(5)
+    fleet["h3"].call("history.backup", name="shop")
+    power_off(fleet["h1"])
+    fleet.run(20)
+    assert "operations may be missing" in ringfleet(fleet["h3"], "operations", "--wait", "shop", code=2)

@@ -11,7 +11,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.failover import obs
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems import kinds
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems.problem import Problem
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.status.causes import with_causes
-from simulator.fixtures import history
+from simulator.fixtures import history, replicas
 from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.exclusive import cut_off, power_off, power_on
 
@@ -123,3 +123,25 @@ def test_the_metric_has_the_codes(fleet):
     assert [line for line in metrics.text().splitlines() if line.startswith("ringfleet_problem")] == [
         'ringfleet_problem{cause="",code="host-down",host="h3",severity="critical",workload=""} 1.0',
         'ringfleet_problem{cause="host-down",code="no-tolerance",host="",severity="risk",workload=""} 1.0']
+
+
+def test_without_a_backup_host_no_copy_is_under_way(fleet):
+    for host in ("h2", "h3"):
+        ringfleet(fleet["h1"], "drain", host)
+    history.deploy(fleet["h1"])
+    fleet.run(30)
+    assert causes(fleet["h2"]) == ["failover-impossible"]
+
+
+def test_an_unhealthy_replica_is_one_problem():
+    fleet = replicas.fleet_with_replicas()
+    replicas.deploy(fleet["h1"], "broken:2", "3")
+    fleet.run(100)
+    assert causes(fleet["h3"]) == ["container-down"]
+
+
+def test_the_remedy_for_maintenance_names_the_host(fleet):
+    ringfleet(fleet["h2"], "away")
+    power_off(fleet["h2"])
+    fleet.run(30)
+    assert '"ringfleet back h2"' in ringfleet(fleet["h3"], "status", code=1)

@@ -105,6 +105,6 @@ def test_work_under_way_becomes_a_problem_when_it_is_overdue(fleet):
     fleet.found = []
     fleet['h1'].watcher.own_problems.watch(lambda: [Problem(kinds.NOT_ADOPTED, 'it waits', grace_s=30)])
     fleet.run(20)
-    assert (shown(fleet, 'h1'), shown(fleet, 'h2'), len(fleet['h1'].call('fleet.status')['under_way'])) == ([], [], 1)
+    assert (shown(fleet, 'h1'), shown(fleet, 'h2'), len(fleet['h2'].call('fleet.status')['under_way'])) == ([], [], 1)
     fleet.run(20)
     assert shown(fleet, 'h1') == shown(fleet, 'h2') == ['host h1: it waits']

@@ -11,6 +11,7 @@ from logging import Logger
 from typing import Any
 
 from ...cluster.arming import Arming
+from ...cluster.host_states import DOWN
 from ...cluster.last_pass import LastPass
 from ...cluster.load.engine_watch import EngineWatch
 from ...cluster.lookups import Lookups
@@ -19,6 +20,7 @@ from ...lib.clock import Clock
 from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
 from ...lib.workers import Lock
+from ...model import HostRow
 from ...names import DRILL
 from ...operations.runner import OperationRunner, State, interrupted
 from ...operations.steps import Cancelled, Ending, Progress, Steps, Wait
@@ -66,6 +68,9 @@ class Drills:
     def info(self) -> dict[str, Any]:
         """The running or last Drill, with its ``outcome``, a ``summary``, and ``lines``."""
         drill = self._read()
+        row = self._store.read(HostRow, drill.coordinator) if drill.is_open else None
+        if row is not None and row.state == DOWN:
+            drill = self._interrupted(drill)
         return dict(drill.to_dict(), outcome=drill.outcome, summary=texts.summary(drill),
                     lines=[texts.line(each) for each in drill.steps])
 

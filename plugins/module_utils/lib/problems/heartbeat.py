@@ -16,6 +16,7 @@ from .problem import Problem
 # Every host reads the heartbeats of all hosts every 2 s, so they must stay small.
 MOST_TEXTS = 12
 MOST_CHARACTERS = 300
+_MOST_UNDER_WAY = 4
 _LONGEST_REMEDY = 180
 _SENT = ('code', 'severity', 'application', 'subject', 'peers')
 
@@ -30,6 +31,12 @@ def encoded(problems: Iterable[Problem]) -> tuple[tuple[str, ...], tuple[dict[st
         found[MOST_TEXTS - 1:] = [Problem(kinds.MORE_PROBLEMS, text)]
     found = [_shortened(each) for each in found]
     return tuple(map(str, found)), tuple(map(_fields, found))
+
+
+def work_under_way(problems: Iterable[Problem]) -> tuple[dict[str, Any], ...]:
+    """HostLoad.under_way, for Problem.from_dict. Older hosts would take the texts for problems."""
+    found = [_shortened(each) for each in problems if each.is_under_way][:_MOST_UNDER_WAY]
+    return tuple(dict(_fields(each), text=each.text) for each in found)
 
 
 def decoded(texts: Sequence[str], fields: Sequence[Mapping[str, Any]]) -> list[Problem]:

@@ -13,7 +13,9 @@ SEVERITIES = CRITICAL, WARNING, RISK, INFO = 'critical', 'warning', 'risk', 'inf
 
 @dataclass(frozen=True)
 class ProblemKind:
-    """``remedy``: for a problem that has neither a remedy of its own nor a known cause."""
+    """``remedy``: for a problem that has neither a remedy of its own nor a known cause.
+    ``{host}`` in it stands for the host of the problem.
+    """
 
     code: str
     severity: str
@@ -36,7 +38,7 @@ GUARD_UNREACHABLE = _kind('guard-unreachable', WARNING,
                           'Check ringfleet-guard there, and its port in the firewall.')
 HOST_NOT_JUDGED = _kind('host-not-judged', WARNING)
 HOST_IN_MAINTENANCE = _kind('host-in-maintenance', WARNING,
-                            'If it will not return, end that with "ringfleet back".')
+                            'If it will not return, end that with "ringfleet back {host}".')
 DOCKER_SILENT = _kind('docker-silent', CRITICAL)
 WITHOUT_DOCKER = _kind('without-docker', WARNING)
 DISK_FULL = _kind('disk-full', WARNING)
@@ -115,6 +117,7 @@ VERSION_NOT_RECORDED = _kind('version-not-recorded', WARNING)
 REPOSITORY_FAILED = _kind('repository-failed', WARNING)
 REPOSITORY_FULL = _kind('repository-full', WARNING)
 TOO_FEW_PLACES = _kind('too-few-places', WARNING)
+RESTORE_STUCK = _kind('restore-stuck', CRITICAL, 'Remove the cause. The restore then goes on.')
 TRIAL_FAILED = _kind('trial-failed', WARNING)
 HISTORY_IN_DOUBT = _kind('history-in-doubt', CRITICAL)
 OFFSITE_FAILED = _kind('offsite-failed', WARNING)

@@ -60,7 +60,9 @@ class Problem:
 
     def with_remedy(self) -> Problem:
         """With the remedy of its kind if it has none. That remedy cannot help a consequence."""
-        return self if self.remedy or self.cause else replace(self, remedy=self.kind.remedy)
+        if self.remedy or self.cause:
+            return self
+        return replace(self, remedy=self.kind.remedy.format(host=self.host))
 
     def to_dict(self) -> dict[str, Any]:
         """As the module problem_info documents it."""

@@ -5,19 +5,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any, TypeVar
 
+from ...cluster.detector.heartbeats import Heartbeats
 from ...cluster.last_pass import LastPass
-from ...cluster.standby_copies import copies_of
+from ...cluster.standby_copies import StandbyCopy, copies_of
 from ...data.history.catalogue import Catalogue, History
 from ...data.history.placement import is_outside
 from ...data.history.points import MANUAL, Point
 from ...data.ledger import Ledger
 from ...data.standby.controller import StandbyCopier
 from ...errors import HistoryError, StoreError
+from ...former_texts import obstacles_to_point
 from ...lib.clock import Clock
 from ...lib.texts import listed
 from ...lib.workers import Hurry
@@ -25,7 +27,7 @@ from ...model import WorkloadRow
 from ...operations.runner import OperationRunner, State
 from ...operations.steps import Cancelled, Ending, Progress, Steps, Wait
 from ...rpc.history import no_point, whereabouts
-from ...rpc.operation_record import BACKUP, RESTORE, ROLLBACK, Operation
+from ...rpc.operation_record import BACKUP, CANCELLED, RESTORE, ROLLBACK, Operation
 from ...store.interface import Store
 
 _T = TypeVar('_T')
@@ -56,11 +58,15 @@ class Delivery:
 
 
 class Backups:
-    """``asked`` is the wall-clock millisecond of a request, ``after`` the generation before it."""
+    """``asked`` is the wall-clock millisecond of a request, ``after`` the generation before it.
+    ``earlier``: the ids of the restores that had ended before it.
+    """
 
     def __init__(self, *, catalogue: Catalogue, clock: Clock, host: str, hurry: Hurry,
                  last_pass: LastPass, ledger: Ledger, new_id: Callable[[], str],
-                 operations: OperationRunner, standby: StandbyCopier, store: Store) -> None:
+                 operations: OperationRunner, standby: StandbyCopier, store: Store,
+                 heartbeats: Heartbeats) -> None:
+        self._heartbeats = heartbeats
         self._catalogue = catalogue
         self._clock = clock
         self._host = host
@@ -81,8 +87,10 @@ class Backups:
         ident, asked, after = '', self._clock.wall(), self._ledger.entry(name).number
         if not check:
             ident, asked = self._new_id(), self._ask(row)
-            self._operations.start(Operation(ident, BACKUP, name), self._run(name, asked, after),
-                                   asked=asked, after=after)
+            earlier = [each.id for each in self._restores(name) if not each.is_open]
+            self._operations.start(
+                Operation(ident, BACKUP, name), self._run(name, asked, after, earlier),
+                asked=asked, after=after, earlier=earlier)
         return {'name': name, 'host': self._host, 'asked': asked, 'after': after, 'id': ident}
 
     def delivery(self, name: str, asked: int, after: int) -> Delivery:
@@ -100,7 +108,8 @@ class Backups:
         if history.has_offsite and not (point and is_outside(point, history)):
             missing.append('offsite')
         waiting = [host for host, each in sorted(copies.items())
-                   if each.taken_at >= asked and host not in places and (each.is_asked or is_open)]
+                   if _made_at(each) >= asked and host not in places
+                   if (each.is_asked or is_open)]
         return Delivery(history, point, waiting, missing)
 
     def _ask(self, row: WorkloadRow) -> int:
@@ -115,21 +124,21 @@ class Backups:
             yield Wait('Docker and the ring, after a restart of the watcher')
         found = yield from self._read(partial(self.delivery, name, asked, after))
         copies = yield from self._read(partial(copies_of, self._store, name))
-        if found.point or any(each.is_asked and each.generation > after and each.taken_at >= asked
+        if found.point or any(each.is_asked and each.generation > after and _made_at(each) >= asked
                               for each in copies.hosts.values()):
             return (yield from self._stored(name, asked, after, {}))
-        return (yield from self._run(name, asked, after))
+        return (yield from self._run(name, asked, after, state['earlier']))
 
-    def _run(self, name: str, asked: int, after: int) -> Steps[Ending]:
+    def _run(self, name: str, asked: int, after: int, earlier: Collection[str]) -> Steps[Ending]:
         try:
-            failures = yield from self._copied(name)
+            failures = yield from self._copied(name, earlier)
         except Cancelled:
             # Another backup of the application asks again.
             self._standby.withdraw(name)
             raise Cancelled('A copy that has begun is completed for failovers.') from None
         return (yield from self._stored(name, asked, after, failures))
 
-    def _copied(self, name: str) -> Steps[Mapping[str, str]]:
+    def _copied(self, name: str, earlier: Collection[str]) -> Steps[Mapping[str, str]]:
         """Wait until a backup host has the copy. Returns {another one: why it has none}."""
         standby = self._standby
         worked_at = clear_at = self._clock.monotonic()
@@ -142,7 +151,7 @@ class Backups:
             meter = standby.copying.get(name)
             yield Progress('copying its data to the backup hosts', True, meter and replace(meter))
             row = yield from self._read(partial(self._own_row, name))
-            self._check_restores(name)
+            self._check_restores(name, earlier)
             if not is_asked:
                 self._ask(row)
             obstacle = '' if meter else '; '.join(failures.values()) or (
@@ -153,12 +162,16 @@ class Backups:
                 raise no_point(name, obstacle or '%s does not begin to copy it' % self._host)
             yield Wait('the copies of %s' % listed(others) if others and not meter else '', _LOOK_S)
 
-    def _check_restores(self, name: str) -> None:
+    def _restores(self, name: str) -> list[Operation]:
+        """Those that may have replaced the data of an application, or are doing so."""
+        return [each for each in self._operations.all()
+                if each.subject == name and each.kind in (RESTORE, ROLLBACK)
+                if not each.can_cancel and each.outcome != CANCELLED]
+
+    def _check_restores(self, name: str, earlier: Collection[str]) -> None:
         """Otherwise the point would have the restored data, and not that of the request."""
-        is_later = False
-        for each in (each for each in self._operations.all() if each.subject == name):
-            is_later = is_later or each.kind == BACKUP and each.is_open
-            if each.kind in (RESTORE, ROLLBACK) and (each.is_open or is_later):
+        for each in self._restores(name):
+            if each.id not in earlier:
                 self._standby.withdraw(name)
                 raise HistoryError('The backup of %s has given way to a %s' % (name, each.kind),
                                    'Data that it replaces becomes a point: see "ringfleet '
@@ -187,7 +200,7 @@ class Backups:
             found = yield from self._read(partial(self.delivery, name, asked, after))
             history, now = found.history, self._clock.monotonic()
             failures = {host: '%s cannot store it: %s' % (host, why) for host in found.waiting
-                        if (why := _obstacle(history, host))}
+                        if (why := self._obstacle(name, history, host))}
             failures.update(uncopied)
             awaited = [host for host in found.waiting if host not in failures]
             worked_at = now if any(map(history.coming.get, awaited)) else worked_at
@@ -203,6 +216,15 @@ class Backups:
         point.update(missing=found.missing, problems=problems)
         return Ending('\n'.join([whereabouts(name, point), *problems]), result=point)
 
+    def _obstacle(self, name: str, history: History, host: str) -> str:
+        # A host that only cannot read the repository outside still stores points.
+        found = history.failures.get(host) or (
+            '' if host in history.room else history.silent.get(host, ''))
+        heartbeat = self._heartbeats.heartbeat_of(host)
+        if found or heartbeat is None or heartbeat.load.problem_fields:
+            return found
+        return '; '.join(obstacles_to_point(name, list(heartbeat.load.problems)))
+
     def _read(self, call: Callable[[], _T]) -> Steps[_T]:
         until = self._clock.monotonic() + _PATIENCE_S
         while self._clock.monotonic() < until:
@@ -213,10 +235,9 @@ class Backups:
         return call()
 
 
-def _obstacle(history: History, host: str) -> str:
-    # A host that only cannot read the repository outside still stores points.
-    return history.failures.get(host) or (
-        '' if host in history.room else history.silent.get(host, ''))
+def _made_at(copy: StandbyCopy) -> int:
+    """A restore sets ``taken_at`` back."""
+    return int(copy.made_at or copy.taken_at)
 
 
 def shown_point(point: Point, history: History) -> Answer:

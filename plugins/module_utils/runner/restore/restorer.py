@@ -22,6 +22,7 @@ from ...data.history.points import Point
 from ...data.history.timelines import Timelines
 from ...engine.interface import Engine
 from ...errors import HistoryError, OperationRefused, RingfleetError
+from ...lib.problems.problem import Problem
 from ...lib.texts import listed
 from ...lib.timestamps import time_of
 from ...model import WorkloadRow
@@ -301,6 +302,10 @@ class Restorer:
                 with contextlib.suppress(OperationRefused):
                     self._operations.start(operation, self.resume_in_place(operation, {}),
                                            entry.name)
+
+    def problems(self) -> list[Problem]:
+        """The restores that are stuck."""
+        return self._switch.problems()
 
     def tidy(self) -> None:
         """Delete the restored files that nothing needs any more. Their points still exist."""

@@ -37,6 +37,9 @@ from ...errors import (
     StoreError,
 )
 from ...lib.clock import Clock
+from ...lib.notes import Notes
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...model import RUNNING, Placement, WorkloadRow
 from ...names import LABEL_MOVE, UP, leftover_name
 from ...operations.runner import OperationRunner
@@ -54,6 +57,7 @@ from .former_files import FilePlan
 from .journal import FINISHING, PLACING, PREPARING, STARTING, STOPPING, UNDOING, Journal, Restore
 from .places import Places
 
+_STUCK_S = 20.0
 _BY, _LOCK_S = 'ringfleet restore', 1800
 # Without the ring or Docker for so long, the former application is brought back.
 _PATIENCE_S = 60.0
@@ -73,6 +77,8 @@ class Switch:
                  places: Places, records: HostFiles, starter: Starter, stops: Stops, store: Store,
                  workloads: Workloads, operations: OperationRunner) -> None:
         self._operations = operations
+        # {application: why its restore does not end}
+        self._stuck = Notes()
         self._accepted = accepted
         self._clock = clock
         self._engine = engine
@@ -136,13 +142,23 @@ class Switch:
                 self._journal.put(replace(self._journal.settle(entry), failure=str(exc),
                                           stage=FINISHING if stays else UNDOING))
         yield Progress('cleaning up' if entry.stage == FINISHING else 'undoing the restore')
-        while True:
-            try:
-                return self._end(self._journal.of(name))
-            except HistoryError:
-                raise
-            except RingfleetError as exc:
-                yield Wait('another try (%s)' % exc)
+        try:
+            while True:
+                try:
+                    return self._end(self._journal.of(name))
+                except HistoryError:
+                    raise
+                except RingfleetError as exc:
+                    self._stuck.put(name, str(exc))
+                    yield Wait('another try (%s)' % exc)
+        finally:
+            self._stuck.drop(name)
+
+    def problems(self) -> list[Problem]:
+        """The restores that can be neither completed nor undone."""
+        return [Problem(kinds.RESTORE_STUCK, 'the restore of %s cannot end, so it gets no copies: '
+                        '%s' % (name, why), application=name, grace_s=_STUCK_S)
+                for name, why in self._stuck.all().items()]
 
     def _end(self, entry: Restore) -> Ending:
         readers = []
@@ -158,7 +174,9 @@ class Switch:
             self._store.swap(row, released(row))
         ending = _ending(entry, self._host, row.owner, readers)
         # Without the entry, a new watcher could not tell this restore from one that never began.
-        self._operations.remember(entry.id, ending=ending.to_dict())
+        # The runner writes it later if the disk is full.
+        with contextlib.suppress(FilesError):
+            self._operations.remember(entry.id, ending=ending.to_dict())
         self._journal.drop(entry)
         self._last_pass.look_again()
         return ending

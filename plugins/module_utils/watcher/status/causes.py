@@ -11,6 +11,7 @@ from dataclasses import replace
 from ...lib.problems import kinds
 from ...lib.problems.kinds import ProblemKind
 from ...lib.problems.problem import Problem
+from ...names import application_of
 
 # What a cause has in common with its consequence.
 _HOST, _PEER, _APPLICATION, _FLEET = 'host', 'peer', 'application', 'fleet'
@@ -19,7 +20,7 @@ _SILENT = (*_GONE, kinds.RING_NODE_DOWN, kinds.WATCHER_DOWN)
 # While one of these lasts, an application gets no good copy.
 AGAINST_COPIES = (kinds.WRONG_DATA, kinds.SERVICE_MISSING, kinds.APPLICATION_MISSING,
                   kinds.COPY_IMPOSSIBLE, kinds.NO_BACKUP_HOST, kinds.COPY_FAILED,
-                  kinds.IMAGE_REBUILT)
+                  kinds.IMAGE_REBUILT, kinds.RESTORE_STUCK)
 # {consequence: its possible causes, the likeliest first}. No chain may lead back to its start.
 _CAUSES: dict[ProblemKind, dict[str, tuple[ProblemKind, ...]]] = {
     kinds.LEASE_EXPIRED: {_HOST: _SILENT},
@@ -34,6 +35,7 @@ _CAUSES: dict[ProblemKind, dict[str, tuple[ProblemKind, ...]]] = {
     kinds.COPY_FAILED: {_APPLICATION: (kinds.WRONG_DATA,),
                         _PEER: (*_SILENT, kinds.DOCKER_SILENT)},
     kinds.NO_BACKUP_HOST: {_FLEET: _GONE},
+    kinds.REPLICA_UNHEALTHY: {_APPLICATION: (kinds.CONTAINER_DOWN,)},
     kinds.TOO_FEW_REPLICAS: {_FLEET: _GONE},
     kinds.NO_TOLERANCE: {_FLEET: (*_GONE, kinds.RING_NODE_DOWN, kinds.RING_SPLIT,
                                   kinds.RING_PORT_CLOSED)},
@@ -53,7 +55,8 @@ def with_causes(problems: Iterable[Problem]) -> list[Problem]:
     found = [each for each in found
              if not (each.kind in _ECHOES and each.peers and gone.issuperset(each.peers))]
     index = {(each.kind, scope, name): each for each in reversed(found) for scope, name in (
-        (_HOST, each.host), (_PEER, each.host), (_APPLICATION, each.application), (_FLEET, ''))}
+        (_HOST, each.host), (_PEER, each.host), (_APPLICATION, each.application), (_FLEET, ''),
+        (_APPLICATION, application_of(each.application)))}
 
     def first_cause(problem: Problem) -> Problem:
         cause = next((index[each] for each in _possible_causes(problem) if each in index), None)

@@ -49,7 +49,9 @@ def reported(answer: Answer) -> Iterator[Problem]:
     """What the other hosts find wrong with themselves. A silent host's report is out of date."""
     for each in answer['hosts']:
         if each['host'] != answer['observer'] and is_reporting(each):
-            for problem in decoded(each['load']['problems'], each['load']['problem_fields']):
+            load = each['load']
+            for problem in (*decoded(load['problems'], load['problem_fields']),
+                            *map(Problem.from_dict, load['under_way'])):
                 yield problem.reported_by(each['host'])
 
 
