@@ -53,9 +53,11 @@ def _chosen(found: list[Operation], name: str, note: str) -> Operation:
                                '"ringfleet operations" lists them.')
     if note:
         found = [each for each in found if each.outcome in (OPEN, UNKNOWN) or each.id == name]
+        if not found:
+            raise OperationRefused('The last operation on %s is not known' % name, note)
     if not found:
         raise OperationRefused('No operation %s is recorded' % name,
-                               note or '"ringfleet operations --all" lists them.')
+                               '"ringfleet operations --all" lists them.')
     under_way = [each for each in found if each.is_open]
     if any(each.kind in (RESTORE, ROLLBACK) for each in under_way):
         # The update of the replicas is one of its steps.

@@ -68,8 +68,9 @@ def test_a_backup_outlives_the_watcher_that_took_its_request_and_so_does_its_res
     assert f"Point {points(fleet)[0]['id']} of shop is on h2, h3" in result
     fleet["h1"].boot()
     fleet.run(3)
+    ident = fleet["h3"].call("operation.info", ended=True)["operations"][0]["id"]
     power_off(fleet["h1"])
-    assert (wait(fleet), listed(fleet)) == (result + "\n", [])
+    assert (ringfleet(fleet["h3"], "operations", "--wait", ident), listed(fleet)) == (result + "\n", [])
     connect(monkeypatch, fleet["h2"])
     assert operation_info.info(Mock(params={"name": "shop", "ended": True}), client.ModuleClient())["operations"][0]["message"] == result
 

@@ -209,7 +209,7 @@ class MigrationApi:
                 'trigger': plan.trigger if plan else request.trigger,
                 'mode': plan.mode if plan else '', 'by': request.by, 'changed_files': list(plan.changed_files) if plan else [],
                 'outcome': outcome, 'stuck_s': 0 if outcome in ENDED else self._stuck_s(move, times),
-                'stopped': bool(plan and plan.idle and set(plan.idle) >= set(plan.containers)),
+                'stopped': bool(plan and not plan.running),
                 'source_step': move.source_step, 'source_note': move.source_note or bad_request or bad_plan, 'target_step': move.target_step,
                 'target_note': move.target_note, 'next': self._next(move, request), 'waits_for': self._migrations.waiting(move.id),
                 'steps': [{'step': step, 'at': at} for step, at in sorted(times.items(), key=lambda item: item[1])]}
