@@ -50,7 +50,7 @@ observer:
   returned: success
   type: str
 is_complete:
-  description: V(false) if the ring does not answer. Then only this host's operations are listed.
+  description: V(false) if the ring or the host of the named application does not answer.
   returned: success
   type: bool
 operations:

@@ -9,7 +9,9 @@ import html
 import json
 import os
 import socket
+import threading
 from base64 import b64encode
+from http.server import BaseHTTPRequestHandler, HTTPServer
 from types import SimpleNamespace
 
 import pytest
@@ -211,3 +213,20 @@ def test_other_texts_are_refused_without_their_value(urls, ping):
     with pytest.raises(ConfigError, match="ringfleet_") as raised:
         receivers_of(urls, ping)
     assert TOKEN not in str(raised.value)
+
+
+def test_a_redirect_does_not_give_the_service_the_login_of_the_proxy(closed_port):
+    logins = []
+
+    class Redirecting(BaseHTTPRequestHandler):
+        def do_GET(self):
+            logins.append(self.headers.get("Proxy-Authorization"))
+            self.send_response(200 if self.path.endswith("/") else 301)
+            self.send_header("Location", f"{self.path}/")
+            self.end_headers()
+
+    with HTTPServer(("127.0.0.1", 0), Redirecting) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        result = real(http_proxy=f"http://localhost:{TOKEN}@127.0.0.1:{closed_port}").ping(f"http://127.0.0.1:{server.server_port}/ping")
+        server.shutdown()
+    assert (result, logins) == (SENT, [None, None])

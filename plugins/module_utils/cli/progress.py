@@ -125,8 +125,9 @@ class ProgressDisplay:
         if seconds >= _ESTIMATE_S and sent >= min(1 << 20, total / 100) and done < total:
             text += ', %s/s, %s left' % (size_text(sent / seconds),
                                          age(max(1, (total - done) * seconds / sent)))
-        if self._is_terminal:
-            text = '[%s] %s' % (('#' * (_BAR * done // total)).ljust(_BAR, '-'), text)
+        width = min(_BAR, self._columns() - len('    [] ' + text) - 1) if self._is_terminal else 0
+        if width > 0:
+            text = '[%s] %s' % (('#' * (width * done // total)).ljust(width, '-'), text)
         return '    ' + text
 
     def _columns(self) -> int:
@@ -141,8 +142,10 @@ class ProgressDisplay:
             self._write(_ERASE)
 
     def _write(self, text: str) -> None:
-        self._stream.write(text)
-        self._stream.flush()
+        # A log on a full disk must not end the wait for a backup.
+        with contextlib.suppress(OSError):
+            self._stream.write(text)
+            self._stream.flush()
 
 
 def _how_to_return(operation: Operation) -> str:

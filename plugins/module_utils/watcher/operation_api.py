@@ -55,13 +55,13 @@ class OperationApi:
         found, is_complete = self._runner.all(), True
         try:
             others, newest = self._in_ring(name, ended), self._at_owner(name)
-            found += {each.id: each for each in (*others, *(newest or ()))}.values()
+            ids = {each.id for each in newest or ()}
+            found += [*(each for each in others if each.id not in ids), *(newest or ())]
             is_complete = newest is not None
         except StoreError:
             is_complete = False
-        found.sort(key=lambda each: (each.is_open, each.began_at), reverse=True)
         return {'observer': self._host, 'is_complete': is_complete, 'operations': [
-            each.to_dict() for each in found
+            each.to_dict() for each in _newest_first(found)
             if name in ('', each.id, each.subject) and (ended or each.is_open)]}
 
     @query('operation.own')
@@ -187,3 +187,15 @@ class OperationApi:
 
     def _replicas(self, name: str) -> Operation:
         return record.of_replicas(self._api.call('replicas.info', name=name, recent=True))
+
+
+def _newest_first(found: list[Operation]) -> list[Operation]:
+    """Open ones first. Each host lists its own in their order, even if its clock was set back."""
+    latest: dict[str, int] = {}
+    ranks = {}
+    for number, each in enumerate(found):
+        at = each.began_at
+        if each.kind not in (MOVE, DRAIN, REPLICAS):
+            at = latest[each.host] = max(at, latest.get(each.host, 0))
+        ranks[each.id] = each.is_open, at, number
+    return sorted(found, key=lambda each: ranks[each.id], reverse=True)

@@ -970,7 +970,7 @@ class Watcher:
                 catalogue=self.catalogue, clock=self.clock, host=self.host, hurry=self.hurry,
                 last_pass=self.last_pass, ledger=self.ledger, new_id=self.new_id,
                 operations=self.operations, standby=self.standby, store=self.store,
-                heartbeats=self.heartbeats),
+                heartbeats=self.heartbeats, workloads=self.workloads),
             present=Present(
                 inspect=self._inspect_now, reader=self.version_reader, clock=self.clock,
                 journal=self.journal, key=self.key, ledger=self.ledger, recorder=self.recorder,

@@ -305,7 +305,11 @@ def test_a_refused_recipient_is_a_problem(monkeypatch):
     monkeypatch.setattr(fleet["h1"].watcher.notify_api._courier, "send", lambda *_arguments: SendResult(Fate.PARTLY_SENT, "one is refused"))
     problem_of(fleet["h3"], "its disk is nearly full")
     fleet.run(300)
-    assert [each["code"] for each in fleet["h3"].call("fleet.status")["problem_details"]] == ["notification-failed", "disk-full"]
+    assert [each["code"] for each in fleet["h3"].call("fleet.status")["problem_details"]] == ["recipient-refused", "disk-full"]
+    monkeypatch.undo()
+    fleet["h1"].call("notify.test", host="h1")
+    fleet.run(20)
+    assert len(fleet["h3"].call("fleet.status")["problems"]) == 1
 
 
 def test_a_risk_is_not_over_when_it_comes_true():
@@ -316,3 +320,52 @@ def test_a_risk_is_not_over_when_it_comes_true():
     fleet.run(150)
     assert not any("\nOVER" in each.body for each in told(fleet))
     assert "2 consequences" in titles(fleet)[-1] and "STILL: host h1: down\n  - pending: pinned" in told(fleet)[-1].body
+
+
+def is_over(fleet):
+    return any("\nOVER" in each.body for each in told(fleet))
+
+
+def test_a_second_broken_version_ends_no_problem():
+    fleet = notifying(fleet_of(3, unhealthy=True))
+    engine = fleet["h1"].engine
+    engine.health_s = 90
+    engine.remove_running("web")
+    engine.run("web", "web:1", {"ringfleet.managed": "true"}, {"Test": ["CMD", "false"]}, ALWAYS)
+    fleet.run(200)
+    assert titles(fleet) == ["1 new problem"]
+
+
+def test_nor_does_the_death_of_a_host():
+    fleet = history.fleet_with_history()
+    fleet["h3"].transfer.refuses = True
+    fleet["h3"].clock.jump(-120000)
+    history.write(fleet["h1"], "later")
+    notifying(fleet).run(30)
+    assert "[clock-off]" in str(told(fleet))
+    power_off(fleet["h3"])
+    fleet.run(200)
+    assert not is_over(fleet)
+
+
+def test_nor_do_other_words_after_an_upgrade():
+    fleet = notifying()
+    heartbeats = fleet["h3"].watcher.heartbeats
+    version, heartbeats._version = heartbeats._version, "1.12.1"
+    texts = problem_of(fleet["h2"], "volume db is gone")
+    fleet.run(100)
+    heartbeats._version, texts[0] = version, "the data of shop is in doubt"
+    fleet.run(150)
+    assert not is_over(fleet)
+    texts.clear()
+    fleet.run(100)
+    assert is_over(fleet)
+
+
+def test_a_failover_is_told_by_a_sender_whose_clock_is_ahead():
+    fleet = notifying(hosts=("h3",))
+    fleet["h3"].clock.jump(120000)
+    fleet.run(150)
+    power_off(fleet["h1"])
+    fleet.run(200)
+    assert "FAILOVER: web" in str(told(fleet))

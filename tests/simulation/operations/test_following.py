@@ -28,6 +28,7 @@ from simulator.fixtures.exclusive import cut_off, power_off
 from simulator.fixtures.history import (
     CONTAINER,
     begin,
+    deploy,
     fleet_with_history,
     points,
     read,
@@ -211,14 +212,15 @@ def test_a_host_is_still_asked_after_minutes_without_the_ring():
     assert fleet["h3"].call("operation.get", ident=ident, kind="backup", subject="shop", host="h1")["outcome"] == "done"
 
 
-def test_a_backup_does_not_store_what_a_restore_has_brought_since():
+@pytest.mark.parametrize("change", [restore, lambda fleet: deploy(fleet["h1"], "db:2")], ids=["restore", "deployment"])
+def test_a_backup_does_not_store_the_data_of_later_containers(change):
     fleet = fleet_with_history()
     task = fleet["h1"].replace_task("standby copies", lambda: None)
     ident = fleet["h3"].call("history.backup", name="shop")["id"]
     fleet.run(3)
-    ringfleet(fleet["h3"], "restore", "shop", "--to", "latest", "--yes")
+    change(fleet)
     fleet["h1"].replace_task("standby copies", task)
-    assert "has given way to a restore" in ringfleet(fleet["h3"], "operations", "--wait", ident, code=1)
+    assert "deployed, restored or removed meanwhile" in ringfleet(fleet["h3"], "operations", "--wait", ident, code=1)
 
 
 def test_a_restore_that_only_reads_ends_no_backup():
@@ -285,3 +287,13 @@ def test_the_drill_of_a_dead_host_is_not_running():
     power_off(fleet["h1"])
     fleet.run(30)
     assert fleet["h3"].call("drill.info")["outcome"] == "interrupted"
+
+
+def test_a_clock_that_was_set_back_hides_no_failed_backup(fleet):
+    fleet["h1"].clock.jump(120000)
+    ringfleet(fleet["h3"], "backup", "shop")
+    fleet["h1"].clock.jump(-120000)
+    fleet.run(20)
+    fleet["h1"].transfer.copy = Mock(side_effect=EngineError("no route"))
+    ringfleet(fleet["h3"], "backup", "shop", code=2)
+    assert "no route" in ringfleet(fleet["h3"], "operations", "--wait", "shop", code=1)

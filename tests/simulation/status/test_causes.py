@@ -11,6 +11,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.failover import obs
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems import kinds
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems.problem import Problem
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.status.causes import with_causes
+from simulator.engine_socket import stop_docker
 from simulator.fixtures import history, replicas
 from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.exclusive import cut_off, power_off, power_on
@@ -145,3 +146,22 @@ def test_the_remedy_for_maintenance_names_the_host(fleet):
     power_off(fleet["h2"])
     fleet.run(30)
     assert '"ringfleet back h2"' in ringfleet(fleet["h3"], "status", code=1)
+
+
+def test_a_dead_docker_is_one_problem():
+    fleet = history.fleet_with_history()
+    stop_docker(fleet["h1"])
+    fleet.run(150)
+    assert causes(fleet["h3"]) == ["docker-silent"]
+
+
+def test_all_is_not_well_after_a_broken_deployment_nor_during_its_rollback():
+    fleet = history.fleet_with_history()
+    fleet.run(60)
+    history.deploy(fleet["h1"], "broken:1")
+    fleet.run(40)
+    assert "UNDER WAY: host h1: application shop is unhealthy" in ringfleet(fleet["h3"], "status")
+    fleet["h1"].engine.health_s = 1000
+    history.begin(fleet, rollback=True)
+    fleet.run(20)
+    assert "UNDER WAY: host h1: application shop is being restored" in ringfleet(fleet["h3"], "status")

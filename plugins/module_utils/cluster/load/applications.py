@@ -18,6 +18,7 @@ from .condition import (
     CRASHES,
     CREATED,
     EXITED,
+    FINISHED,
     GRACE_S,
     MISSING,
     PAUSED,
@@ -130,7 +131,15 @@ class Applications:
             if each.application not in explained and each.subject not in explained:
                 hint = self._hint(each.application)
                 found.append(replace(each, remedy='%s. %s' % (each.remedy, hint)) if hint else each)
-        return found
+        return found + list(self._unsettled())
+
+    def _unsettled(self) -> Iterator[Problem]:
+        """The applications that neither run well nor are a problem yet."""
+        troubled = self.troubled()
+        for name, state in self.states().items():
+            if name not in troubled and state not in (FINISHED, MISSING):
+                yield Problem(kinds.CONTAINER_DOWN, 'application %s is %s' % (name, state),
+                              application=name).under_way()
 
     def _problems(self) -> Iterator[Problem]:
         now, conditions = self._clock.monotonic(), self._conditions

@@ -81,9 +81,13 @@ class Problem:
                    **{name: data.get(name, '') for name in fields})
 
 
-def code_and_host(key: str) -> tuple[str, str]:
-    """Those in a key, which may be from a host before 1.13."""
-    fields = key.split('|', 3)
-    if len(fields) < 4:
-        return former_texts.code_of_problem(key), former_texts.host_of_problem(key)
-    return fields[0], fields[1]
+def is_former(key: str) -> bool:
+    """Whether a key has the form of hosts before 1.13."""
+    return key.count('|') < 3
+
+
+def fields_of(key: str) -> list[str]:
+    """The code, host, application and subject in a key; '' where a former key does not tell."""
+    if is_former(key):
+        return [former_texts.code_of_problem(key), former_texts.host_of_problem(key), '', '']
+    return key.split('|', 3)

@@ -27,8 +27,10 @@ from ...model import WorkloadRow
 from ...operations.runner import OperationRunner, State
 from ...operations.steps import Cancelled, Ending, Progress, Steps, Wait
 from ...rpc.history import no_point, whereabouts
-from ...rpc.operation_record import BACKUP, CANCELLED, RESTORE, ROLLBACK, Operation
+from ...rpc.operation_record import BACKUP, Operation
 from ...store.interface import Store
+from ...workloads.workload import Workload
+from ...workloads.workloads import Workloads
 
 _T = TypeVar('_T')
 _LOOK_S = 1.0
@@ -59,13 +61,14 @@ class Delivery:
 
 class Backups:
     """``asked`` is the wall-clock millisecond of a request, ``after`` the generation before it.
-    ``earlier``: the ids of the restores that had ended before it.
+    ``containers``: the ids of the containers at that time.
     """
 
     def __init__(self, *, catalogue: Catalogue, clock: Clock, host: str, hurry: Hurry,
                  last_pass: LastPass, ledger: Ledger, new_id: Callable[[], str],
                  operations: OperationRunner, standby: StandbyCopier, store: Store,
-                 heartbeats: Heartbeats) -> None:
+                 heartbeats: Heartbeats, workloads: Workloads) -> None:
+        self._workloads = workloads
         self._heartbeats = heartbeats
         self._catalogue = catalogue
         self._clock = clock
@@ -86,11 +89,11 @@ class Backups:
             raise HistoryError('Application %s cannot get a point: %s' % (name, reason))
         ident, asked, after = '', self._clock.wall(), self._ledger.entry(name).number
         if not check:
+            containers = sorted(_ids(name, self._workloads.list()))
             ident, asked = self._new_id(), self._ask(row)
-            earlier = [each.id for each in self._restores(name) if not each.is_open]
             self._operations.start(
-                Operation(ident, BACKUP, name), self._run(name, asked, after, earlier),
-                asked=asked, after=after, earlier=earlier)
+                Operation(ident, BACKUP, name), self._run(name, asked, after, containers),
+                asked=asked, after=after, containers=containers)
         return {'name': name, 'host': self._host, 'asked': asked, 'after': after, 'id': ident}
 
     def delivery(self, name: str, asked: int, after: int) -> Delivery:
@@ -127,18 +130,18 @@ class Backups:
         if found.point or any(each.is_asked and each.generation > after and _made_at(each) >= asked
                               for each in copies.hosts.values()):
             return (yield from self._stored(name, asked, after, {}))
-        return (yield from self._run(name, asked, after, state['earlier']))
+        return (yield from self._run(name, asked, after, state['containers']))
 
-    def _run(self, name: str, asked: int, after: int, earlier: Collection[str]) -> Steps[Ending]:
+    def _run(self, name: str, asked: int, after: int, containers: Collection[str]) -> Steps[Ending]:
         try:
-            failures = yield from self._copied(name, earlier)
+            failures = yield from self._copied(name, containers)
         except Cancelled:
             # Another backup of the application asks again.
             self._standby.withdraw(name)
             raise Cancelled('A copy that has begun is completed for failovers.') from None
         return (yield from self._stored(name, asked, after, failures))
 
-    def _copied(self, name: str, earlier: Collection[str]) -> Steps[Mapping[str, str]]:
+    def _copied(self, name: str, containers: Collection[str]) -> Steps[Mapping[str, str]]:
         """Wait until a backup host has the copy. Returns {another one: why it has none}."""
         standby = self._standby
         worked_at = clear_at = self._clock.monotonic()
@@ -147,11 +150,12 @@ class Backups:
             failures = {host: 'the copy to %s has failed: %s' % (host, error)
                         for host, error in errors.items() if error}
             if len(failures) < len(errors):
+                self._check_containers(name, containers)
                 return failures
             meter = standby.copying.get(name)
             yield Progress('copying its data to the backup hosts', True, meter and replace(meter))
             row = yield from self._read(partial(self._own_row, name))
-            self._check_restores(name, earlier)
+            self._check_containers(name, containers)
             if not is_asked:
                 self._ask(row)
             obstacle = '' if meter else '; '.join(failures.values()) or (
@@ -162,20 +166,16 @@ class Backups:
                 raise no_point(name, obstacle or '%s does not begin to copy it' % self._host)
             yield Wait('the copies of %s' % listed(others) if others and not meter else '', _LOOK_S)
 
-    def _restores(self, name: str) -> list[Operation]:
-        """Those that may have replaced the data of an application, or are doing so."""
-        return [each for each in self._operations.all()
-                if each.subject == name and each.kind in (RESTORE, ROLLBACK)
-                if not each.can_cancel and each.outcome != CANCELLED]
-
-    def _check_restores(self, name: str, earlier: Collection[str]) -> None:
-        """Otherwise the point would have the restored data, and not that of the request."""
-        for each in self._restores(name):
-            if each.id not in earlier:
-                self._standby.withdraw(name)
-                raise HistoryError('The backup of %s has given way to a %s' % (name, each.kind),
-                                   'Data that it replaces becomes a point: see "ringfleet '
-                                   'history %s".' % name)
+    def _check_containers(self, name: str, containers: Collection[str]) -> None:
+        """After a deployment or a restore, the point would not have the data of the request."""
+        # The last pass may be from before the request.
+        if _ids(name, self._last_pass.view.managed).issuperset(containers) or (
+                _ids(name, self._workloads.list()).issuperset(containers)):
+            return
+        self._standby.withdraw(name)
+        raise HistoryError('The backup of %s has ended early: the application was deployed, '
+                           'restored or removed meanwhile' % name,
+                           '"ringfleet history %s" shows the last point before that.' % name)
 
     def _own_row(self, name: str) -> WorkloadRow:
         row: WorkloadRow = self._store.read(WorkloadRow, name) or WorkloadRow(name)
@@ -233,6 +233,10 @@ class Backups:
             except StoreError:
                 yield Wait('the ring', _LOOK_S)
         return call()
+
+
+def _ids(name: str, workloads: Collection[Workload]) -> set[str]:
+    return {each.id for one in workloads if one.name == name for each in one.containers}
 
 
 def _made_at(copy: StandbyCopy) -> int:

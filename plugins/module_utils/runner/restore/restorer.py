@@ -304,8 +304,8 @@ class Restorer:
                                            entry.name)
 
     def problems(self) -> list[Problem]:
-        """The restores that are stuck."""
-        return self._switch.problems()
+        """The restores that are under way or stuck."""
+        return list(self._switch.problems())
 
     def tidy(self) -> None:
         """Delete the restored files that nothing needs any more. Their points still exist."""

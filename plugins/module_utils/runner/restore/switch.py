@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import contextlib
 import posixpath
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import replace
 from logging import Logger
 
@@ -154,11 +154,15 @@ class Switch:
         finally:
             self._stuck.drop(name)
 
-    def problems(self) -> list[Problem]:
-        """The restores that can be neither completed nor undone."""
-        return [Problem(kinds.RESTORE_STUCK, 'the restore of %s cannot end, so it gets no copies: '
-                        '%s' % (name, why), application=name, grace_s=_STUCK_S)
-                for name, why in self._stuck.all().items()]
+    def problems(self) -> Iterator[Problem]:
+        """The restores that are replacing containers, or can be neither completed nor undone."""
+        stuck = self._stuck.all()
+        for name, why in stuck.items():
+            text = 'the restore of %s cannot end, so it gets no copies: %s' % (name, why)
+            yield Problem(kinds.RESTORE_STUCK, text, application=name, grace_s=_STUCK_S)
+        for name in self._journal.switching().difference(stuck):
+            yield Problem(kinds.RESTORE_UNDER_WAY, 'application %s is being restored' % name,
+                          application=name)
 
     def _end(self, entry: Restore) -> Ending:
         readers = []

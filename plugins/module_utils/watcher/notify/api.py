@@ -62,7 +62,7 @@ class NotifyApi:
                           'Notifications from %s arrive here.' % host, 'info')
         found = dict.fromkeys(map(receivers.name, receivers.urls), '')
         self._for_each(lambda url: found.update({
-            receivers.name(url): self._courier.send(url, message).reason}), receivers.urls)
+            receivers.name(url): self._delivery.test(url, message)}), receivers.urls)
         if receivers.ping:
             found[PING] = self._courier.ping(receivers.ping).reason
         return found

@@ -141,6 +141,13 @@ class Delivery:
         if self._receivers.ping:
             self._note(PING, self._courier.ping(self._receivers.ping))
 
+    def test(self, url: str, message: Message) -> str:
+        """Send a message at once. Returns why that failed, or ''."""
+        result = self._courier.send(url, message)
+        if result.fate == Fate.SENT:
+            self._failures.drop(self._receivers.name(url))
+        return result.reason
+
     def _note(self, name: str, result: SendResult) -> None:
         now, before = self._clock.monotonic(), self._failure(name)
         if result.fate == Fate.SENT:
@@ -178,7 +185,8 @@ class Delivery:
 
     def _problem(self, name: str) -> Problem:
         failure, url = self._failure(name), name.partition(' (')[0]
+        kind = kinds.RECIPIENT_REFUSED if self._is_partial(name) else kinds.NOTIFICATION_FAILED
         return Problem(
-            kinds.PING_FAILED if name == PING else kinds.NOTIFICATION_FAILED,
+            kinds.PING_FAILED if name == PING else kind,
             '%s cannot be reached: %s' % (url, failure.why if failure else 'messages wait for it'),
             'To try it: ringfleet notify --test', subject=url)

@@ -47,13 +47,16 @@ class Reporter:
         self._read_until = 0
         self._found: dict[str, News] = {}
 
-    def untold(self, journal: NotifyJournal) -> dict[str, News]:
-        """{id: News} of what the journal lacks. Without the ring, what was known before."""
+    def untold(self, journal: NotifyJournal, is_skewed: bool) -> dict[str, News]:
+        """{id: News} of what the journal lacks. Without the ring, what was known before.
+
+        :param is_skewed: a clock is off, so a new event may look old.
+        """
         now = self._clock.wall()
         # The journal remembers an event for FLAP_S. A wrong clock may have written ``since``.
         began = journal.since if journal.since <= now else 0
         oldest = max(began, now - FLAP_S * 1000 + _OVERLAP_MS)
-        since = max(oldest, min(self._read_until, now) - _OVERLAP_MS)
+        since = oldest if is_skewed else max(oldest, min(self._read_until, now) - _OVERLAP_MS)
         # The next call reads the same span again.
         with contextlib.suppress(StoreError):
             for event in self._store.events(since):

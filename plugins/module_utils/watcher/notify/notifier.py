@@ -11,7 +11,7 @@ from dataclasses import replace
 from ...lib.clock import Clock
 from ...lib.observability import hooks
 from ...lib.problems import kinds
-from ...lib.problems.problem import Problem, code_and_host
+from ...lib.problems.problem import Problem, fields_of
 from . import wording
 from .batching import Batch, Batcher
 from .delivery import Delivery
@@ -63,11 +63,12 @@ class Notifier:
             # Another host may have been the sender meanwhile.
             self._journal.sync()
         journal = self._journal.now
-        batch = self._batcher.due(found, self._reporter.untold(journal), journal, now)
+        is_skewed = any(each.kind == kinds.CLOCK_OFF for each in found.problems.values())
+        batch = self._batcher.due(found, self._reporter.untold(journal, is_skewed), journal, now)
         if self._election.may_send:
             self._deliver(found, None if batch is None else self._tell(batch, found))
         # A failed ping is a problem too, but must not stop further pings.
-        is_well = all(each.is_risk or each.kind == kinds.PING_FAILED
+        is_well = all(each.is_risk or each.kind in (kinds.PING_FAILED, kinds.RECIPIENT_REFUSED)
                       for key, each in found.problems.items() if key in self._batcher.lasting)
         if is_well and not found.is_blind and now >= self._ping_due:
             self._ping_due = now + _MINUTE_S
@@ -95,7 +96,7 @@ class Notifier:
             self._hook.tell(hooks.PROBLEM_BEGAN, problem.host, code=problem.kind.code,
                             reason=wording.with_remedy(problem))
         for key, text in batch.ended.items():
-            code, host = code_and_host(key)
+            code, host, *_others = fields_of(key)
             self._hook.tell(hooks.PROBLEM_ENDED, host, code=code, reason=wording.line(text))
         for each in batch.news.values():
             self._hook.tell(each.kind, each.host, each.name, each.target, wording.line(each.text))

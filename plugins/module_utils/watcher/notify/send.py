@@ -99,6 +99,8 @@ def _try(call: Callable[[], bool], log: SendLog) -> SendResult:
         log.has_used_proxy = bool(requests.utils.select_proxy(request.url, options.get('proxies')))
         if log.has_used_proxy and needs_no_proxy(request.url, _CONNECT_S):
             log.has_used_proxy, options['proxies'] = False, {}
+            # requests adds the login of the proxy after a redirect.
+            request.headers.pop('Proxy-Authorization', None)
         log.status, log.error = 0, None
         answer = send(adapter, request, **options)
         log.status = answer.status_code

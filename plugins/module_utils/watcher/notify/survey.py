@@ -16,7 +16,7 @@ from ...cluster.scheduler.cooldown import DOWN
 from ...cluster.versions import HostVersions
 from ...errors import RingfleetError
 from ...lib.problems import kinds
-from ...lib.problems.problem import Problem, code_and_host
+from ...lib.problems.problem import Problem, fields_of, is_former
 from ...lib.texts import listed
 from ...rpc.registry import Registry
 from ..status.host_problems import OF_LIVENESS, is_reporting
@@ -27,10 +27,9 @@ _SINCE = '1.13.0'
 # A new watcher needs some minutes to find the problems of its host again.
 _YOUNG_S = 180.0
 # Whichever host is the sender reports these.
-_OF_THE_SENDER = (kinds.NOTIFICATION_FAILED, kinds.PING_FAILED)
+_OF_THE_SENDER = (kinds.NOTIFICATION_FAILED, kinds.RECIPIENT_REFUSED, kinds.PING_FAILED)
 # The sender sees these without a report of their host.
-_OBSERVED = frozenset(each.code for each in (
-    kinds.FAILOVER_PENDING, kinds.LEASE_EXPIRED, kinds.CLOCK_OFF))
+_OBSERVED = (kinds.FAILOVER_PENDING.code, kinds.LEASE_EXPIRED.code)
 _RISKS = frozenset(code for code, each in kinds.BY_CODE.items() if each.severity == kinds.RISK)
 
 
@@ -45,6 +44,8 @@ class FleetState:
     # Hosts whose heartbeats do not arrive, and hosts that may not report all their problems.
     silent: frozenset[str] = frozenset()
     unseen: frozenset[str] = frozenset()
+    # Applications with work under way, such as a start that may yet fail.
+    unsettled: frozenset[str] = frozenset()
     knows_risks: bool = True
     # Failovers go on by themselves.
     is_changing: bool = False
@@ -54,13 +55,16 @@ class FleetState:
 
     def hides(self, key: str) -> bool:
         """Whether a problem that is missing may still last."""
-        code, host = code_and_host(key)
-        if self.is_blind:
+        code, host, application, subject = fields_of(key)
+        if self.is_blind or application in self.unsettled or subject in self.silent:
+            return True
+        if code in OF_LIVENESS or code == kinds.CLOCK_OFF.code:
+            return host in self.silent
+        if is_former(key) and host and any(each.host == host for each in self.problems.values()):
+            # It may only have other words since the upgrade.
             return True
         if code in _RISKS:
             return not self.knows_risks or host in self.silent
-        if code in OF_LIVENESS:
-            return host in self.silent
         return host in self.unseen and code not in _OBSERVED
 
 
@@ -101,7 +105,8 @@ class Surveyor:
         is_changing = bool(going_on) or any(each['trigger'] == DOWN for each in moves)
         return FleetState(
             self._by_key(problems, told), silent=frozenset(silent), unseen=frozenset(unseen),
-            knows_risks=api.call('failover.plan', accept=[])['armed'] and not status['under_way'],
+            knows_risks=api.call('failover.plan', accept=[])['armed'],
+            unsettled=frozenset(each['application'] for each in status['under_way']) - {''},
             is_changing=is_changing, first=(status['headline'], status['summary']),
             last=(status['remedy'],))
 

@@ -54,7 +54,9 @@ def message(batch: Batch, found: FleetState, journal: NotifyJournal, fleet: str,
 
 
 def delayed(late: Message, found: FleetState, host: str, now: int) -> Message:
-    """A message that has waited. The present state replaces its last line, which no limit cuts."""
+    """A message that has waited. The present state replaces its last line, and begins its first,
+    which is all that an SMS has.
+    """
     state = list(found.first[:1])
     causes = [each for each in found.problems.values() if not each.cause]
     if any(each.kind != kinds.NOTIFICATION_FAILED for each in causes):
@@ -62,7 +64,8 @@ def delayed(late: Message, found: FleetState, host: str, now: int) -> Message:
     elif causes:
         state = ['All is well, apart from late notifications.']
     return replace(late, title='%s (delayed)' % late.title, body='\n'.join([
-        'This was the state at %s:' % time_of(late.at), *late.body.split('\n')[:-1],
+        line('Now: %s Earlier, at %s:' % (' '.join(state[:1]), time_of(late.at))),
+        *late.body.split('\n')[:-1],
         line('NOW, seen by %s at %s: %s' % (host, time_of(now), ' '.join(state)))]))
 
 
