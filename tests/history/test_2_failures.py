@@ -118,7 +118,7 @@ def test_a_damaged_point_is_read_from_another_repository(fleet, shops):
     host.sh("sh", "-c", 'for each; do cp -a $each $each.good && dd if=/dev/zero of=$each bs=1 count=64 conv=notrunc; done', "-", *new)
     try:
         output = shop.run(host, "restore", "--to", point, "--try")
-        assert f"reading {point} from {fleet[3].name}" in output or "from offsite" in output
+        assert f"point from the repository on {fleet[3].name}" in output or "point from the repository outside" in output, output
         assert output.splitlines()[-2].endswith("passed.")
     finally:
         host.sh("sh", "-c", "for each; do mv $each.good $each; done", "-", *new)
