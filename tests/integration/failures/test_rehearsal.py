@@ -57,7 +57,8 @@ def names(fleet, name, volume):
 def test_the_status_before_the_loss_of_a_host_proves_true(fleet, name, names):
     def status_names_exactly_the_obstacles():
         lines = fleet[1].sh("ringfleet", "status", check=False).splitlines()
-        found = {case: " ".join(line for line in lines if line.startswith("PROBLEM") and each in line) for case, each in names.items()}
+        found = {case: " ".join(line for line in lines if line.startswith(("PROBLEM", "  - ", "UNDER WAY")) and each in line)
+                 for case, each in names.items()}
         assert [case for case, reason in REASONS.items() if reason not in found[case]] == [], lines
         assert [case for case in PUT_RIGHT if found[case]] == [], lines
         return True
