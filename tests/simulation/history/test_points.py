@@ -8,7 +8,7 @@ from __future__ import annotations
 from unittest.mock import Mock
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, HistoryError
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, EngineUnavailable, HistoryError
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.disk import Room
 from simulator.crash_injection import Crash
 from simulator.fixtures import ledger
@@ -278,3 +278,13 @@ def test_a_short_period_is_stretched_if_its_pauses_are_long():
     copies_in(12)
     assert {each["stretched_s"] for each in fleet["h2"].call("standby.info")["copies"]} == {30}
     assert copies_in(62) == 2
+
+
+def test_an_image_that_meets_a_restart_of_docker_is_no_problem_at_first():
+    fleet = new_fleet()
+    fleet["h1"].restic.backup_image = failing = Mock(side_effect=EngineUnavailable("The Docker engine is shutting down"))
+    deploy(fleet["h1"], has_data=False)
+    fleet.run(60)
+    assert (failing.called, problems(fleet)) == (True, [])
+    fleet.run(120)
+    assert "image db:1 cannot be stored" in str(problems(fleet))

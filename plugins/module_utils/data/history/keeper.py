@@ -17,7 +17,7 @@ from ...cluster.spec_store import Spec, kept, kept_if_any
 from ...cluster.standby_copies import all_copies
 from ...engine import images
 from ...engine.interface import Engine
-from ...errors import HistoryError, RingfleetError, StoreError
+from ...errors import EngineUnavailable, HistoryError, RingfleetError, StoreError
 from ...lib.backoff import Backoff
 from ...lib.clock import Clock
 from ...lib.notes import Notes
@@ -44,6 +44,8 @@ from .writer import MORE_ROOM, Writer
 # The keys of problems that concern no single application. No application has such a name.
 _REPOSITORY, _FULL = ' repository', ' full'
 _ATTENTIVE_S, _SHORTAGE_S, _RETENTION_S, _SHOWN_S = 6.0, 600.0, 3600.0, 86400.0
+# Enough for two more tries after a restart of Docker.
+_RESTART_S = 120.0
 _NOT_OPENED = Problem(kinds.REPOSITORY_FAILED, 'its repository of restore points cannot be opened')
 _NOT_PRUNED = Problem(kinds.REPOSITORY_FAILED, 'its restore points cannot be pruned',
                       subject='prune')
@@ -231,8 +233,9 @@ class Keeper:
             raise
         except RingfleetError as exc:
             self._tries.failed(key)
+            grace_s = _RESTART_S if isinstance(exc, EngineUnavailable) else 0.0
             self._problems.put(key, replace(failure, text='%s: %s' % (failure, exc.message),
-                                            remedy=exc.remedy))
+                                            remedy=exc.remedy, grace_s=grace_s))
             self._log.warning('%s: %s', failure, exc)
         else:
             self._tries.forget(key)
