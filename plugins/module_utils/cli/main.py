@@ -146,7 +146,8 @@ def _overview():
 
 def _parser(first=''):
     """:param first: the first argument. If it is a command, the others are left out for a faster start."""
-    parser = argparse.ArgumentParser(prog='ringfleet', description=None if first in COMMANDS else _overview(), formatter_class=argparse.RawDescriptionHelpFormatter,
+    parser = argparse.ArgumentParser(prog='ringfleet', description=None if first in COMMANDS else _overview(),
+                                     formatter_class=argparse.RawDescriptionHelpFormatter,
                                      epilog='For completion in bash, add this line to ~/.bashrc:\n  source <(ringfleet --completion)')
     parser.add_argument('--version', action='version', version=VERSION)
     common = argparse.ArgumentParser(add_help=False)

@@ -110,7 +110,8 @@ def test_docker_has_lost_the_container():
     assert [each.partition(' for ')[0] for each in problems] == [
         'host h1: application web is missing: Docker has not had its container',
         'if host h1 is lost, application web stays down: application web: no host can take it; '
-        'h2: image web:1 is not on h2, and no registry has it: h1 has not sent it yet; h3: image web:1 is not on h3, and no registry has it: h1 has not sent it yet']
+        'h2: image web:1 is not on h2, and no registry has it: h1 has not sent it yet; '
+        'h3: image web:1 is not on h3, and no registry has it: h1 has not sent it yet']
     assert state(fleet, 'web') == 'missing'
 
 

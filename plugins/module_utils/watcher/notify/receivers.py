@@ -66,11 +66,11 @@ class Courier:
     def __init__(self, run: Callable[[Sequence[str], str, Mapping[str, str], float],
                                      tuple[int | None, str]] = run_program,
                  has_scope: bool = True, environment_file: str = '/etc/environment',
-                 environment: Mapping[str, str] = os.environ) -> None:
+                 environment: Mapping[str, str] | None = None) -> None:
         self._run_program = run
         self._scope = scope('notification of ringfleet') if has_scope else []
         self._environment_file = environment_file
-        self._environment = environment
+        self._environment = os.environ if environment is None else environment
 
     def send(self, url: str, message: Message) -> SendResult:
         """Send a message."""

@@ -34,7 +34,8 @@ def observed(answer: Answer) -> Iterator[Problem]:
         if status == liveness.ALIVE or status == liveness.UNJUDGED and suspended:
             continue
         kind = _BY_STATUS.get(status) or next(
-            kind for signal, kind in _BY_SIGNAL.items() if each[signal]['silent'])
+            (kind for signal, kind in _BY_SIGNAL.items() if each[signal]['silent']),
+            kinds.HOST_NOT_JUDGED)
         text = texts.liveness(each) if status == liveness.IN_MAINTENANCE else status
         yield Problem(kind, text).reported_by(each['host'])
     for each in answer['hosts']:

@@ -84,7 +84,7 @@ class Core:
         for name in ('h1', 'h2', 'h3', 'h4'):
             self.store.change(HostRow, name, state='normal')
         self.arming, self.host_versions = Arming(self.host, self.store, self.members, self.config, self.detector), wired(HostVersions, self)
-        self.pending = wired(PendingWorkloads, self, own_reasons=lambda: self.failover.reasons, own_timed=lambda: self.failover.timed())
+        self.pending = wired(PendingWorkloads, self, own_reasons=lambda: self.failover.reasons, own_timed=lambda: set(self.failover.timed()))
         self.early_plans = wired(EarlyPlans, self, new_forecast=None)
         self.failover = wired(FailoverController, self, placing=self.rescheduler(), copy_delay=wired(CopyDelay, self), pending_workloads=self.pending,
                               room=wired(Room, self))

@@ -54,7 +54,7 @@ def test_the_order_of_merges_does_not_matter(one, two, three):
 def test_the_journal_stays_small():
     now = 10 ** 10
     found = NotifyJournal(1, {"open": ToldProblem("", 5), "over": ToldProblem("", 5, False)}, {"old": 7, "new": now},
-                    {"sent": Message(5), **{f"{each:03}": Message(now, body="waits") for each in range(100)}}).pruned(now)
+                          {"sent": Message(5), **{f"{each:03}": Message(now, body="waits") for each in range(100)}}).pruned(now)
     assert (list(found.problems), list(found.events), len(found.messages), "099" in found.messages) == (["open"], ["new"], MOST_WAITING, True)
     assert list(NotifyJournal(messages={str(each): Message(now, body="x" * 10000) for each in range(9)}).pruned(now).messages) == ["5", "6", "7", "8"]
 
