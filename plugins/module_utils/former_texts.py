@@ -106,7 +106,7 @@ def obstacles_to_point(name: str, problems: list[str]) -> list[str]:
     return [each for each in problems if any(sign in each for sign in signs)]
 
 
-# Older hosts take a long move for stuck unless its note begins so. So all versions write it.
+# Older hosts report a long move as stuck unless its note has this prefix, so all versions write it.
 COPYING_DATA = 'copying data: '
 
 

@@ -24,15 +24,8 @@ options:
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.attributes
+  - ringfleet.core.ringfleet.info
   - ringfleet.core.ringfleet.actiongroup
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: N/A
-    details: The module changes nothing.
-  idempotent:
-    support: full
 """
 
 EXAMPLES = r"""

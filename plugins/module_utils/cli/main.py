@@ -140,7 +140,7 @@ def _overview():
     for title, names in GROUPS.items():
         lines += ['', title + ':']
         lines += [textwrap.fill(' '.join(COMMANDS[name][0].__doc__.split()), 79, initial_indent='  %-13s' % name, subsequent_indent=' ' * 15)
-                  for name in names if name in COMMANDS]
+                  for name in names]
     return '\n'.join(lines)
 
 

@@ -67,7 +67,7 @@ class ProgressDisplay:
 
     @contextlib.contextmanager
     def paused(self) -> Iterator[None]:
-        """Keep still while a person answers a question."""
+        """Print no progress while a person answers a question."""
         self._is_paused = True
         try:
             yield

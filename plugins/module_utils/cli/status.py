@@ -14,7 +14,7 @@ from ..rpc.client import Client
 from . import tables
 
 _POLL_S = 1.0
-# Of the applications that would stay down with one host, so many are shown with their reasons.
+# For each host, show the reasons of this many applications that would stay down.
 _SHOWN = 3
 
 

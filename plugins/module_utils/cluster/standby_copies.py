@@ -56,6 +56,11 @@ class StandbyCopy(FromDict):
     made_at: int = 0
 
     @property
+    def copied_at(self):
+        """When the data was copied, in wall-clock milliseconds, even if the copy is superseded."""
+        return self.made_at or self.taken_at
+
+    @property
     def good_size(self):
         """The size in bytes to compare the present data with; 0 after accept-data."""
         return 0 if self.is_superseded else self.size

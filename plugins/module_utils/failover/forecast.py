@@ -33,10 +33,14 @@ from .rehearsal.refusals import FleetRefusals
 _MOST_FIGURES = 200 ** 2
 
 
+def _with_copies(row, host_rows, copies):
+    """The HostRows of the other hosts that have a copy of a workload."""
+    return [host_rows[host] for host in copies.hosts if host in host_rows and host != row.owner]
+
+
 def leaver_of(row, report, host_rows, copies, refused):
     """The Leaver of a WorkloadRow whose host is lost. :param host_rows: HostRows by name. :param refused: as Need.refused."""
-    # Only hosts with copies matter here.
-    others = [host_rows[host] for host in copies.hosts if host in host_rows and host != row.owner]
+    others = _with_copies(row, host_rows, copies)
     reason = pinned(row, report, copies, others)
     if not reason and row.exclusive and not lease_rules.has_lease(host_rows[row.owner]):
         reason = NO_LEASE % row.owner
@@ -103,7 +107,7 @@ class Forecast:
     def _wait(self, departure, report, copies, refusals):
         """A workload that would stay down."""
         row, reason = self._rows[departure.name], departure.reason
-        others = [self._hosts[host] for host in copies.hosts if host in self._hosts and host != row.owner]
+        others = _with_copies(row, self._hosts, copies)
         kind = obstacle(row, report, copies, bool(copies.usable(others, report)), refusals.is_awaited(row.name))
         if kind == UNDER_WAY and not any(self._hosts[host].state == NORMAL for host in self._backups.get(row.owner, ()) if host in self._hosts):
             kind = NO_PLACE

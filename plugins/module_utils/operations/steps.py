@@ -16,9 +16,9 @@ _T = TypeVar('_T')
 
 
 class Cancelled(Exception):
-    """Is raised in a generator that a person has cancelled. Its text says what remains.
+    """Raised in a generator that a person has cancelled. Its text says what remains.
 
-    It is no RingfleetError, so that no handler takes it for a failure and tries another way.
+    It is not a RingfleetError, so that no handler treats it as a failure and tries another way.
     """
 
 

@@ -18,7 +18,7 @@ RESTORE, ROLLBACK, RESTORE_AS, RESTORE_INTO, TRIAL, PLACEMENT = READING_POINTS =
 MOVE, DRAIN, REPLICAS = 'move', 'drain', 'replicas'
 
 
-# No dataclass: their module would slow down the start of every command.
+# Not a dataclass: importing dataclasses would slow down the start of every command.
 class Operation(NamedTuple):
     """Every member and every reader sees it, so it must have no secret."""
 

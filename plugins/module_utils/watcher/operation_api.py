@@ -20,6 +20,7 @@ from ..operations.published import KEY, HostOperations
 from ..operations.runner import OperationRunner, check_cancel
 from ..rpc import operation_record as record
 from ..rpc.operation_record import CANCELLED, DRAIN, MOVE, REPLICAS, Operation
+from ..rpc.operations import naming
 from ..rpc.registry import Registry, method, query
 from ..store.interface import Store
 from ..store.values import value_at, value_in
@@ -148,8 +149,7 @@ class OperationApi:
 
     def _ask(self, called: str, about: Operation) -> Operation:
         return Operation.from_dict(self._transfer.call(
-            self._members.row(about.host), called, ident=about.id, kind=about.kind,
-            subject=about.subject, host=about.host))
+            self._members.row(about.host), called, **naming(about)))
 
     def _published(self, host: str) -> HostOperations:
         found: HostOperations = value_at(self._store, KEY % host, HostOperations)

@@ -60,7 +60,7 @@ def point_of(name: str, copy: StandbyCopy, why: str) -> Point:
     """The point of a standby copy, without what follows from its specification."""
     return Point.from_dict({
         **copy.position, 'id': point_id(name, copy, why), 'name': name, 'why': why,
-        'taken_at': copy.made_at or copy.taken_at, 'size': copy.size,
+        'taken_at': copy.copied_at, 'size': copy.size,
         'generation': copy.generation if copy.position else 0})
 
 

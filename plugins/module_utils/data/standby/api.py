@@ -49,7 +49,7 @@ class StandbyApi:
         witnesses = self._witnesses()
         for name, copies in sorted(known.items()):
             owner = rows[name].owner if name in rows else ''
-            found.extend({'name': name, 'host': host, 'age_s': max(0, now - (each.made_at or each.taken_at)) // 1000, 'size': each.size,
+            found.extend({'name': name, 'host': host, 'age_s': max(0, now - each.copied_at) // 1000, 'size': each.size,
                           'pause_ms': each.pause_ms, 'reason': _why_unusable(copies, each, now, host in witnesses),
                           'stretched_s': each.stretched_s, 'folder': posixpath.join(root, name, str(each.slot)),
                           'usable': not _why_unusable(copies, each, now, host in witnesses)}

@@ -49,7 +49,7 @@ from .quiesce import Quiescer
 from .received import copied_data, folder_of, next_slot, project_data
 
 _AGAIN_S = 60.0
-# Interrupted copies are a problem only if none succeeds for so long.
+# Interrupted copies are a problem only if none succeeds for this long.
 _INTERRUPTED_S = 900.0
 # Longer than a reboot of the only other host.
 _ALONE_S = 600.0
@@ -165,7 +165,7 @@ class StandbyCopier:
         self._filled = Record(records, 'filled-slots')
         # {workload: wall-clock millisecond at which a person asked for a restore point}
         self._asked = Notes()
-        # {workload: {backup: why it did not get the copy that was last asked for, '' if it did}}
+        # {workload: {backup: why it did not get the copy that was last asked for, None if it did}}
         self.answers = Notes()
         # {workload: monotonic second since which no host can take its copies}
         self._alone = {}

@@ -101,8 +101,10 @@ class Check:
             # It puts the data of a leftover copy aside.
             request = dict(spec.request, data=[]) if former else spec.request
             plan = failover_plan(spec, row, None, copy, id='')
-            coming = self._coming(row.owner, admission.missing_images(plan))
-            found: list[str] = admission.reasons_against(plan, request, leftovers, coming=coming)
+            missing = admission.missing_images(plan)
+            coming = self._coming(row.owner, missing)
+            found: list[str] = admission.reasons_against(
+                plan, request, leftovers, missing=missing, coming=coming)
             found += self._create(row, spec)
             if coming and len(found) == len(coming):
                 self.awaiting.add(row.name)
@@ -117,10 +119,11 @@ class Check:
         row = self._members.of(owner)
         if not missing or row is None or row.state != NORMAL:
             return set()
+        if self._host not in self._detector.backups().get(owner, ()):
+            return set()
         if owner not in self._failed_images:
             self._failed_images[owner] = prefetch_protocol.failed_on(self._store, owner, self._host)
-        is_backup = self._host in self._detector.backups().get(owner, ())
-        return set(missing) - self._failed_images[owner] if is_backup else set()
+        return set(missing) - self._failed_images[owner]
 
     def _create(self, row: Any, spec: Spec) -> list[str]:
         began, reason = self._clock.monotonic(), None

@@ -45,7 +45,7 @@ class Event:
     reason: str = ''
     told_by: str = ''
     told_at: int = 0
-    # That of a problem.
+    # The code of the problem, for problem_began and problem_ended.
     code: str = ''
 
     def environment(self):

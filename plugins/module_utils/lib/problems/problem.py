@@ -29,7 +29,7 @@ class Problem:
     peers: tuple[str, ...] = ()
     # The key of the problem that it follows from.
     cause: str = ''
-    # For so many seconds after a check has found it, it counts as work under way.
+    # The problem counts as work under way for this many seconds after a check first finds it.
     grace_s: float = 0.0
 
     @property

@@ -85,11 +85,11 @@ class Admission:
         self._arrived.retain(arrived)
         return [*self._reserved.values(), *arrived.values()]
 
-    def reasons_against(self, plan, request, leftovers, listed=None, coming=()):
+    def reasons_against(self, plan, request, leftovers, listed=None, missing=None, coming=()):
         """Why this host cannot take a workload now. Rehearsals of failovers ask here too, so it changes nothing.
 
         :param request: the creation request of the workload. :param leftovers: its leftover copies on this host. :param listed: as for ``capacity``.
-        :param coming: names of the images that are being copied here.
+        :param missing: the result of ``missing_images``, if the caller has it. :param coming: those of them that are being copied here.
         """
         found = [*reasons_to_decline(plan, self.capacity(leftovers, plan.id, listed)), *self.workloads.conflicts(request),
                  *self._shared_networks.conflicts(plan.name, plan.source), *self._surroundings.conflicts(plan.name, plan.mode == FAILOVER, not plan.id)]
@@ -99,8 +99,9 @@ class Admission:
         found.extend(self._shared_networks.cut_off(plan.name, plan.source) if plan.mode != FAILOVER else ())
         found.extend('%s has no address %s, on which a port is published: publish it on all addresses' % (self._host, address)
                      for address in sorted({port.rpartition(':')[0] for port in plan.ports}) if not self._mesh.has_address(address))
+        missing = self.missing_images(plan) if missing is None else missing
         return found + ['image %s is not on %s, and no registry has it: %s' % (
-            name, self._host, '%s has not sent it yet' % plan.source if name in coming else 'load it there') for name in self.missing_images(plan)]
+            name, self._host, '%s has not sent it yet' % plan.source if name in coming else 'load it there') for name in missing]
 
     def missing_images(self, plan):
         """Names of the images that a failover would lack. Nobody can send an image while its host is down."""

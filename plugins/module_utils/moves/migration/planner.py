@@ -202,7 +202,7 @@ class Planner:
         if reasons and copy is None and not sent:
             raise NotMovable('Application %s cannot start elsewhere: %s' % (name, '; '.join(reasons)), 'It waits for %s.' % request.source)
         if copy is not None:
-            request = replace(request, reasons=request.reasons + ('its data is that of %s' % time_of(copy.made_at or copy.taken_at),))
+            request = replace(request, reasons=request.reasons + ('its data is that of %s' % time_of(copy.copied_at),))
         plan = replace(failover_plan(spec, row, used, copy, id=move.id, planned_at=self._clock.wall(), source_lives=lives), **sent)
         return self._claim(move, request, row, plan, need_of(used, name, request.source), began)
 

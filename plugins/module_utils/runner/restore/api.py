@@ -169,8 +169,8 @@ class HistoryApi:
 
     @query('history.asked')
     def asked(self, name: str, asked: int, after: int = 0) -> Answer:
-        """The Delivery of a backup, for modules and owners before 1.13."""
-        found = self._backups.delivery(_checked(name), asked, after)
+        """The BackupStatus, for modules and owners before 1.13."""
+        found = self._backups.status(_checked(name), asked, after)
         return {'point': found.shown(), 'missing': found.missing, 'waiting': found.waiting}
 
     @query('history.deployment')

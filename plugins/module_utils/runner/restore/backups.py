@@ -12,7 +12,7 @@ from typing import Any, TypeVar
 
 from ...cluster.detector.heartbeats import Heartbeats
 from ...cluster.last_pass import LastPass
-from ...cluster.standby_copies import StandbyCopy, copies_of
+from ...cluster.standby_copies import copies_of
 from ...data.history.catalogue import Catalogue, History
 from ...data.history.placement import is_outside
 from ...data.history.points import MANUAL, Point
@@ -42,7 +42,7 @@ Answer = dict[str, Any]
 
 
 @dataclass(frozen=True)
-class Delivery:
+class BackupStatus:
     """How far the backup hosts are with a point that was asked for."""
 
     history: History
@@ -96,7 +96,7 @@ class Backups:
                 asked=asked, after=after, containers=containers)
         return {'name': name, 'host': self._host, 'asked': asked, 'after': after, 'id': ident}
 
-    def delivery(self, name: str, asked: int, after: int) -> Delivery:
+    def status(self, name: str, asked: int, after: int) -> BackupStatus:
         """Asks all hosts. Any member may call it."""
         history, copies = self._catalogue.read(name), copies_of(self._store, name).hosts
         branches = {each.position.get('branch', '') for each in copies.values()}
@@ -111,9 +111,8 @@ class Backups:
         if history.has_offsite and not (point and is_outside(point, history)):
             missing.append('offsite')
         waiting = [host for host, each in sorted(copies.items())
-                   if _made_at(each) >= asked and host not in places
-                   if (each.is_asked or is_open)]
-        return Delivery(history, point, waiting, missing)
+                   if each.copied_at >= asked and host not in places and (each.is_asked or is_open)]
+        return BackupStatus(history, point, waiting, missing)
 
     def _ask(self, row: WorkloadRow) -> int:
         asked: int = self._standby.ask(row)
@@ -125,9 +124,9 @@ class Backups:
         until = self._clock.monotonic() + _PATIENCE_S
         while self._last_pass.last_run_at is None and self._clock.monotonic() < until:
             yield Wait('Docker and the ring, after a restart of the watcher')
-        found = yield from self._read(partial(self.delivery, name, asked, after))
+        found = yield from self._read(partial(self.status, name, asked, after))
         copies = yield from self._read(partial(copies_of, self._store, name))
-        if found.point or any(each.is_asked and each.generation > after and _made_at(each) >= asked
+        if found.point or any(each.is_asked and each.generation > after and each.copied_at >= asked
                               for each in copies.hosts.values()):
             return (yield from self._stored(name, asked, after, {}))
         return (yield from self._run(name, asked, after, state['containers']))
@@ -197,7 +196,7 @@ class Backups:
             yield Progress('storing the point, because it is too late to cancel')
         worked_at = clear_at = self._clock.monotonic()
         while True:
-            found = yield from self._read(partial(self.delivery, name, asked, after))
+            found = yield from self._read(partial(self.status, name, asked, after))
             history, now = found.history, self._clock.monotonic()
             failures = {host: '%s cannot store it: %s' % (host, why) for host in found.waiting
                         if (why := self._obstacle(name, history, host))}
@@ -237,11 +236,6 @@ class Backups:
 
 def _ids(name: str, workloads: Collection[Workload]) -> set[str]:
     return {each.id for one in workloads if one.name == name for each in one.containers}
-
-
-def _made_at(copy: StandbyCopy) -> int:
-    """A restore sets ``taken_at`` back."""
-    return int(copy.made_at or copy.taken_at)
 
 
 def shown_point(point: Point, history: History) -> Answer:

@@ -83,7 +83,7 @@ class Journal:
         self._record = Record(files, 'restore-journal')
 
     def all(self) -> list[Restore]:
-        """All Entries."""
+        """All Restores."""
         return [Restore.from_dict(each) for each in self._record.entries().values()]
 
     def of(self, name: str) -> Restore:

@@ -28,7 +28,7 @@ _PROBLEM_S = 600.0
 _CUT_OFF_S = 90.0
 # After this time, further messages wait for the next survey of the fleet.
 _PASS_S = 15.0
-# After so many refusals of a message, the later ones go first.
+# After this many refusals of a message, the later ones go first.
 _MOST_REFUSALS = 3
 
 
@@ -84,7 +84,7 @@ class Delivery:
 
     def send(self, journal: SharedJournal, up_to_date: Callable[[Message], Message],
              may_send: Callable[[], bool]) -> None:
-        """Give all URLs at the same time their waiting messages, oldest first.
+        """Send the waiting messages to all URLs in parallel, oldest first.
 
         :param up_to_date: returns a message with the present state of the fleet.
         """

@@ -49,7 +49,7 @@ def authorities(variables: Mapping[str, str], public_bundle: str) -> bytes:
 
 
 def needs_no_proxy(url: str, timeout_s: float) -> bool:
-    """Services in the own network are often missing from no_proxy. A proxy would read their
+    """Services on the local network are often missing from no_proxy. A proxy would read their
     tokens, and may answer in their place.
     """
     parts = urlsplit(url)

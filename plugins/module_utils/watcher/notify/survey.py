@@ -61,7 +61,7 @@ class FleetState:
         if code in OF_LIVENESS or code == kinds.CLOCK_OFF.code:
             return host in self.silent
         if is_former(key) and host and any(each.host == host for each in self.problems.values()):
-            # It may only have other words since the upgrade.
+            # The upgrade may only have reworded the problem.
             return True
         if code in _RISKS:
             return not self.knows_risks or host in self.silent
@@ -93,7 +93,7 @@ class Surveyor:
             return self._blind(problems, told)
         answer = api.call('host.info')
         hosts = {each['host']: each for each in answer['hosts'] if each['state'] != LEFT}
-        # While failure detection is suspended, no host counts as silent.
+        # A suspended failure detector notices no silence, so any host may be silent.
         silent = {name for name, each in hosts.items()
                   if not is_reporting(each) or answer['detector_suspended']}
         unseen = silent.union(

@@ -70,7 +70,7 @@ def delayed(late: Message, found: FleetState, host: str, now: int) -> Message:
 
 
 def _problem_lines(batch: Batch, found: FleetState, journal: NotifyJournal) -> list[str]:
-    """A consequence is below its cause, also if an earlier message had the cause."""
+    """A consequence is below its cause, even if an earlier message had the cause."""
     texts = {each.key: line(each.text) for each in found.problems.values()}
     groups: dict[str, list[str]] = {each.key: [] for each in _causes(batch)}
     for key, each in batch.begun.items():

@@ -11,7 +11,7 @@ from ...errors import RingfleetError
 from ...lib.clock import Clock
 from ...lib.observability.own_problems import OwnProblems
 from ...lib.observability.prometheus import Gauge, Metrics
-from ...lib.problems.problem import Problem
+from ...lib.problems.problem import Problem, fields_of
 from ...lib.workers import Workers
 from ...rpc.registry import Registry
 from .problems import examine, while_unknown
@@ -51,7 +51,7 @@ class ProblemMetric:
         if found is None:
             found = [each.reported_by(self._host) for each in self._own.all()]
         labels = {(each.kind.code, each.kind.severity, each.host, each.application,
-                   each.cause.partition('|')[0]) for each in found if not each.is_under_way}
+                   fields_of(each.cause)[0]) for each in found if not each.is_under_way}
         yield Gauge('ringfleet_problem', 'A problem that "ringfleet status" shows.',
                     ('code', 'severity', 'host', 'workload', 'cause'),
                     tuple((each, 1) for each in sorted(labels)))
