@@ -12,6 +12,7 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.failover import obstacles
 from simulator.fake_images import image_of
 from simulator.fixtures.host_down import ALWAYS
 from simulator.fixtures.project import up
@@ -97,7 +98,9 @@ def fleet_with_history(chance: random.Random) -> Fleet:
 
 
 @pytest.mark.parametrize('seeds', [range(1, 4), pytest.param(range(4, SEEDS + 1), marks=pytest.mark.extended)], ids=str)
-def test_what_is_called_safe_comes_back_and_the_rest_was_named(seeds: range) -> None:
+def test_what_is_called_safe_comes_back_and_the_rest_was_named(seeds: range, monkeypatch: pytest.MonkeyPatch) -> None:
+    # A missing image is work under way until it is overdue.
+    monkeypatch.setattr(obstacles, '_OVERDUE_S', 120)
     safe, named = 0, 0
     for seed in seeds:
         chance = random.Random(seed)
