@@ -139,7 +139,7 @@ class LeaseController:
             self._gate.prepare_start(workload.name, workload.id)
 
     def _forget(self, present):
-        for ident in self._fencing.known() - present:
+        for ident in sorted(self._fencing.known() - present):
             try:
                 self._engine.inspect(ident)
             except ContainerLocked:
