@@ -68,6 +68,8 @@ DRILL = 'ringfleet.drill'
 ALIAS = 'ringfleet-image'
 # The value of LABEL_HELPER on the container that a rehearsal creates for a moment.
 REHEARSAL = 'rehearsal'
+# Its value on the container that serves in place of a service during a start-first deployment.
+TWIN = 'twin'
 
 # States in which a container has processes.
 UP = ('running', 'restarting', 'paused')

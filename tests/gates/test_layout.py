@@ -32,6 +32,7 @@ LEVELS = (
     ("runner",),
     ("failover",),
     ("replicas",),
+    ("deploy",),
     ("watcher",),
 )
 # Separate programs, and the only folders that each may import.

@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 OPEN, DONE, FAILED, CANCELLED = 'open', 'done', 'failed', 'cancelled'
 # Its host is down or has long been silent. The host reports the outcome when it returns.
 UNKNOWN = 'unknown'
-BACKUP, DRILL = 'backup', 'drill'
+BACKUP, DEPLOYMENT, DRILL = 'backup', 'deployment', 'drill'
 RESTORE, ROLLBACK, RESTORE_AS, RESTORE_INTO, TRIAL, PLACEMENT = READING_POINTS = (
     'restore', 'rollback', 'restore-as', 'restore-into', 'trial', 'placement')
 # These have their own protocols. The id of the last two is "kind:subject".

@@ -14,7 +14,7 @@ from typing import Any
 
 from ...engine.interface import Summary, architecture_of
 from ...errors import NoSuchImage
-from ...names import LABEL_HELPER, REHEARSAL, UP
+from ...names import LABEL_HELPER, REHEARSAL, TWIN, UP
 from .endpoints import address_of
 from .image import archive
 from .way import Rules
@@ -71,7 +71,7 @@ class Arrangement:
         :param reserved: addresses that containers get when they start here.
         """
         there = {each.name: each for each in self._engine.helpers()
-                 if each.labels[LABEL_HELPER] != REHEARSAL}
+                 if each.labels[LABEL_HELPER] not in (REHEARSAL, TWIN)}
         wanted = {each.request['name']: each for each in helpers}
         self._taken &= {each.address for each in wanted.values()}
         # Clients need their rules before they meet a new helper.
