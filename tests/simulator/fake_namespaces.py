@@ -17,6 +17,14 @@ class FakeNamespaces:
     def __init__(self) -> None:
         self.rules: dict[int, Rules] = {}
         self.ended: list[int] = []
+        # {process: its ports}, for containers that do not listen at port 80.
+        self.listening: dict[int, frozenset[int]] = {}
+        # Processes of the containers that are answering a request.
+        self.busy: set[int] = set()
+
+    def ports(self, pid: int) -> frozenset[int]:
+        """A container listens from its start, unless a test decides otherwise."""
+        return self.listening.get(pid, frozenset({80}))
 
     @staticmethod
     def wait(seconds: float) -> None:

@@ -164,6 +164,7 @@ from ..network.mesh.controller import Mesh
 from ..network.shared.bookkeeper import Bookkeeper, SealedBook
 from ..network.shared.controller import SharedNetworks
 from ..network.surroundings.controller import Surroundings
+from ..network.switch.controller import TrafficSwitch
 from ..network.tunnel.controller import Tunnel
 from ..network.tunnel.fleet import KnownFleet
 from ..operations.runner import TASK as OPERATIONS_TASK
@@ -473,6 +474,7 @@ class Watcher:
             last_pass=self.last_pass, me=self.me, members=self.members, new_lock=self.new_lock,
             records=self.records, settings=self.settings, tunnel=self.tunnel,
             workloads=self.workloads)
+        self.traffic_switch = TrafficSwitch(engine=self.engine, namespaces=outside.namespaces)
 
     def _build_data(self, outside: Outside) -> None:
         self.ledger = Ledger(

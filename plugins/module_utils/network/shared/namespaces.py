@@ -38,6 +38,12 @@ class Namespaces:
         time.sleep(seconds)
 
     @staticmethod
+    def ports(pid: int) -> frozenset[int]:
+        """The TCP ports at which a container listens, not only at loopback addresses."""
+        listed = _PROGRAMS.execute(*_inside(pid, 'ss', '-Htln')).stdout
+        return frozenset(map(int, re.findall(r' (?!127\.|\[::1\])\S+:(\d+) ', listed)))
+
+    @staticmethod
     def end_unused(pid: int) -> None:
         """End the connections to a container that have never carried a byte. Takes up to a second.
 
