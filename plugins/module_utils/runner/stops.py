@@ -52,6 +52,8 @@ class _Run:
     is_signalled: bool = False
     # Its time in the record when it ended, in case that turns out to be a shutdown.
     seen: int | None = None
+    # The run before it has ended by itself.
+    follows_crash: bool = False
 
 
 class Stops:
@@ -98,9 +100,14 @@ class Stops:
 
     def _begin(self, event: Event) -> None:
         now = self._clock.wall()
-        self._runs.pop(event.id, None)
+        last = self._runs.pop(event.id, _Run())
         if event.action == 'start':
-            self._runs[event.id], self._seen[event.id] = _Run(self._clock.boottime()), now
+            began, ended = self._clock.boottime(), last.ended_at
+            is_fenced = ended is not None and event.id in self._fenced()
+            follows_crash = ended is not None and began < ended + SETTLED_S and not (
+                last.is_signalled or is_fenced)
+            self._runs[event.id] = _Run(began, follows_crash=follows_crash)
+            self._seen[event.id] = now
             self._stopping.pop(event.name, None)
         # The event may be older than the stop: events wait in a queue, and are repeated.
         for stops in (self._own, self._interrupted):
@@ -255,6 +262,10 @@ class Stops:
         is_new = self._clock.wall() - ns_of(container['Created']) // 10**6 < _DEPLOYMENT_MS
         has_crashed = state.get('ExitCode', 0) not in (0, *_SIGNALLED) or state.get('OOMKilled')
         return bool(is_new and (has_crashed or state.get('Error')))
+
+    def has_crashed(self, ident: str) -> bool:
+        """Whether a container has ended by itself just before its last start."""
+        return self._runs.get(ident, _Run()).follows_crash
 
     def is_signalled(self, ident: str) -> bool:
         """Whether somebody else than the fleet has sent a container a signal since its start."""

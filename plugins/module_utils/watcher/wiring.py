@@ -92,6 +92,8 @@ from ..data.standby.controller import StandbyCopier
 from ..data.standby.quiesce import Quiescer
 from ..data.standby.received import ReceivedCopies
 from ..data.upkeep import Upkeep
+from ..deploy.supervision.lookout import Lookout
+from ..deploy.supervision.supervisor import Supervisor
 from ..engine.interface import Engine
 from ..errors import StoreError
 from ..failover.api import FailoverApi
@@ -309,6 +311,7 @@ class Watcher:
         self._build_failover(outside)
         self._build_replicas()
         self._build_restores()
+        self._build_supervision()
         self._build_commands()
         self._build_notifications(outside)
         self._register_tasks()
@@ -983,6 +986,11 @@ class Watcher:
             lookups=self.lookups, members=self.members, new_id=self.new_id,
             operations=self.operations, restorer=self.restorer, settings=self.settings,
             for_each=self.for_each, store=self.store, transfer=self.transfer, trials=self.trials)
+
+    def _build_supervision(self) -> None:
+        lookout = Lookout(clock=self.clock, engine=self.engine, ports=self.traffic_switch.ports,
+                          stops=self.stops)
+        self.supervisor = Supervisor(engine=self.engine, lookout=lookout)
 
     def _build_commands(self) -> None:
         self.project_files = ProjectFiles(

@@ -1,0 +1,39 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the key ``deploy.update_config`` of a service asks for. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from ..from_dict import FromDict
+from ..model import START_FIRST
+
+CONTINUE, PAUSE, ROLLBACK = 'continue', 'pause', 'rollback'
+# As in Swarm.
+_MONITOR_S = 5.0
+_UNITS_S = {'h': 3600.0, 'm': 60.0, 's': 1.0, 'ms': 0.001}
+
+
+@dataclass(frozen=True)
+class UpdatePolicy(FromDict):
+    """``monitor_s``: for how long a container must keep running after it is ready."""
+
+    starts_first: bool = False
+    failure_action: str = PAUSE
+    monitor_s: float = _MONITOR_S
+
+
+def policy_of(update_config: Mapping[str, Any]) -> UpdatePolicy:
+    """:param update_config: as "docker compose config --format=json" prints it."""
+    action = str(update_config.get('failure_action'))
+    # Compose prints durations as Go does, such as "1m30s" and "1.5s".
+    parts = re.findall(r'(\d+(?:\.\d+)?)([^\d.]+)', str(update_config.get('monitor', '')))
+    monitor_s = sum(float(number) * _UNITS_S.get(unit, 0.0) for number, unit in parts)
+    return UpdatePolicy(update_config.get('order') == START_FIRST,
+                        action if action in (CONTINUE, ROLLBACK) else PAUSE,
+                        monitor_s if parts else _MONITOR_S)
