@@ -14,6 +14,9 @@ description:
     Compose runs there, with the Docker engine of the host where the project runs. A new project
     starts on the host of the task.
   - The configuration files of the project follow. Its data stays where it is.
+  - New connections wait while containers are replaced or restarted. The key
+    C(deploy.update_config) of a service lets it start first, and takes a bad version back. The
+    task then fails.
 options:
   project_dir:
     description: Folder with the Compose file.
@@ -67,6 +70,15 @@ options:
     description: Wait until the services run and are healthy.
     type: bool
     default: false
+  copy:
+    description:
+      - Whether an application with standby copies gets a fresh one before its containers change.
+      - With V(auto), it does if its copies take under ten seconds. With V(always), the task waits
+        for a copy, and fails without one.
+    type: str
+    choices: [auto, always, never]
+    default: auto
+    version_added: 1.14.0
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.attributes
@@ -159,7 +171,8 @@ def command_of(params: dict[str, Any]) -> list[str]:
     build = ['--build'] if params['build'] else []
     pull = ['--pull=%s' % params['pull']] if params['pull'] else []
     wait = ['--wait'] if params['wait'] else []
-    return ['up', '--detach', *build, *pull, *orphans, *wait, *params['services']]
+    copy = {'always': ['--copy'], 'never': ['--no-copy']}.get(params.get('copy', ''), [])
+    return ['up', '--detach', *build, *pull, *orphans, *wait, *copy, *params['services']]
 
 
 def options_of(params: dict[str, Any]) -> list[str]:
@@ -223,7 +236,9 @@ def ran(module: AnsibleModule, *words: str) -> tuple[dict[str, Any], str, str]:
     about = next((line for line in lines if line.startswith('{')), '')
     errors = '\n'.join(line for line in lines if line != about)
     if status or not about:
-        last = (errors or out).strip().rpartition('\n')[2] or 'exit status %d' % status
+        # Indented lines are progress, or the log of a container.
+        causes = [line for line in (errors or out).splitlines() if line[:1].strip()]
+        last = ' '.join(causes[-3:]) or 'exit status %d' % status
         module.fail_json(msg='Compose has failed: %s' % last, output=out + errors)
     return json.loads(about), out, errors
 
@@ -247,6 +262,7 @@ def main() -> None:
             pull={'type': 'str', 'choices': ['always', 'missing', 'never']},
             remove_orphans={'type': 'bool', 'default': False},
             wait={'type': 'bool', 'default': False},
+            copy={'type': 'str', 'choices': ['auto', 'always', 'never'], 'default': 'auto'},
         ),
         supports_check_mode=True,
     )

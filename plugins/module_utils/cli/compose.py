@@ -7,17 +7,17 @@ host where the project runs.
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import shutil
-import signal
 import subprocess
 import sys
 import tempfile
 import threading
 import time
 from argparse import Namespace
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from typing import Any, NoReturn
 
 from ..errors import (
@@ -30,10 +30,16 @@ from ..errors import (
 from ..model import HostRow
 from ..names import replica_name
 from ..rpc.client import Client, person
+from ..rpc.deployment import ALWAYS
+from .child import execute
 from .compose_project import COMPOSE, Project, missing, project_of
 from .compose_replicas import AllReplicas, concerns_all
 from .compose_words import Words, split
 from .data import confirm
+from .deploy import changes
+from .deploy.arguments import COPY_OPTIONS, parse
+from .deploy.command import DeployCommand, is_deployment
+from .deploy.docker import Docker
 from .engine_link import EngineLink, in_background, serve_until_end
 from .progress import ProgressDisplay
 
@@ -42,6 +48,8 @@ from .progress import ProgressDisplay
 _LOCK_S, _RENEW_S = 90, 20
 _MOVE_S, _POLL_S = 600, 1.0
 _SEND_S = 120.0
+# Longer than the pauses of several applications in a row.
+_PAUSE_S = 600
 _SHOWN = 5
 # These choose an engine too, and some of them take precedence over DOCKER_HOST.
 _OTHER_ENGINE = ('DOCKER_CONTEXT', 'DOCKER_TLS', 'DOCKER_TLS_VERIFY', 'DOCKER_CERT_PATH')
@@ -51,7 +59,7 @@ def compose(client: Client, arguments: Namespace) -> NoReturn:
     """Find and lock the project, then become Docker Compose or run it for the replicas."""
     words = split(arguments.words)
     if not words.needs_project:
-        run(arguments.words, {})
+        run(arguments.words, os.environ)
     try:
         project = project_of(words)
     except subprocess.CalledProcessError as exc:
@@ -91,18 +99,48 @@ def _become(
         arguments.say(json.dumps({'name': project.name, 'host': place['host'], 'files': files}))
     else:
         _report(sent, place['host'], project.folder, words.is_dry_run, arguments.say)
-    run(arguments.words, _connect(client, place, lock))
+    environment = _environment(_connect(client, place, lock))
+    if words.command in ('up', 'restart'):
+        _deploy(client, arguments, project, place, environment)
+    if words.command == 'exec' and place.get('is_exclusive') and place.get('is_watched'):
+        # Only exclusive applications have copies. Without an answer, the command may still work.
+        with contextlib.suppress(RingfleetError):
+            client.poll(bool, 'compose.admit', timeout_s=_PAUSE_S, patience_s=_POLL_S,
+                        host=place['host'], name=project.name)
+    run(arguments.words, environment)
 
 
-def run(words: list[str], environment: dict[str, str]) -> NoReturn:
-    """Become Docker Compose. :param environment: changes of the environment."""
+def _deploy(client: Client, arguments: Namespace, project: Project, place: dict[str, Any],
+            environment: Mapping[str, str]) -> NoReturn:
+    """Run "up" or "restart", together with the watcher of the project's host if it can help."""
+    words = split(arguments.words)
+    parsed, docker = parse(words.arguments), Docker(words, project.folder, environment)
+    is_wanted = is_deployment(words.command, parsed) and not words.is_dry_run
+    if is_wanted and place.get('is_watched') and project.config:
+        selected = changes.selected(docker, words.command, parsed, project.config)
+        if selected is not None:
+            raise SystemExit(DeployCommand(
+                words.command, parsed, project.config, selected, docker=docker,
+                client=Client(client.path, _SEND_S), host=place['host'],
+                progress=arguments.progress).run())
+    if parsed.copy == ALWAYS and place.get('is_exclusive') and not words.is_dry_run:
+        raise StateRefused(
+            '--copy needs "up -d" or "restart" with valid services, and version 1.14 on all hosts',
+            'Run "ringfleet backup %s" instead.' % project.name)
+    docker.rewind()
+    run([each for each in arguments.words if each not in COPY_OPTIONS], environment)
+
+
+def _environment(link: dict[str, str]) -> Mapping[str, str]:
+    """The environment for Compose. :param link: the result of ``_connect``."""
     kept = {name: value for name, value in os.environ.items() if name not in _OTHER_ENGINE}
-    # Python ignores this signal, and Compose would inherit that.
-    signal.signal(signal.SIGPIPE, signal.SIG_DFL)
+    return {**kept, **link} if link else os.environ
+
+
+def run(words: list[str], environment: Mapping[str, str]) -> NoReturn:
+    """Become Docker Compose."""
     try:
-        os.execvpe(
-            COMPOSE[0], [*COMPOSE, *words], {**kept, **environment} if environment else os.environ
-        )
+        execute([*COMPOSE, *words], environment)
     except FileNotFoundError as exc:
         raise missing() from exc
 

@@ -11,7 +11,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 from ..errors import ConfigError
@@ -23,13 +23,15 @@ COMPOSE = ('docker', 'compose')
 @dataclass(frozen=True)
 class Project:
     """A project as Compose reads it. ``folder``: '' without a Compose file. ``files``: the Compose
-    files. ``mounted``: files and folders of the host that its containers use.
+    files. ``mounted``: files and folders of the host that its containers use. ``config``: all of
+    it, as "docker compose config" prints it.
     """
 
     name: str
     folder: str = ''
     files: tuple[str, ...] = ()
     mounted: tuple[str, ...] = ()
+    config: dict[str, Any] = field(default_factory=dict, compare=False, repr=False)
 
 
 def missing() -> ConfigError:
@@ -72,6 +74,7 @@ def project_of(words: Words) -> Project:
         folder_of(words, here, os.environ),
         tuple(compose_files(words, here, os.environ)),
         tuple(_mounted(found)),
+        found,
     )
 
 

@@ -116,13 +116,14 @@ class Words:
         has_option = any(_VOLUMES.fullmatch(each) for each in self.arguments)
         return self.command == 'down' and has_option and not self.is_dry_run
 
+    def without(self, *names: str) -> list[str]:
+        """All options but these."""
+        return [name if value is None else '%s=%s' % (name, value)
+                for name, value in self.options if name not in names]
+
     def of_project(self) -> list[str]:
         """The options with which Compose finds the same project."""
-        return [
-            name if value is None else '%s=%s' % (name, value)
-            for name, value in self.options
-            if name in _OF_PROJECT
-        ]
+        return self.without(*(dict(self.options).keys() - _OF_PROJECT))
 
 
 def split(argv: list[str]) -> Words:

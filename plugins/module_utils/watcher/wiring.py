@@ -89,9 +89,15 @@ from ..data.sender import Sender
 from ..data.standby.api import StandbyApi
 from ..data.standby.changed_copies import ChangedCopies
 from ..data.standby.controller import StandbyCopier
+from ..data.standby.pause_gate import PauseGate
 from ..data.standby.quiesce import Quiescer
 from ..data.standby.received import ReceivedCopies
 from ..data.upkeep import Upkeep
+from ..deploy.api import DeploymentApi
+from ..deploy.containers import ServiceContainers
+from ..deploy.controller import TASK as DEPLOYMENTS_TASK
+from ..deploy.controller import Deployments
+from ..deploy.fresh_copy import FreshCopy
 from ..deploy.supervision.lookout import Lookout
 from ..deploy.supervision.supervisor import Supervisor
 from ..engine.interface import Engine
@@ -312,6 +318,7 @@ class Watcher:
         self._build_replicas()
         self._build_restores()
         self._build_supervision()
+        self._build_deployments()
         self._build_commands()
         self._build_notifications(outside)
         self._register_tasks()
@@ -506,8 +513,9 @@ class Watcher:
             reader=self.version_reader, clock=self.clock, engine=self.engine, host=self.host,
             key=self.key, last_pass=self.last_pass, settings=self.settings, store=self.store,
             timelines=self.timelines)
+        self.pause_gate = PauseGate(clock=self.clock, operations=self.operations)
         self.standby = StandbyCopier(
-            self._copying, self.recorder,
+            self._copying, self.recorder, pause_gate=self.pause_gate,
             changed_copies=ChangedCopies(
                 engine=self.engine, host=self.host, received=self.received),
             quiescer=Quiescer(
@@ -992,6 +1000,18 @@ class Watcher:
                           stops=self.stops)
         self.supervisor = Supervisor(engine=self.engine, lookout=lookout)
 
+    def _build_deployments(self) -> None:
+        self.deployments = Deployments(
+            containers=ServiceContainers(engine=self.engine, workloads=self.workloads),
+            fresh_copy=FreshCopy(
+                waiting=Waiting(
+                    clock=self.clock, hurry=self.hurry, new_id=self.new_id, store=self.store),
+                hurry=self.hurry, last_pass=self.last_pass, pause_gate=self.pause_gate,
+                settings=self.settings, standby=self.standby, store=self.store),
+            clock=self.clock, engine=self.engine, for_each=self.for_each, hurry=self.hurry,
+            new_id=self.new_id, new_lock=self.new_lock, operations=self.operations,
+            supervisor=self.supervisor, switch=self.traffic_switch)
+
     def _build_commands(self) -> None:
         self.project_files = ProjectFiles(
             host=self.host, new_id=self.new_id, records=self.records, settings=self.settings,
@@ -1000,7 +1020,8 @@ class Watcher:
             self.project_files, host=self.host, key=self.key, last_pass=self.last_pass,
             lookups=self.lookups, records=self.records, store=self.store, workloads=self.workloads)
         self.compose = ComposeApi(
-            self.project_files, self.renewed, host=self.host, key=self.key,
+            self.project_files, self.renewed, host=self.host,
+            host_versions=self.host_versions, key=self.key,
             last_pass=self.last_pass, ledger=self.ledger, lookups=self.lookups,
             records=self.records, replicas=self.replicas, settings=self.settings, store=self.store,
             workloads=self.workloads)
@@ -1100,6 +1121,9 @@ class Watcher:
         every(20.0, 'old data', only(self.deletion.run), self.new_pool('proven deletion', 1))
         aside(30.0, 'disks', self.disks.check)
         every(self.operations.period_s, OPERATIONS_TASK, self._run_operations)
+        every(self.deployments.period_s, DEPLOYMENTS_TASK, self.deployments.run,
+              self.new_pool(DEPLOYMENTS_TASK, 1))
+        every(10.0, 'twins', self.deployments.sweep, self.new_pool('twins', 1))
         if settings.history_percent and settings.docker_url:
             aside(1.0, 'versions', only(self.recorder.run))
             aside(10.0, 'branches', only(self.doubts.run))
@@ -1226,6 +1250,10 @@ class Watcher:
             transfer=self.transfer)
         register(operations)
         self.peer_api.register(operations)
+        deployments = DeploymentApi(self.deployments, host=self.host, members=self.members,
+                                    pause_gate=self.pause_gate, transfer=self.transfer)
+        register(deployments)
+        self.peer_api.register(deployments)
         self.api.add('history.password', self.history.password)
         self.api.add('load.host', self._announced)
         self.api.add(

@@ -8,6 +8,7 @@ Most of the data is copied while a workload runs. For the rest its containers ar
 from __future__ import annotations
 
 import math
+from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from logging import Logger
 
@@ -45,6 +46,7 @@ from ..sender import FOR_A_COPY, LARGEST_PROJECT, Sender
 from ..verdict import Kind
 from ..version import digest_for_failover
 from .changed_copies import ChangedCopies
+from .pause_gate import PauseGate
 from .quiesce import Quiescer
 from .received import copied_data, folder_of, next_slot, project_data
 
@@ -79,6 +81,13 @@ class _WrongData(MoveRefused):
     def __init__(self, verdict, name):
         super().__init__(texts.with_remedy(verdict, name) or 'its data could not be checked')
         self.problem = texts.wrong_data(verdict, name)
+
+
+@dataclass
+class Refresh:
+    """A request for an ordinary copy now. ``errors``: None until it was tried, then {backup: why it has none, None if it has}."""
+
+    errors: object = None
 
 
 @dataclass
@@ -132,7 +141,7 @@ class StandbyCopier:
 
     def __init__(self, jobs, recorder, *, changed_copies: ChangedCopies, clock: Clock, detector: FailureDetector, engine: Engine, for_each: ForEach, host: str,
                  host_versions: HostVersions, key: bytes, last_pass: LastPass, ledger: Ledger, log: Logger, members: Membership, pausing: Lock,
-                 quiescer: Quiescer, records: HostFiles, sender: Sender, settings: Settings, store: Store, workloads: Workloads):
+                 pause_gate: PauseGate, quiescer: Quiescer, records: HostFiles, sender: Sender, settings: Settings, store: Store, workloads: Workloads):
         self._clock = clock
         self._detector = detector
         self._engine = engine
@@ -145,6 +154,7 @@ class StandbyCopier:
         self._log = log
         self._members = members
         self._pausing = pausing
+        self._pause_gate = pause_gate
         self._records = records
         self._sender = sender
         self._settings = settings
@@ -167,6 +177,8 @@ class StandbyCopier:
         self._asked = Notes()
         # {workload: {backup: why it did not get the copy that was last asked for, None if it did}}
         self.answers = Notes()
+        # {workload: the Refresh for which its deployment waits}, and {workload: the seconds that its last copy took}
+        self._refreshes, self.took_s = Notes(), Notes()
         # {workload: monotonic second since which no host can take its copies}
         self._alone = {}
         self.period_s = 5.0
@@ -205,6 +217,20 @@ class StandbyCopier:
     def withdraw(self, name):
         """Undo ``ask``. A copy that is under way becomes an ordinary one."""
         self._asked.drop(name)
+
+    @contextmanager
+    def refreshing(self, row):
+        """Copy a workload once, although it is being deployed. Yields a Refresh. :param row: its WorkloadRow."""
+        refresh = Refresh()
+        self._refreshes.put(row.name, refresh)
+        try:
+            yield refresh
+        finally:
+            self._refreshes.drop(row.name)
+
+    def _is_suspended(self, name):
+        """Whether a deployment forbids a copy now."""
+        return not self._refreshes.get(name) and self._pause_gate.is_deployed(name)
 
     def why_no_copy(self, row):
         """Why a workload of this host would get no copy after ``ask``, or ''. :param row: its WorkloadRow."""
@@ -267,8 +293,8 @@ class StandbyCopier:
         for notes in (self.taken, self._problems):
             notes.retain({(row.name, backup.host) for _workload, row in wanted for backup in backups})
         for workload, row in wanted:
-            due = [backup for backup in backups if now >= self._due.get(_key(row, backup), now)]
-            if self._recorder.is_shrinking(workload) and not self._asked.get(row.name):
+            due = [backup for backup in backups if now >= self._due.get(_key(row, backup), now) or self._refreshes.get(row.name)]
+            if self._recorder.is_shrinking(workload) and not self._asked.get(row.name) or self._is_suspended(row.name):
                 continue
             # What a new version has written must not pass for the last data of the former one.
             if due and (row.name not in view.uninspected or self._recorder.knows(workload)):
@@ -281,12 +307,13 @@ class StandbyCopier:
     def _copy_to(self, due, backups, workload, row):
         """Copy the data of a workload to the backups that are due, unless their last copies are new enough."""
         period_s, problems, asked = standby_s(workload.labels), self._problems.all(), self._asked.get(row.name)
-        due = backups if asked else due
+        refresh, began = self._refreshes.get(row.name), self._clock.monotonic()
+        due = backups if asked or refresh else due
         shipments = [_Shipment(backup, wait_s=period_s, is_asked=bool(asked)) for backup in due]
         try:
             request = self._request(workload, row)
             for each in shipments:
-                each.attempt(lambda each: self._plan(each, workload, row, request, period_s))
+                each.attempt(lambda each: self._plan(each, workload, row, request, 0 if refresh else period_s))
             # The others come along, so that one pause serves all. A backup that keeps failing must not cause more copies.
             if any(each.is_open and (row.name, each.backup.host) not in problems for each in shipments):
                 more = [_Shipment(backup, wait_s=period_s) for backup in backups if backup not in due and (row.name, backup.host) not in problems]
@@ -295,7 +322,11 @@ class StandbyCopier:
                 shipments.extend(each for each in more if each.is_open)
             if any(each.is_open for each in shipments):
                 self.copying.put(row.name, Meter())
+                is_routine = all(each.slot in self._filled.entries().get(row.name, {}) for each in shipments)
                 self._copy([each for each in shipments if each.is_open], workload, row, request)
+                # The first copies fill their folders, and say nothing about the next one.
+                if is_routine and not any(each.error for each in shipments):
+                    self.took_s.put(row.name, self._clock.monotonic() - began)
         except (RingfleetError, OSError) as exc:
             for each in shipments:
                 each.fail(exc)
@@ -307,6 +338,9 @@ class StandbyCopier:
             elif not self._has_other_cause(row):
                 self._problems.put((row.name, each.backup.host), each.problem(row.name))
             self._due.put(_key(row, each.backup), self._clock.monotonic() + (_AGAIN_S if each.error else each.wait_s))
+        if refresh and self._refreshes.get(row.name) is refresh and not all(isinstance(each.error, _Interrupted) for each in shipments):
+            self._refreshes.drop(row.name)
+            refresh.errors = {each.backup.host: each.error for each in shipments}
         if self._asked.get(row.name) != asked:
             self.hurry(row)
             return
@@ -323,7 +357,7 @@ class StandbyCopier:
             now = self._store.read(WorkloadRow, row.name)
         except StoreError:
             return True
-        return bool(now.move) or (now.owner, now.instance) != (row.owner, row.instance)
+        return bool(now.move) or (now.owner, now.instance) != (row.owner, row.instance) or self._is_suspended(row.name)
 
     def _request(self, workload, row):
         """The creation request of a workload. :raises MoveRefused: its data must not replace the copies, or it has none."""
@@ -399,10 +433,10 @@ class StandbyCopier:
             since_ns = self._copy_while_running(shipments, row, request, containers, expected)
             if not any(each.is_open for each in shipments):
                 return
-            with self._pausing:
+            with self._pause_gate.closed(row.name), self._pausing:
                 position, now = self._recorder.position(row.name, verdict.identity), self._store.read(WorkloadRow, row.name)
                 is_deployed = {each.id for each in self._workloads.find(workload.id).containers} != {each.id for each in workload.containers}
-                is_deployed |= position.get('active_since') != active_since
+                is_deployed |= position.get('active_since') != active_since or self._is_suspended(row.name)
                 if self._ending or is_deployed or (now.owner, now.instance, now.spec_hash, now.move) != (row.owner, row.instance, row.spec_hash, ''):
                     raise _Interrupted('the watcher is restarting' if self._ending else 'the application was changed meanwhile')
                 paused_at = self._clock.monotonic()

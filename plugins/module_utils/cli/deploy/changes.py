@@ -1,0 +1,74 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Asks Compose which services a command concerns, and which of them it would stop."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Collection
+
+from ...names import LABEL_ONEOFF, LABEL_PROJECT, LABEL_SERVICE
+from ...rpc.deployment import reachable
+from .arguments import Arguments
+from .docker import Config, Docker
+
+_EVENT = re.compile(r'Container +"?([^ "]+)"? +(Running|Creating|Recreate|Stopping|Removing)\b')
+_DECIDING = ('--always-recreate-deps', '--force-recreate', '--no-deps', '--no-recreate',
+             '--renew-anon-volumes', '--scale')
+
+
+def selected(docker: Docker, command: str, arguments: Arguments, whole: Config) -> Config | None:
+    """The Config of the services that "up" or "restart" concerns. None if Compose refuses.
+
+    :param whole: that of the whole project.
+    """
+    done = docker.ask_compose('config', '--format=json', *arguments.services)
+    if done.returncode:
+        return None
+    config = json.loads(done.stdout)
+    services, names = config.get('services') or {}, set(arguments.services)
+    if names and command == 'restart':
+        services = {**whole['services'], **services}
+        if not arguments.has('--no-deps'):
+            names |= restarted_with(services, names)
+        config = {**whole, **config}
+    elif not names or not arguments.has('--no-deps'):
+        names = set(services)
+    return {**config, 'services': {name: each for name, each in services.items() if name in names}}
+
+
+def restarted_with(services: Config, names: Collection[str]) -> set[str]:
+    """The services that Compose restarts after these, because of ``restart`` in depends_on."""
+    return reachable({name: [other for other, each in services.items()
+                             if each.get('depends_on', {}).get(name, {}).get('restart')]
+                      for name in services}, names)
+
+
+def existing(docker: Docker, project: str) -> dict[str, str]:
+    """{name of a container: its service}, running or not."""
+    listed = docker.ask(
+        'ps', '--all', '--filter=label=%s=%s' % (LABEL_PROJECT, project),
+        '--filter=label=%s=False' % LABEL_ONEOFF,
+        '--format={{.Names}}\t{{.Label "%s"}}' % LABEL_SERVICE).stdout
+    return dict(re.findall(r'(\S+)\t(\S+)', listed))
+
+
+def changing(docker: Docker, config: Config, arguments: Arguments) -> set[str]:
+    """The services of which "up" would stop or replace containers, or create the first one.
+
+    The images must be there. In doubt a service counts, which only makes its clients wait.
+    """
+    containers, services = existing(docker, config['name']), config['services']
+    done = docker.ask_compose('--dry-run', 'up', '--no-start', '--no-build', '--pull=never',
+                              *arguments.only(*_DECIDING), *arguments.services)
+    events = _EVENT.findall(done.stdout + done.stderr)
+    found = {containers.get(name, '') for name, event in events if event != 'Running'}
+    if any(event == 'Creating' for _name, event in events):
+        found |= services.keys() - containers.values()
+    if done.returncode:
+        # For example, the dry run of Compose 2.26 fails at a config with "content".
+        found |= services.keys() - {containers.get(name) for name, _event in events}
+    found &= services.keys()
+    return found | restarted_with(services, found)

@@ -1,0 +1,194 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs "up -d" and "restart" together with the watcher. See docs/contributing/deployments.md."""
+
+from __future__ import annotations
+
+import json
+import time
+from collections.abc import Collection
+from typing import Any
+
+from ...rpc import deployment as protocol
+from ...rpc.client import Client
+from ...rpc.deployment import ALWAYS, AUTO, COMPLETED, NEVER, Service
+from ..progress import ProgressDisplay
+from . import changes, images, twins
+from .arguments import Arguments
+from .docker import ComposeEnded, Config, Docker
+from .session import Session
+
+_TURN_S = 1.0
+_WAITING = ('--wait', '--wait-timeout')
+
+
+def is_deployment(command: str, arguments: Arguments) -> bool:
+    """Whether a command of Compose replaces or restarts containers, and then ends."""
+    if arguments.has('--help', '--no-start'):
+        return False
+    return command == 'restart' or command == 'up' and arguments.has('--detach', '--wait')
+
+
+class DeployCommand:
+    """:param whole: the Config of the project. :param selected: as changes.selected."""
+
+    def __init__(self, command: str, arguments: Arguments, whole: Config, selected: Config, *,
+                 client: Client, docker: Docker, host: str, progress: ProgressDisplay) -> None:
+        self._command = command
+        self._arguments = arguments
+        self._selected = selected
+        self._whole = {**whole, **{
+            kind: {**whole.get(kind, {}), **selected.get(kind, {})}
+            for kind in ('services', 'networks', 'volumes', 'configs', 'secrets')}}
+        self._client = client
+        self._docker = docker
+        self._host = host
+        self._progress = progress
+        self._image_options: list[str] = []
+
+    def run(self) -> int:
+        """Returns the exit status. :raises RingfleetError: a watcher refuses or does not answer."""
+        try:
+            if self._command == 'up':
+                self._image_options = images.provide(self._docker, self._selected, self._arguments)
+            begun = self._begin()
+            if not begun:
+                self._compose(())
+                return 0
+        except ComposeEnded as exc:
+            return exc.status
+        session = Session(self._client, self._host, begun['id'], self._progress)
+        self._docker.inherited = (session.keep_alive(),)
+        try:
+            report = self._deploy(session, begun)
+        except ComposeEnded as exc:
+            session.end(protocol.INTERRUPTED if exc.is_interrupted else protocol.FAILED)
+            return exc.status
+        return 0 if session.end(report) and report == protocol.SUCCEEDED else 1
+
+    def _begin(self) -> dict[str, Any]:
+        """The answer of compose.begin, after earlier deployments. {} if nothing would stop."""
+        copy, about = self._arguments.copy, {'host': self._host, 'name': self._whole['name']}
+        if copy == AUTO and self._command == 'restart':
+            copy = NEVER
+        while True:
+            services = self._services()
+            changes_any = copy == ALWAYS or any(each.changes for each in services.values())
+            if self._client.call('compose.is_free', replaces=changes_any, **about):
+                begun = self._client.call('compose.begin', copy=copy, services={
+                    name: each._asdict() for name, each in services.items()}, **about,
+                ) if changes_any else {}
+                if not begun.get('is_busy'):
+                    return begun
+            self._progress.say('Waiting for the end of another deployment of %(name)s.' % about)
+            while not self._client.call('compose.is_free', replaces=changes_any, **about):
+                time.sleep(_TURN_S)
+
+    def _services(self) -> dict[str, Service]:
+        selected, is_up = self._selected['services'], self._command == 'up'
+        changing = self._outdated() if is_up else selected
+        found = {}
+        for name, each in self._whole['services'].items():
+            update_config = each.get('deploy', {}).get('update_config')
+            starts_first = name in changing and (update_config or {}).get('order') == 'start-first'
+            networks = twins.resources_of(self._whole, name)['networks']
+            found[name] = Service(
+                is_selected=name in selected and is_up, changes=name in changing,
+                depends_on={other: one.get('condition', '')
+                            for other, one in each.get('depends_on', {}).items()},
+                update_config=update_config,
+                is_public=bool(each.get('ports')) or any(
+                    network != '%s_%s' % (self._whole['name'], key)
+                    for key, network in networks.items()),
+                image=each.get('image', '') if is_up else '',
+                obstacle=self._obstacle(name) if starts_first else '')
+        return found
+
+    def _outdated(self) -> set[str]:
+        return changes.changing(self._docker, self._selected, self._arguments)
+
+    def _obstacle(self, name: str) -> str:
+        """Service.obstacle."""
+        if self._command == 'restart' and name in self._outdated():
+            return 'its Compose file or image has changed, which "restart" does not deploy'
+        if self._repeats_jobs():
+            return 'the command forces Compose to recreate a service that must run once'
+        for kind, used in twins.resources_of(self._whole, name).items():
+            if used and self._docker.ask(kind[:-1], 'inspect', '--', *used.values()).returncode:
+                return 'it gets new %s' % kind
+        image = self._docker.ask('image', 'inspect', '--', images.image_of(self._whole, name))
+        if image.returncode:
+            return 'its image cannot be inspected'
+        volumes = (json.loads(image.stdout)[0].get('Config') or {}).get('Volumes')
+        return twins.obstacle(self._whole, name, volumes or ())
+
+    def _jobs(self) -> set[str]:
+        """The selected services for whose end others wait."""
+        services = self._selected['services']
+        return {name for each in services.values()
+                for name, one in each.get('depends_on', {}).items()
+                if one.get('condition') == COMPLETED and name in services}
+
+    def _repeats_jobs(self) -> bool:
+        arguments, jobs = self._arguments, self._jobs()
+        if arguments.has('--always-recreate-deps'):
+            return bool(jobs)
+        named = jobs.intersection(arguments.services or jobs)
+        return bool(named) and arguments.has('--force-recreate', '--renew-anon-volumes')
+
+    def _deploy(self, session: Session, begun: dict[str, Any]) -> str:
+        """Returns SUCCEEDED, or '' if the watcher has ended the deployment."""
+        report = ''
+        if begun['twins']:
+            if not session.wait_for(protocol.START_TWINS):
+                return ''
+            self._start_prerequisites(begun['prerequisites'])
+            config = twins.project(self._whole, begun['twins'], begun['id'],
+                                   changes.existing(self._docker, self._whole['name']))
+            self._docker.compose_config(config, 'up', '--detach', is_quiet=True)
+            report = protocol.TWINS_STARTED
+        if not session.wait_for(protocol.RUN_COMPOSE, report):
+            return ''
+        self._compose(begun['prerequisites'])
+        return protocol.SUCCEEDED
+
+    def _start_prerequisites(self, names: Collection[str]) -> None:
+        """Start what the twins depend on, and wait as Compose would for their services."""
+        if not names:
+            return
+        docker = self._docker
+        docker.compose('up', '--detach', '--remove-orphans=false', *self._image_options,
+                       *self._arguments.only('--no-deps', '--no-recreate', '--yes'), *names)
+        for container, name in sorted(changes.existing(docker, self._whole['name']).items()):
+            if name in names and name in self._jobs():
+                status = docker.ask('wait', container).stdout.strip()
+                if status != '0':
+                    docker.compose('logs', '--tail=20', name)
+                    self._progress.say('%s has failed: exit status %s.' % (name, status or '?'))
+                    raise ComposeEnded(1)
+        healthy = {name for each in self._selected['services'].values()
+                   for name, one in each.get('depends_on', {}).items()
+                   if name in names and one.get('condition') == protocol.HEALTHY}
+        if healthy:
+            self._start(healthy, ['--wait'])
+
+    def _compose(self, started: Collection[str]) -> None:
+        """Run the person's command, but do not start some services again."""
+        arguments, docker = self._arguments, self._docker
+        if self._command == 'restart':
+            docker.compose('restart', *arguments.without(), *arguments.services)
+        elif not started:
+            docker.compose('up', *arguments.without('--build', '--pull'), *self._image_options,
+                           *arguments.services)
+        else:
+            # With --no-deps, the new containers would lack dependencies in their labels.
+            docker.compose('up', '--no-start', *arguments.without('--build', '--pull', *_WAITING),
+                           *self._image_options, *arguments.services)
+            self._start(self._selected['services'].keys() - started,
+                        arguments.only('--scale', *_WAITING))
+
+    def _start(self, names: Collection[str], options: list[str]) -> None:
+        self._docker.compose('up', '--detach', '--no-deps', '--no-recreate',
+                             '--remove-orphans=false', *self._image_options, *options,
+                             *sorted(names))

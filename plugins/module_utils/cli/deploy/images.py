@@ -1,0 +1,74 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Pulls and builds what "up" would, so that no connection waits for it."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from .arguments import Arguments
+from .docker import Config, Docker
+
+_IF_MISSING = ('', 'missing', 'if_not_present')
+_NO_PULL = ('never', 'build')
+
+
+def image_of(config: Config, service: str) -> str:
+    """The name of a service's image, also if Compose chooses it."""
+    return str(config['services'][service].get('image') or '%s-%s' % (config['name'], service))
+
+
+def provide(docker: Docker, config: Config, arguments: Arguments) -> list[str]:
+    """Returns the options that replace --build and --pull, so that "up" does not repeat the work.
+
+    :param config: of the selected services. :raises ComposeEnded: a pull or a build has failed.
+    """
+    services = {name: each for name, each in config['services'].items() if 'provider' not in each}
+    policies = {name: 'build' if 'build' in each and arguments.has('--build') else (
+        arguments.value('--pull') or each.get('pull_policy', ''))
+        for name, each in services.items()}
+    missing = _missing(docker, config, services)
+    pulled = [name for name, policy in policies.items()
+              if services[name].get('image') and policy not in _NO_PULL
+              if name in missing or policy not in _IF_MISSING]
+    # One service may use the image that another one builds.
+    buildable = {image_of(config, name) for name in services if 'build' in services[name]}
+    pulled = [name for name in pulled
+              if 'build' in services[name] or image_of(config, name) not in buildable]
+    quiet = ['--quiet'] if arguments.has('--quiet-pull') else []
+    policy = ['--policy=always'] if arguments.value('--pull') else []
+    if required := [name for name in pulled if 'build' not in services[name]]:
+        docker.compose('pull', *quiet, *policy, *required)
+    if optional := [name for name in pulled if name not in required]:
+        docker.compose('pull', '--ignore-pull-failures', *quiet, *policy, *optional)
+    missing = _missing(docker, config, missing) if pulled else missing
+    built = [name for name, each in services.items()
+             if 'build' in each and not arguments.has('--no-build')
+             if name in missing or policies[name] == 'build']
+    if built:
+        _build(docker, config, built, ['--quiet'] if arguments.has('--quiet-build') else [])
+    if not built and not pulled:
+        return arguments.only('--pull')
+    # "missing" still brings the images of hooks, but would overrule "never".
+    return ['--no-build', '--pull=never' if _missing(docker, config, missing) else '--pull=missing']
+
+
+def _missing(docker: Docker, config: Config, services: Collection[str]) -> list[str]:
+    def lacks(*names: str) -> bool:
+        images = [image_of(config, name) for name in names]
+        return bool(docker.ask('image', 'inspect', '--format={{.Id}}', '--', *images).returncode)
+
+    return [name for name in services if lacks(name)] if services and lacks(*services) else []
+
+
+def _build(docker: Docker, config: Config, names: list[str], options: list[str]) -> None:
+    services = dict(config['services'])
+    several = [name for name in names if services[name]['build'].get('platforms')]
+    if not several:
+        docker.compose('build', *options, *names)
+        return
+    # "up" builds for one platform, "build" for all of them.
+    for name in several:
+        services[name] = {**services[name], 'build': {**services[name]['build'], 'platforms': []}}
+    docker.compose_config({**config, 'services': services}, 'build', *options, *names)

@@ -1,0 +1,95 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The copy with which a deployment begins, so that "rollback --with-data" loses only seconds."""
+
+from __future__ import annotations
+
+from ..cluster.last_pass import LastPass
+from ..cluster.standby_copies import copies_of
+from ..data.history.holds import point_id
+from ..data.history.points import BEFORE_DEPLOYMENT
+from ..data.standby.controller import StandbyCopier
+from ..data.standby.pause_gate import PauseGate
+from ..engine.history_label import policy_in_force
+from ..engine.labels import standby_s
+from ..errors import HistoryError
+from ..lib.workers import Hurry
+from ..model import WorkloadRow
+from ..operations.steps import Progress, Steps
+from ..operations.waiting import Waiting
+from ..rpc.deployment import ALWAYS, AUTO
+from ..settings import Settings
+from ..store.interface import Store
+
+# Slower copies are only made on request.
+_QUICK_S = 10.0
+# The longest wait without a request, and with one.
+_WAIT_S, _FORCED_S = 20.0, 3000.0
+
+
+class FreshCopy:
+    """Asks the copier of this host."""
+
+    def __init__(self, *, hurry: Hurry, last_pass: LastPass, pause_gate: PauseGate,
+                 settings: Settings, standby: StandbyCopier, store: Store,
+                 waiting: Waiting) -> None:
+        self._hurry = hurry
+        self._last_pass = last_pass
+        self._pause_gate = pause_gate
+        self._settings = settings
+        self._standby = standby
+        self._store = store
+        self._waiting = waiting
+
+    def take(self, name: str, wish: str) -> Steps[str]:
+        """Returns what to tell the person, or '', when the application is not paused any more.
+
+        :param wish: AUTO, ALWAYS or NEVER. :raises HistoryError: a forced copy has failed.
+        """
+        yield from self._waiting.until(lambda: self._last_pass.last_run_at is not None, bool,
+                                       _WAIT_S, 'Docker and the ring')
+        view, note = self._last_pass.view, ''
+        labels: dict[str, str] = next(
+            (each.labels for each in view.managed if each.name == name), {})
+        if wish == ALWAYS or wish == AUTO and standby_s(labels):
+            yield Progress('copying its data to the backup hosts')
+            note = yield from self._take(
+                view.rows.get(name) or WorkloadRow(name), wish == ALWAYS,
+                bool(self._settings.history_percent and policy_in_force(labels)))
+        yield from self._waiting.until(lambda: self._pause_gate.is_open(name), bool,
+                                       self._settings.standby_pause_s + _WAIT_S,
+                                       'the end of a pause')
+        return note
+
+    def _take(self, row: WorkloadRow, is_forced: bool, has_history: bool) -> Steps[str]:
+        obstacle = yield from self._copy(row, is_forced)
+        if obstacle and is_forced:
+            raise HistoryError('Nothing was deployed, because %s gets no copy: %s' % (
+                row.name, obstacle), 'To deploy without one, leave out --copy.')
+        if obstacle:
+            return '%s gets no fresh copy: %s.' % (row.name, obstacle.rstrip('.'))
+        if not has_history:
+            return 'The data of now is copied.'
+        copies = yield from self._waiting.result(lambda: copies_of(self._store, row.name).hosts)
+        newest = max(copies.values(), key=lambda each: each.generation)
+        return 'The data of now is copied. A new version makes it point %s.' % point_id(
+            row.name, newest, BEFORE_DEPLOYMENT)
+
+    def _copy(self, row: WorkloadRow, is_forced: bool) -> Steps[str]:
+        """Returns why there is none, or ''."""
+        if obstacle := (yield from self._waiting.result(lambda: self._standby.why_no_copy(row))):
+            return str(obstacle)
+        took_s = self._standby.took_s.get(row.name, 0.0)
+        if took_s >= _QUICK_S and not is_forced:
+            return 'the last one took %d s. The option --copy waits for one' % took_s
+        limit_s = _FORCED_S if is_forced else _WAIT_S
+        with self._standby.refreshing(row) as refresh:
+            def errors() -> dict[str, Exception | None]:
+                self._hurry('standby copies')
+                return dict(refresh.errors or {})
+
+            found = yield from self._waiting.until(errors, bool, limit_s)
+        if not found:
+            return 'it was not complete after %d s' % limit_s
+        return '; '.join(sorted(set(map(str, found.values())))) if all(found.values()) else ''
