@@ -187,6 +187,10 @@ class OperationRefused(RingfleetError):
     """An operation is unknown, or cannot be started or cancelled now."""
 
 
+class JobRefused(RingfleetError):
+    """A job is unknown, or cannot run or be cleared now."""
+
+
 class NoRepository(HistoryError):
     """There is no repository of restic at a location."""
 

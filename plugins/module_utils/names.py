@@ -70,6 +70,8 @@ ALIAS = 'ringfleet-image'
 REHEARSAL = 'rehearsal'
 # Its value on the container that serves in place of a service during a start-first deployment.
 TWIN = 'twin'
+# On a twin: the application that it serves. Its Compose project has another name.
+LABEL_TWIN_FOR = 'ringfleet.twin_for'
 
 # States in which a container has processes.
 UP = ('running', 'restarting', 'paused')

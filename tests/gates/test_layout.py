@@ -28,7 +28,7 @@ LEVELS = (
     ("cluster",),
     ("network",),
     ("data",),
-    ("moves",),
+    ("jobs", "moves"),
     ("runner",),
     ("failover",),
     ("replicas",),
@@ -61,6 +61,7 @@ PURE = (
     "network/surroundings/starters.py", "network/mesh/port_users.py",
     "cluster/ring/view.py", "cluster/ring/splits.py", "failover/drill/result.py", "failover/drill/route.py", "failover/drill/texts.py",
     "failover/drill/application.py", "watcher/notify/journal.py", "data/history/placement.py",
+    "jobs/job.py",
     "lib/problems/*.py", "watcher/status/causes.py", "watcher/status/host_problems.py", "watcher/status/losses.py",
 )
 # Clocks, randomness and I/O. A pure file receives such values as arguments.

@@ -18,6 +18,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.names import LABEL_
 from simulator.docker_defaults import drop_unsupported, fill_in
 from simulator.fake_health import FakeHealth
 from simulator.fake_images import FakeImages
+from simulator.fake_log import FakeLogStream
 from simulator.fake_resources import FakeResources, id_of, time_of
 
 # A command that no image has: a container with it cannot start.
@@ -312,6 +313,9 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
 
     def log_lines(self, ref, since_ns, limit):
         return [line for line in self._box(ref)['log'] if line[0] > since_ns][-limit:]
+
+    def follow_log(self, ref, since_ns, limit):
+        return FakeLogStream(self._box(ref), since_ns, limit)
 
     def position(self, since_s):
         """The position in ``queue`` of the first event that a client gets if it asks for the events since a second."""

@@ -25,6 +25,10 @@ def words(client, before, commands, aliases):
             # Bash splits words at the colon that some ids have.
             found = client.call('operation.info')['operations']
             return ['--all', '--wait', '--cancel', *(each['subject'] if ':' in each['id'] else each['id'] for each in found)]
+        if place == 'job':
+            return [each['name'] for each in client.call('job.info')['jobs']]
+        if places == ['job'] and '--' not in before:
+            return [names[-1] for names, _settings in commands[before[0]][1][1:]]
         if place == 'name':
             return [each['name'] for each in client.call('workload.info')['workloads'] if each['owner']]
         if place in ('host', 'hosts'):

@@ -41,6 +41,7 @@ from .deploy.arguments import COPY_OPTIONS, parse
 from .deploy.command import DeployCommand, is_deployment
 from .deploy.docker import Docker
 from .engine_link import EngineLink, in_background, serve_until_end
+from .once import exec_options
 from .progress import ProgressDisplay
 
 # A lock of this length is renewed in time even if the ring is silent for a while. After a crash of
@@ -107,6 +108,9 @@ def _become(
         with contextlib.suppress(RingfleetError):
             client.poll(bool, 'compose.admit', timeout_s=_PAUSE_S, patience_s=_POLL_S,
                         host=place['host'], name=project.name)
+    if words.command in ('exec', 'run'):
+        start = arguments.words[:len(arguments.words) - len(words.arguments)]
+        run([*start, *exec_options(client, place['host']), *words.arguments], environment)
     run(arguments.words, environment)
 
 

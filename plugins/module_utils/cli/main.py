@@ -11,6 +11,7 @@ import argparse
 import contextlib
 import io
 import json
+import os
 import sys
 import textwrap
 import time
@@ -19,7 +20,7 @@ from ..errors import RingfleetError, WatcherUnavailable
 from ..notation import duration_s
 from ..rpc.client import SOCKET, Client, deploying
 from ..version import VERSION
-from . import act, data, history, notify, operations, show, status
+from . import act, data, history, jobs, notify, operations, show, status
 from .completion import SCRIPT, words
 from .progress import ProgressDisplay
 
@@ -68,7 +69,20 @@ COMMANDS = {
     'hosts': (show.hosts, []),
     'top': (show.top, []),
     'why': (show.why, [_NAME]),
-    'logs': (show.logs, [_NAME, _option('-n', '--lines', type=int, default=100, help='number of lines')]),
+    'logs': (show.logs, [_NAME, _option('-n', '--lines', '--tail', type=int, default=100, help='number of lines'),
+                         _option('-f', '--follow', action='store_true', help='go on and print new lines, also after a deployment, move or failover')]),
+    'once': (jobs.once, [
+        _option('job', metavar='JOB', help='a name that is the same on all hosts'),
+        _option('--window', type=seconds, default=30, metavar='TIME', help='skip it for this long after the start of a run; default: 30s'),
+        _option('--every', type=seconds, default=0, metavar='TIME', help='how often it is expected; a job that is overdue is a problem'),
+        _option('--lease', type=seconds, default=120, metavar='TIME',
+                help='how long a run blocks the next after its host is down; without the fleet, it is stopped after 3/4 of that; default: 2m'),
+        _option('-v', '--verbose', action='store_true', help='say why this host skips it')]),
+    'jobs': (jobs.jobs, [
+        _option('job', nargs='?', default='', metavar='JOB'),
+        _option('--clear', action='store_true', help='confirm that its last run has ended, and end the problem about that run'),
+        _option('--forget', action='store_true', help='remove a job that is no longer scheduled'),
+        _option('--force', action='store_true', help='clear or forget it even if it still runs')]),
     'events': (show.events, [_option('-f', '--follow', action='store_true', help='go on and print new events')]),
     'plan': (show.plan, [_option('hosts', nargs='*', metavar='HOST')]),
     'moves': (show.moves, [_option('-a', '--all', action='store_true', help='show moves that have ended, too')]),
@@ -128,6 +142,7 @@ GROUPS = {
     'See what is going on': ('status', 'ps', 'hosts', 'why', 'logs', 'top', 'ports', 'events', 'operations', 'moves', 'page'),
     'Deploy and place applications': ('compose', 'rollback', 'send-files', 'scale', 'move', 'lock', 'unlock', 'release'),
     'Back up and restore': ('backup', 'history', 'restore', 'copies', 'password'),
+    'Run scheduled jobs': ('once', 'jobs'),
     'Maintain hosts': ('drain', 'undrain', 'away', 'back', 'pause', 'unpause', 'resume', 'join'),
     'Prepare for a failure': ('plan', 'drill', 'notify'),
     'Sort out data after a failure': ('data', 'use-copy', 'accept-data', 'take-back', 'delete-data', 'start'),
@@ -194,8 +209,11 @@ def main(argv=None, out=sys.stdout, err=sys.stderr):
         return HEALTHY
     # All that follows is for Docker Compose.
     end = argv.index(_COMPOSE) + 1 if _COMPOSE in argv and not {*COMMANDS, *ALIASES}.intersection(argv[:argv.index(_COMPOSE)]) else len(argv)
-    arguments = _parser(*argv[:1]).parse_args(argv[:end])
-    arguments.words = argv[end:]
+    own, passed = argv[:end], argv[end:]
+    if '--' in own and next((each for each in own if each in COMMANDS), '') == 'once':
+        own, passed = argv[:argv.index('--')], argv[argv.index('--') + 1:]
+    arguments = _parser(*argv[:1]).parse_args(own)
+    arguments.words, arguments.out = passed, out
     arguments.progress = ProgressDisplay(err)
     arguments.say = arguments.progress.say
     arguments.show = arguments.say if arguments.output == 'json' else lambda text: arguments.say(text, out)
@@ -205,13 +223,17 @@ def main(argv=None, out=sys.stdout, err=sys.stderr):
             with _waiting(arguments):
                 answer, shown, well = COMMANDS[ALIASES.get(arguments.command, arguments.command)][0](client, arguments)
             out.write('%s%s\n' % (_CLEAR * arguments.watch, _text(answer, shown, arguments.output)))
+            out.flush()
             if not arguments.watch:
                 return HEALTHY if well else UNHEALTHY
-            out.flush()
             time.sleep(_WATCH_S)
     except KeyboardInterrupt:
         # Ctrl-C is the usual end of a command that only shows something again and again. "ringfleet drain h2 && ..." must not go on.
         return HEALTHY if arguments.watch or getattr(arguments, 'follow', False) else INTERRUPTED
+    except BrokenPipeError:
+        # As after "| head". Python would complain about the rest of the buffer at its exit.
+        os.dup2(os.open(os.devnull, os.O_WRONLY), out.fileno())
+        return HEALTHY if arguments.command == 'logs' else UNHEALTHY
     except WatcherUnavailable as exc:
         err.write('%s\n' % exc)
         return NO_ANSWER

@@ -95,6 +95,10 @@ def _follow(client, answer, say):
 
 def logs(client, arguments):
     """Show the last log lines of an application, wherever it runs."""
+    if arguments.follow:
+        # Other commands start faster without its imports.
+        from .follow import follow
+        follow(client, arguments)
     answer = client.call('workload.logs', name=arguments.name, lines=arguments.lines)
     return answer, answer['text'].rstrip('\n'), True
 

@@ -23,6 +23,7 @@ from .daemon.container_locks import ContainerLocks
 from .daemon.long_requests import LongRequests
 from .interface import LIFE, STATE, Engine, Event, summary_of, without_helpers
 from .layer import folder_of, ns_of, own_changes, timed_on_disk
+from .log_stream import open_log
 from .pauses import Pauses
 from .tar_files import dated, joined
 
@@ -349,6 +350,10 @@ class DockerEngine(Engine):
             raw = self._loop_client.logs(ref, stdout=True, stderr=True, timestamps=True, tail=limit,
                                          since=max(1, since_ns // 10 ** 9))
         return [(at, text) for at, text in log_of(raw) if at > since_ns]
+
+    def follow_log(self, ref, since_ns, limit):
+        found = self.inspect(ref)
+        return open_log(self._url, found['Id'], found['Config'].get('Tty', False), since_ns, limit)
 
     def events(self, since_s):
         with _translated(), self._daemon.same_process():

@@ -240,6 +240,10 @@ class Engine(ABC):
         """Log lines after ``since_ns``: ``[(nanoseconds, text), ...]``, oldest first, at most the last ``limit`` lines."""
 
     @abstractmethod
+    def follow_log(self, ref, since_ns, limit):
+        """A log_stream.LogStream of the lines after ``since_ns``, until the container stops. It begins with at most ``limit`` old lines, or all for 0."""
+
+    @abstractmethod
     def events(self, since_s):
         """A blocking iterator of Events since the Unix second ``since_s``. Ends with the connection."""
 

@@ -34,7 +34,7 @@ def query(name):
 
 
 def _refuse(**_params):
-    raise NotPermitted('Only root may do this', 'Run it as root, for example with sudo. For "ringfleet compose", the setting deploy_group is enough.')
+    raise NotPermitted('Only root may do this', 'Run it as root, for example with sudo. For "ringfleet compose" and jobs, the setting deploy_group is enough.')
 
 
 @dataclass(frozen=True)

@@ -17,8 +17,8 @@ from ..lib.unix_server import UnixServer
 from . import envelope
 
 _IDLE_S = 30.0
-# What "ringfleet compose" calls.
-DEPLOYING = ('compose.', 'lock.', 'replicas.hold', 'replicas.unhold', 'replicas.info', 'replicas.adopted')
+# What "ringfleet compose", "once" and "jobs" call.
+DEPLOYING = ('compose.', 'job.', 'lock.', 'replicas.hold', 'replicas.unhold', 'replicas.info', 'replicas.adopted')
 # Members of the reader group must not be able to use up the memory or the threads of the watcher.
 _READERS, _READER_BYTES = 8, 1 << 16
 

@@ -129,6 +129,10 @@ from ..failover.rehearsal.remembering import RememberingEngine
 from ..failover.reschedule import Rescheduler
 from ..failover.room import Room
 from ..guard.orders import ContactTerms
+from ..jobs.api import JobApi
+from ..jobs.hosts import RunHosts
+from ..jobs.own_runs import OwnRuns
+from ..jobs.rows import JobRows
 from ..lib.fingerprint import without_figures
 from ..lib.observability.hooks import FAILOVER_DONE, HOST_RETURNED, Hooks
 from ..lib.observability.own_problems import OwnProblems
@@ -320,6 +324,7 @@ class Watcher:
         self._build_supervision()
         self._build_deployments()
         self._build_commands()
+        self._build_jobs()
         self._build_notifications(outside)
         self._register_tasks()
         self._register_methods()
@@ -1025,12 +1030,22 @@ class Watcher:
             last_pass=self.last_pass, ledger=self.ledger, lookups=self.lookups,
             records=self.records, replicas=self.replicas, settings=self.settings, store=self.store,
             workloads=self.workloads)
-        self.page, self.logs = Page(
+        self.page = Page(
             api=self.api, clock=self.clock, key=self.key, new_lock=self.new_lock,
-            settings=self.settings), Logs(engine=self.engine, host=self.host,
-                                          last_pass=self.last_pass, lookups=self.lookups,
-                                          replicas=self.replicas,
-                                          transfer=self.transfer, workloads=self.workloads)
+            settings=self.settings)
+        self.logs = Logs(
+            clock=self.clock, engine=self.engine, host=self.host, last_pass=self.last_pass,
+            lookups=self.lookups, members=self.members, replicas=self.replicas,
+            transfer=self.transfer, workloads=self.workloads)
+
+    def _build_jobs(self) -> None:
+        rows = JobRows(self.store)
+        self.own_runs = OwnRuns(rows, self.records, self.clock)
+        self.run_hosts = RunHosts(
+            clock=self.clock, me=self.me, members=self.members, store=self.store,
+            transfer=self.transfer)
+        self.job_api = JobApi(
+            clock=self.clock, hosts=self.run_hosts, me=self.me, own=self.own_runs, rows=rows)
 
     def _build_notifications(self, outside: Outside) -> None:
         receivers, fleet = outside.receivers, self.settings.ring
@@ -1151,6 +1166,9 @@ class Watcher:
         aside(10.0, 'blocked ring nodes', self.blocked_nodes.run)
         every(10.0, 'balance', only(self.balance.run))
         aside(30.0, 'renewed files', self.renewed.check)
+        aside(5.0, 'jobs', self.own_runs.run)
+        every(5.0, 'hosts of jobs', self.run_hosts.run)
+        every(30.0, 'followed logs', self.logs.sessions.expire)
         aside(2.0, 'drill', only(self.drills.run))
         if self._outside.receivers.urls or self._outside.receivers.ping or settings.hook_command:
             aside(election.PERIOD_S, 'sender', self.election.run)
@@ -1254,6 +1272,9 @@ class Watcher:
                                     pause_gate=self.pause_gate, transfer=self.transfer)
         register(deployments)
         self.peer_api.register(deployments)
+        register(self.job_api)
+        self.peer_api.register(self.run_hosts)
+        self.peer_api.register(self.logs)
         self.api.add('history.password', self.history.password)
         self.api.add('load.host', self._announced)
         self.api.add(

@@ -22,6 +22,7 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cli import main as command
 from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer import forced_command
 from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.data_server import DataServer
+from ansible_collections.ringfleet.core.plugins.module_utils.jobs.rows import JobRows
 from simulator.fixtures.project import FOLDER, fleet_with_project, states, up
 from simulator.fixtures.replicas import settle
 from simulator.fixtures.variants import variants
@@ -222,3 +223,11 @@ def test_a_host_without_compose_says_so(fleet: LiveFleet, tmp_path: Path, missin
 def test_without_a_project_the_fleet_is_not_asked(fleet: LiveFleet) -> None:
     status, out, _err = run(fleet, "gone", "version")
     assert (status, json.loads(out)["engine"]) == (0, "here")
+
+
+def test_a_job_marks_its_process_in_the_container(fleet: LiveFleet) -> None:
+    fleet.fleet["h2"].call("job.begin", name="dump", ident="a", window_s=30, lease_s=120)
+    _status, out, _err = run(fleet, "h2", "-p", "shop", "exec", "-T", "db", "psql", RINGFLEET_JOB="dump", RINGFLEET_RUN="a")
+    assert json.loads(out)["words"] == ["-p", "shop", "exec", "-e", "RINGFLEET_RUN=a", "-T", "db", "psql"]
+    assert JobRows(fleet.fleet["h3"].store).all()["dump"].run.entered == ("h1",)
+    until(lambda: not folders() and lock(fleet) == "")

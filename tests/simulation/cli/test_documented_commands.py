@@ -23,6 +23,8 @@ NOT_RUN.add('scale')
 NOT_RUN.update(('backup', 'restore', 'rollback', 'password --offsite'))
 # It needs an operation. tests/simulation/operations/test_following.py runs it.
 NOT_RUN.add('operations --wait')
+# tests/simulation/jobs/ and test_following_logs.py run these.
+NOT_RUN.update(('once', 'jobs nightly-dump', 'logs shop -f'))
 # This one needs an application that has replaced another one.
 UNDO = 'move shop --undo'
 # Kinds of credentials in AWX, such as "ringfleet reader".
@@ -39,7 +41,7 @@ def test_every_command_is_parsed_also_if_it_is_not_run():
         assert words[0] in COMMANDS, words
         # A single word only names a command. Compose parses its own arguments.
         if len(words) > 1 and words[0] != 'compose':
-            _parser(words[0]).parse_args(words)
+            _parser(words[0]).parse_args(words[:words.index('--')] if '--' in words else words)
 
 
 @pytest.fixture(scope='module')

@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import Any
 
-from ...names import LABEL_EXCLUSIVE, LABEL_HELPER, TWIN
+from ...names import LABEL_EXCLUSIVE, LABEL_HELPER, LABEL_TWIN_FOR, TWIN
 from ...notation import unquoted
 from ...rpc.deployment import LABEL_DEPLOYMENT, LABEL_TWIN_OF
 from .docker import Config
@@ -82,7 +82,7 @@ def _twin(whole: Config, name: str, deployment: str, containers: dict[str, str])
         'environment': _without(service.get('environment'), _ROUTING),
         'external_links': [*service.get('external_links', ()), *links],
         'labels': {**_HIDDEN, LABEL_HELPER: TWIN, LABEL_DEPLOYMENT: deployment,
-                   LABEL_TWIN_OF: name},
+                   LABEL_TWIN_FOR: whole['name'], LABEL_TWIN_OF: name},
         'networks': {key: _without(each, ('aliases', 'ipv4_address', 'ipv6_address',
                                           'link_local_ips', 'mac_address'))
                      for key, each in service.get('networks', {}).items()},

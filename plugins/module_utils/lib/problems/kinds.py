@@ -96,6 +96,11 @@ FAILOVER_IMPOSSIBLE = _kind('failover-impossible', RISK)
 FAILOVER_IN_PREPARATION = _kind('failover-in-preparation', INFO)
 REHEARSAL_FAILED = _kind('rehearsal-failed', WARNING)
 
+# Jobs
+JOB_FAILED = _kind('job-failed', WARNING)
+JOB_INTERRUPTED = _kind('job-interrupted', WARNING)
+JOB_OVERDUE = _kind('job-overdue', WARNING)
+
 # Network
 PORT_CONFLICT = _kind('port-conflict', WARNING)
 TUNNEL_FAILED = _kind('tunnel-failed', WARNING)

@@ -4,42 +4,74 @@
 """Shows the logs of a workload on any host, wherever it runs."""
 from __future__ import annotations
 
+from ...cluster.host_states import MEMBERS
 from ...cluster.last_pass import LastPass
 from ...cluster.lookups import Lookups
+from ...cluster.membership import Membership
 from ...data.transfer.ssh import SshTransfer
 from ...engine.interface import Engine
-from ...errors import NoSuchContainer
+from ...errors import EngineError, NoSuchContainer, ProtocolError
+from ...lib.clock import Clock
 from ...lib.timestamps import time_of
 from ...model import WorkloadRow
 from ...names import application_of, check_workload_name, replica_name, selects
 from ...replicas.controller import Replicas
+from ...rpc.envelope import METHOD_NOT_FOUND
 from ...rpc.registry import method
 from ...workloads.workloads import Workloads
-
-_MOST_LINES = 10000
+from .log_sessions import MOST_LINES, LogSessions
 
 
 class Logs:
     """The logs of the workloads that run on this host, and of others through their hosts."""
 
-    def __init__(self, *, engine: Engine, host: str, last_pass: LastPass, lookups: Lookups, replicas: Replicas, transfer: SshTransfer, workloads: Workloads):
+    def __init__(self, *, clock: Clock, engine: Engine, host: str, last_pass: LastPass, lookups: Lookups, members: Membership, replicas: Replicas,
+                 transfer: SshTransfer, workloads: Workloads):
         self._engine = engine
         self._host = host
         self._last_pass = last_pass
         self._lookups = lookups
+        self._members = members
         self._replicas = replicas
         self._transfer = transfer
         self._workloads = workloads
+        self.sessions = LogSessions(engine, clock, self._check_here)
 
     @method('workload.logs')
     def logs(self, name: str, lines: int = 100):
         """The last lines of all containers of a workload, in the order of their times. :raises EngineError: its host does not answer."""
-        rows, lines = self._rows_of_replicas(name) or self._lookups.rows_of(name), min(max(lines, 1), _MOST_LINES)
+        rows, lines = self._rows_of_replicas(name) or self._lookups.rows_of(name), min(max(lines, 1), MOST_LINES)
         if rows[0].name == name:
             return {'name': name, 'host': rows[0].owner or self._host, 'text': self._text(rows[0], lines)}
         found = [(*line.split(' UTC ', 1), row.owner) for row in rows for line in self._text(row, lines).split('\n') if ' UTC ' in line]
         return {'name': name, 'host': ', '.join(row.owner for row in rows),
                 'text': ''.join('%s UTC %s | %s\n' % (at, host, text) for at, text, host in sorted(found, key=lambda line: line[0])[-lines:])}
+
+    @method('logs.hosts')
+    def hosts(self, name: str):
+        """{host: name of the workload} for the hosts that run an application, or to which it is moving."""
+        rows = self._rows_of_replicas(name) or self._lookups.rows_of(name)
+        return {host: row.name for row in rows for host in (row.owner, row.move_to) if host}
+
+    @method('logs.follow')
+    def follow(self, name: str, host: str, session: str, positions: dict, lines: int):
+        """As LogSessions.read, on any host. :raises EngineError: the host does not answer, or cannot do this."""
+        if host == self._host:
+            return self.sessions.read(name, session, positions, min(lines, MOST_LINES))
+        row = next((each for each in self._members.hosts() if each.host == host and each.state in MEMBERS), None)
+        if row is None:
+            raise EngineError('Host %s is down' % host)
+        try:
+            return self._transfer.call(row, 'logs.follow', name=name, host=host, session=session, positions=positions, lines=lines)
+        except ProtocolError as exc:
+            if exc.code != METHOD_NOT_FOUND:
+                raise
+            raise EngineError('Host %s has an older version of ringfleet' % host, 'Upgrade it, or leave out -f.') from exc
+
+    def _check_here(self, name):
+        """Other hosts may read only the logs of managed workloads."""
+        if not any(each.name == name for each in self._last_pass.view.managed) and self._host not in self.hosts(name):
+            raise NoSuchContainer('Application %s is not on %s' % (name, self._host))
 
     def _rows_of_replicas(self, name):
         """Rows for the replicas that a name stands for. The ring gets those of new replicas only some seconds after their start."""

@@ -47,7 +47,7 @@ def examine(api, accept=()):
     plan, tolerance = api.call('failover.plan', accept=list(accept)), fleet['failover']['tolerance']
     own = _own(watcher)
     problems = [*host_problems.observed(hosts), *host_problems.reported(hosts), *_missing(workloads, own), *_stuck(api.call('move.info', open=True)),
-                *host_problems.expired_leases(hosts), *own, *_failover_problems(fleet)]
+                *host_problems.expired_leases(hosts), *own, *_failover_problems(fleet), *map(Problem.from_dict, api.call('job.info')['problem_details'])]
     unprotected = {each.application for each in causes.with_causes(problems) if each.kind in causes.AGAINST_COPIES}
     problems = causes.with_causes(problems + losses.problems(tolerance, plan, unprotected))
     drill = {key: value for key, value in api.call('drill.info').items() if key in found['drill']}

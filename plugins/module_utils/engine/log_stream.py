@@ -1,0 +1,116 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Follows the log of a container without a thread.
+
+Lines that nobody has read wait in Docker, which keeps the file open. So the last lines of a
+container arrive even after its removal.
+"""
+
+from __future__ import annotations
+
+import socket
+import time
+from http import HTTPStatus
+from urllib.parse import urlencode
+
+from ..errors import EngineError, EngineUnavailable
+from .layer import ns_of
+from .reader import REMEDY
+
+_CONNECT_S = 5.0
+# The socket holds only a few hundred lines, so Docker gets a moment to refill it.
+_GAP_S, _BURST_S = 0.005, 0.2
+# Without a terminal, each message has a header that ends with its length in four bytes.
+_HEADER = 8
+_LONGEST_LINE = 1 << 16
+
+
+def open_log(url: str, ident: str, has_terminal: bool, since_ns: int, limit: int) -> LogStream:
+    """As Engine.follow_log. :param url: of the engine's Unix socket."""
+    query = {'follow': 1, 'stdout': 1, 'stderr': 1, 'timestamps': 1, 'tail': limit or 'all',
+             'since': '%d.%09d' % divmod(since_ns + 1, 10 ** 9)}
+    connection = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM)
+    try:
+        connection.settimeout(_CONNECT_S)
+        connection.connect('/' + url.partition('://')[2].lstrip('/'))
+        # The answer to HTTP/1.0 has no chunks.
+        connection.sendall(
+            ('GET /containers/%s/logs?%s HTTP/1.0\r\n\r\n' % (ident, urlencode(query))).encode())
+    except OSError as exc:
+        connection.close()
+        raise EngineUnavailable('The Docker engine cannot be reached: %s' % exc, REMEDY) from exc
+    return LogStream(connection, has_terminal)
+
+
+class LogStream:
+    """Docker's answer to a request for a log. ``is_open`` until all lines are read."""
+
+    def __init__(self, connection: socket.socket, has_terminal: bool) -> None:
+        self._connection = connection
+        self._has_terminal = has_terminal
+        self._buffer = bytearray()
+        self._has_begun = False
+        self._at = 0
+        self.is_open = True
+
+    def read(self, size: int) -> list[tuple[int, str]]:
+        """The (nanoseconds, text) of the lines in the next ``size`` bytes. Does not wait for any.
+
+        :raises EngineError: Docker cannot read this log.
+        """
+        self._receive(size)
+        if not self._has_begun:
+            head, gap, body = self._buffer.partition(b'\r\n\r\n')
+            if not gap:
+                return []
+            if int(head.split()[1]) != HTTPStatus.OK:
+                self.close()
+                raise EngineError('Docker refused: %s' % body.decode('utf-8', 'replace').strip())
+            self._buffer, self._has_begun = body, True
+        return [self._line(each) for each in iter(self._next_message, None)]
+
+    def close(self) -> None:
+        """End the request."""
+        self.is_open = False
+        self._connection.close()
+
+    def _receive(self, size: int) -> None:
+        deadline, wait_s = time.monotonic() + _BURST_S, 0.0
+        while self.is_open and size > 0 and time.monotonic() < deadline:
+            try:
+                self._connection.settimeout(wait_s)
+                chunk = self._connection.recv(size)
+            except (BlockingIOError, socket.timeout):
+                break
+            except OSError:
+                chunk = b''
+            if not chunk:
+                self.close()
+                return
+            self._buffer += chunk
+            size, wait_s = size - len(chunk), _GAP_S
+
+    def _next_message(self) -> bytes | None:
+        buffer = self._buffer
+        if self._has_terminal:
+            start, end = 0, buffer.find(b'\n') + 1
+            if not end and (len(buffer) > _LONGEST_LINE or not self.is_open):
+                end = len(buffer)
+        else:
+            start, end = _HEADER, _HEADER + int.from_bytes(buffer[4:_HEADER], 'big')
+        if not 0 < end <= len(buffer):
+            return None
+        message = bytes(buffer[start:end])
+        del buffer[:end]
+        return message
+
+    def _line(self, message: bytes) -> tuple[int, str]:
+        line = message.decode('utf-8', 'replace').rstrip('\n')
+        stamp, _space, text = line.partition(' ')
+        try:
+            self._at = ns_of(stamp)
+        except ValueError:
+            # The rest of a long line.
+            return self._at, line
+        return self._at, text

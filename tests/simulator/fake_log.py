@@ -1,0 +1,30 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The followed log of a container of the fake engine."""
+
+from __future__ import annotations
+
+
+class FakeLogStream:
+    """Like engine.log_stream.LogStream. It outlives the removal of its container."""
+
+    def __init__(self, box, since_ns, limit):
+        self._box, self._since_ns = box, since_ns
+        self._next = max(0, len(box["log"]) - limit) if limit else 0
+        self.is_open = True
+
+    def read(self, size):
+        found, log = [], self._box["log"]
+        while self.is_open and size > 0 and self._next < len(log):
+            at, text = log[self._next]
+            self._next += 1
+            if at > self._since_ns:
+                found.append((at, text))
+                size -= len(text)
+        if self._next == len(log) and self._box["State"]["Status"] not in ("running", "paused"):
+            self.close()
+        return found
+
+    def close(self):
+        self.is_open = False
