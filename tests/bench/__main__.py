@@ -12,8 +12,8 @@ from contextlib import nullcontext
 from dataclasses import dataclass
 
 from bench import (
-    ambassadors, archive, balance, corpus, corpus_moves, decide, downtime, drain, failover, false_loss, fencing, fleet, freezes, history, join, move, proxy,
-    release, replicas, sampling, scale, score, standby, through, watcher,
+    ambassadors, archive, balance, corpus, corpus_moves, decide, deploy, downtime, drain, failover, false_loss, fencing, fleet, freezes, history, join, move,
+    proxy, release, replicas, sampling, scale, score, standby, through, watcher,
 )
 
 
@@ -45,6 +45,7 @@ BENCHMARKS = {
     "drain": Benchmark(drain.run, needs_hosts=True),
     "proxy": Benchmark(proxy.run, needs_hosts=True),
     "replicas": Benchmark(replicas.run, needs_hosts=True),
+    "deploy": Benchmark(deploy.run, needs_hosts=True),
     "through": Benchmark(through.run, needs_hosts=True),
     "ambassadors": Benchmark(ambassadors.run, needs_hosts=True),
     "false-loss": Benchmark(false_loss.run, needs_hosts=True),

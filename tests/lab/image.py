@@ -65,6 +65,20 @@ def build(name: str, base: str, folder: pathlib.Path) -> None:
     run("docker", "build", "-q", "-t", name, "--build-arg", f"BASE={base}", str(folder), env=dict(os.environ, DOCKER_BUILDKIT="0"))
 
 
+def from_packages(name: str, folder: pathlib.Path, names: tuple[str, ...], unwanted: tuple[str, ...]) -> str:
+    """Like ``build``, on a Debian with these packages and without the paths ``unwanted``. Returns the name."""
+    ensure()
+    key = digest(SUITE, *names, *unwanted)
+    base, rootfs = f"{name.partition(':')[0]}:{key}", LAB_CACHE / f"{folder.name}-{key}.tar"
+    with lock(folder.name):
+        if not succeeds("docker", "image", "inspect", base):
+            if not rootfs.exists():
+                debootstrap(SUITE, names, rootfs, *unwanted)
+            run("docker", "import", str(rootfs), base)
+        build(name, base, folder)
+    return name
+
+
 def _base(suite: str) -> str:
     """Return the name of an image with Debian and the packages, and build it if it is missing."""
     version, names = SUITES[suite][0], packages(suite)

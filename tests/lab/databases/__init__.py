@@ -8,7 +8,6 @@ from __future__ import annotations
 import pathlib
 
 from .. import image
-from ..shell import LAB_CACHE, digest, lock, run, succeeds
 
 NAME = "rflab-databases:1"
 PACKAGES = ("busybox-static", "mariadb-client-core", "mariadb-server-core", "postgresql-15", "redis-server", "sqlite3")
@@ -18,13 +17,4 @@ UNWANTED = ("usr/share/doc/*", "usr/share/locale/*", "usr/share/man/*", "usr/lib
 
 def ensure() -> str:
     """Return the name of the image, and build what Docker does not have from this recipe."""
-    image.ensure()
-    key = digest(image.SUITE, *PACKAGES, *UNWANTED)
-    rootfs = LAB_CACHE / f"databases-{key}.tar"
-    with lock("databases"):
-        if not succeeds("docker", "image", "inspect", f"rflab-databases:{key}"):
-            if not rootfs.exists():
-                image.debootstrap(image.SUITE, PACKAGES, rootfs, *UNWANTED)
-            run("docker", "import", str(rootfs), f"rflab-databases:{key}")
-        image.build(NAME, f"rflab-databases:{key}", pathlib.Path(__file__).parent)
-    return NAME
+    return image.from_packages(NAME, pathlib.Path(__file__).parent, PACKAGES, UNWANTED)

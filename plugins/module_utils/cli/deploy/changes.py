@@ -15,15 +15,22 @@ from .arguments import Arguments
 from .docker import Config, Docker
 
 _EVENT = re.compile(r'Container +"?([^ "]+)"? +(Running|Creating|Recreate|Stopping|Removing)\b')
+# The first version with all options that are used here.
+_OLDEST = (2, 22)
 _DECIDING = ('--always-recreate-deps', '--force-recreate', '--no-deps', '--no-recreate',
              '--renew-anon-volumes', '--scale')
 
 
 def selected(docker: Docker, command: str, arguments: Arguments, whole: Config) -> Config | None:
-    """The Config of the services that "up" or "restart" concerns. None if Compose refuses.
+    """The Config of the services that "up" or "restart" concerns.
+
+    None if Compose refuses, or is too old.
 
     :param whole: that of the whole project.
     """
+    version = re.match(r'v?(\d+)\.(\d+)', docker.ask('compose', 'version', '--short').stdout)
+    if version and (int(version[1]), int(version[2])) < _OLDEST:
+        return None
     done = docker.ask_compose('config', '--format=json', *arguments.services)
     if done.returncode:
         return None

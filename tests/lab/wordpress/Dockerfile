@@ -1,0 +1,3 @@
+ARG BASE
+FROM ${BASE}
+COPY blog.sh /usr/local/bin/blog
