@@ -234,12 +234,17 @@ def ran(module: AnsibleModule, *words: str) -> tuple[dict[str, Any], str, str]:
     )
     lines = err.splitlines()
     about = next((line for line in lines if line.startswith('{')), '')
+    # The last line says how a deployment has failed.
+    failure = json.loads(lines.pop()) if lines and lines[-1].startswith('{"failure"') else {}
     errors = '\n'.join(line for line in lines if line != about)
+    if failure and not failure['by_compose']:
+        module.fail_json(msg=failure['failure'], output=out + errors)
     if status or not about:
         # Indented lines are progress, or the log of a container.
         causes = [line for line in (errors or out).splitlines() if line[:1].strip()]
-        last = ' '.join(causes[-3:]) or 'exit status %d' % status
-        module.fail_json(msg='Compose has failed: %s' % last, output=out + errors)
+        last = causes[-1] if causes else 'exit status %d' % status
+        message = 'Compose has failed: %s\n%s' % (last, failure.get('failure', ''))
+        module.fail_json(msg=message.strip(), output=out + errors)
     return json.loads(about), out, errors
 
 

@@ -25,7 +25,7 @@ PORT, PROXY_PORT = 9210, proxy.PORTS[0]
 PLAIN = "docker compose up -d --wait"
 PUBLIC = {"networks": ["default", "proxy"], "labels": ["ringfleet.managed=true", f"traefik.docker.network={proxy.NETWORK}", *proxy.labels(PROXY_PORT)]}
 DATABASE = {"image": wordpress.NAME, "command": "blog db", "volumes": ["rows:/data"], "restart": "always",
-            "labels": ["ringfleet.standby=15m", "ringfleet.rollback=true"],
+            "labels": ["ringfleet.standby=15m", "ringfleet.auto_rollback=true"],
             "healthcheck": {"test": "mariadb -e 'select 1'", "interval": "2s", "start_period": "120s"}}
 WORDPRESS = {**PUBLIC, "image": wordpress.NAME, "command": ["sh", "-c", f"{updates.CRASH_IF_BAD}; exec blog web"], "stop_signal": "SIGWINCH", "init": False,
              "depends_on": {"db": {"condition": "service_healthy"}},

@@ -126,7 +126,7 @@ def _deploy(client: Client, arguments: Namespace, project: Project, place: dict[
             raise SystemExit(DeployCommand(
                 words.command, parsed, project.config, selected, docker=docker,
                 client=Client(client.path, _SEND_S), host=place['host'],
-                progress=arguments.progress).run())
+                progress=arguments.progress).run(arguments.output == 'json'))
     if parsed.copy == ALWAYS and place.get('is_exclusive') and not words.is_dry_run:
         raise StateRefused(
             '--copy needs "up -d" or "restart" with valid services, and version 1.14 on all hosts',

@@ -28,7 +28,7 @@ def shop(fleet):
     name, projects = f"shop{os.getpid()}", Deployments(fleet)
     slow_stop = ["sh", "-c", "trap 'sleep 3; exit' TERM; sleep 9999 & wait"]
     services = {
-        "db": {"image": IMAGE, "volumes": ["rows:/www/rows"], "restart": "always", "labels": ["ringfleet.standby=15m", "ringfleet.rollback=true"]},
+        "db": {"image": IMAGE, "volumes": ["rows:/www/rows"], "restart": "always", "labels": ["ringfleet.standby=15m", "ringfleet.auto_rollback=true"]},
         "migrate": {"image": IMAGE, "volumes": ["rows:/rows"], "command": ["sh", "-c", "echo $VERSION >> /rows/migrated"], "depends_on": ["db"]},
         "web": updates.server(PORT, 3, updates.START_FIRST, container_name=f"{name}-web",
                               depends_on={"migrate": {"condition": "service_completed_successfully"}}),

@@ -47,7 +47,7 @@ class DeployCommand:
         self._progress = progress
         self._image_options: list[str] = []
 
-    def run(self) -> int:
+    def run(self, is_json: bool = False) -> int:
         """Returns the exit status. :raises RingfleetError: a watcher refuses or does not answer."""
         try:
             if self._command == 'up':
@@ -58,7 +58,7 @@ class DeployCommand:
                 return 0
         except ComposeEnded as exc:
             return exc.status
-        session = Session(self._client, self._host, begun['id'], self._progress)
+        session = Session(self._client, self._host, begun['id'], self._progress, is_json)
         self._docker.inherited = (session.keep_alive(),)
         try:
             report = self._deploy(session, begun)

@@ -6,15 +6,15 @@
 from __future__ import annotations
 
 import contextlib
+import json
 import os
 import select
-import textwrap
 from collections.abc import Callable
 from typing import Any
 
 from ...errors import RingfleetError
 from ...rpc.client import Client
-from ...rpc.deployment import EXIT, INTERRUPTED
+from ...rpc.deployment import EXIT, FAILED, INTERRUPTED
 from ...rpc.operation_record import DONE, Operation
 from ..engine_link import in_background
 from ..progress import ProgressDisplay
@@ -27,9 +27,13 @@ Answer = dict[str, Any]
 
 
 class Session:
-    """:param host: that of the project. :param ident: the id of the operation."""
+    """:param host: that of the project. :param ident: the id of the operation.
+    :param is_json: a failure is printed for the module "compose".
+    """
 
-    def __init__(self, client: Client, host: str, ident: str, progress: ProgressDisplay) -> None:
+    def __init__(self, client: Client, host: str, ident: str, progress: ProgressDisplay,
+                 is_json: bool) -> None:
+        self._is_json = is_json
         self._client = client
         self._about = {'host': host, 'ident': ident}
         self._progress = progress
@@ -91,7 +95,11 @@ class Session:
         if operation.outcome == DONE:
             return True
         cause, *rest = operation.message.splitlines()
-        if log := self._answer['log'].rstrip():
-            cause += ' Its last lines:\n' + textwrap.indent(log, '  | ')
-        self._progress.say('\n'.join([cause, *rest]))
+        log = ['  | %s' % line for line in self._answer['log'].splitlines()]
+        if self._is_json:
+            lines = [*log, json.dumps({'failure': ' '.join([cause, *rest]),
+                                       'by_compose': report == FAILED})]
+        else:
+            lines = ['%s Its last lines:' % cause if log else cause, *log, *rest]
+        self._progress.say('\n'.join(lines))
         return False
