@@ -5,10 +5,35 @@
 
 from __future__ import annotations
 
+from collections.abc import Container, Sequence
 from contextlib import AbstractContextManager, nullcontext
 from dataclasses import replace
 
 from ansible_collections.ringfleet.core.plugins.module_utils.network.shared.way import Rules
+from ansible_collections.ringfleet.core.plugins.module_utils.network.switch.ruleset import Diversion, Flow, targets_of
+
+
+class FakeDiverter:
+    """``rules``: None if the namespace has no table. ``flows``: the connections that wait; tests add them."""
+
+    def __init__(self) -> None:
+        self.rules: Sequence[Diversion] | None = None
+        self.flows: set[Flow] = set()
+
+    @staticmethod
+    def exists() -> bool:
+        """A simulated container has the same process after a restart."""
+        return True
+
+    def waiting(self) -> set[Flow]:
+        return self.flows
+
+    def load(self, diversions: Sequence[Diversion]) -> None:
+        self.rules = diversions
+        self.flows = {each for each in self.flows if targets_of(each, diversions) == ()}
+
+    def close(self) -> None:
+        self.rules, self.flows = None, set()
 
 
 class FakeNamespaces:
@@ -21,6 +46,14 @@ class FakeNamespaces:
         self.listening: dict[int, frozenset[int]] = {}
         # Processes of the containers that are answering a request.
         self.busy: set[int] = set()
+        self.diverters: dict[int, FakeDiverter] = {}
+
+    def diverter(self, pid: int) -> FakeDiverter:
+        """Its rules outlast the watcher."""
+        return self.diverters.setdefault(pid, FakeDiverter())
+
+    def end_idle(self, pid: int, _own: Container[str], _waited_s: float) -> bool:
+        return pid not in self.busy
 
     def ports(self, pid: int) -> frozenset[int]:
         """A container listens from its start, unless a test decides otherwise."""
@@ -42,4 +75,5 @@ class FakeNamespaces:
     def apply(self, pid: int, rules: Rules, port: int, address: str) -> None:
         """Like shared_networks.namespaces.Namespaces."""
         assert pid and port and address
-        self.rules[pid] = replace(rules, ip=rules.ip or self.rules.get(pid, rules).ip)
+        before = self.rules.get(pid, rules)
+        self.rules[pid] = replace(rules, ip=rules.ip or before.ip, nft=rules.nft or before.nft)

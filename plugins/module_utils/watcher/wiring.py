@@ -177,6 +177,7 @@ from ..network.shared.bookkeeper import Bookkeeper, SealedBook
 from ..network.shared.controller import SharedNetworks
 from ..network.surroundings.controller import Surroundings
 from ..network.switch.controller import TrafficSwitch
+from ..network.switch.diverters import Diverters
 from ..network.tunnel.controller import Tunnel
 from ..network.tunnel.fleet import KnownFleet
 from ..operations.runner import TASK as OPERATIONS_TASK
@@ -489,7 +490,11 @@ class Watcher:
             last_pass=self.last_pass, me=self.me, members=self.members, new_lock=self.new_lock,
             records=self.records, settings=self.settings, tunnel=self.tunnel,
             workloads=self.workloads)
-        self.traffic_switch = TrafficSwitch(engine=self.engine, namespaces=outside.namespaces)
+        self.traffic_switch = TrafficSwitch(
+            Diverters(clock=self.clock, engine=self.engine, namespaces=outside.namespaces,
+                      records=self.records),
+            clock=self.clock, engine=self.engine, namespaces=outside.namespaces,
+            new_lock=self.new_lock, shared_networks=self.shared_networks)
 
     def _build_data(self, outside: Outside) -> None:
         self.ledger = Ledger(
@@ -1085,6 +1090,7 @@ class Watcher:
         apart('lease', self._renew_lease)
         apart('failsafe', self.failsafe.run)
         apart('mesh', self.mesh.run)
+        apart('traffic switch', self.traffic_switch.run)
         apart('tunnel', self.tunnel.run)
 
         every(lambda: 5.0 if self.members.registered else 1.0, 'members', self._refresh_members)

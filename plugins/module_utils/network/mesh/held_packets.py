@@ -13,6 +13,8 @@ import os
 import socket
 import struct
 
+from ..kernel.netlink import attribute, attributes
+
 QUEUE = 7253
 _NETFILTER = 12
 # If the buffer of the socket is full, the kernel drops further packets, which is no error.
@@ -23,62 +25,71 @@ _REQUEST, _ACKNOWLEDGE = 1, 4
 # Types of attributes of settings, packets and verdicts.
 _COMMAND, _PARAMETERS, _HEADER, _VERDICT_HEADER, _MARK, _PAYLOAD = 1, 2, 1, 2, 3, 10
 _BIND, _COPY_PACKET, _ACCEPT = 1, 2, 1
+# The verdict that passes a packet through the rules of its chain again.
+REPEAT = 4
+# The setting for the length of the queue, and its value. A client that waits repeats its packet several times.
+_LENGTH, _MOST_PACKETS = 3, 16384
 # Bytes of each packet that are read. The ports follow the header of IPv4, with up to 60 bytes, or that of IPv6 with 40.
 _COPIED = 64
 _PROTOCOLS = {socket.IPPROTO_TCP: 'tcp', socket.IPPROTO_UDP: 'udp'}
 
 
 class HeldPackets:
-    """The queue of this host. Rules of the packet filter put packets there.
+    """A queue in the network namespace of this thread. Rules of the packet filter put packets there.
 
     :param mark: the bit by which the rules know a packet. It is removed when the packet goes on.
+    :param number: of the queue. :param describe: (packet) to what decides about it, by default its port. :param verdict: for packets that go on.
     :raises OSError: the kernel has no such queue, or another program uses it.
     """
 
-    def __init__(self, mark):
+    def __init__(self, mark, number=QUEUE, describe=None, verdict=_ACCEPT):
         self._mark = mark
-        # {id of a packet: (its port, its mark)}
+        self._number = number
+        self._describe = describe or _port
+        self._verdict = verdict
+        # {id of a packet: (its description, its mark)}
         self._packets = {}
         self._socket = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, _NETFILTER)
         self._socket.setsockopt(*_NO_ENOBUFS, 1)
         self._socket.bind((0, 0))
-        self._send(_CONFIG, _attribute(_COMMAND, struct.pack('>BxH', _BIND, 0)), _ACKNOWLEDGE)
+        self._send(_CONFIG, attribute(_COMMAND, struct.pack('>BxH', _BIND, 0)), _ACKNOWLEDGE)
         error = struct.unpack_from('=i', self._socket.recv(4096), 16)[0]
         if error:
             raise OSError(-error, os.strerror(-error))
-        self._send(_CONFIG, _attribute(_PARAMETERS, struct.pack('>IB', _COPIED, _COPY_PACKET)))
+        self._send(_CONFIG, attribute(_PARAMETERS, struct.pack('>IB', _COPIED, _COPY_PACKET)) + attribute(_LENGTH, struct.pack('>I', _MOST_PACKETS)))
         self._socket.setblocking(False)
 
     def release(self, held):
         """Let all packets go on except those to the ports in ``held``, which are texts such as ``8080/tcp``."""
+        self.release_if(lambda port: port not in held)
+
+    def release_if(self, may_go):
+        """Let the packets go on for whose description a function returns true."""
+        self.waiting()
+        for ident in [ident for ident, (described, _mark) in self._packets.items() if may_go(described)]:
+            mark = self._packets.pop(ident)[1] & ~self._mark
+            self._send(_VERDICT, attribute(_VERDICT_HEADER, struct.pack('>II', self._verdict, ident)) + attribute(_MARK, struct.pack('>I', mark)))
+
+    def waiting(self):
+        """The descriptions of the packets in the queue."""
         with contextlib.suppress(BlockingIOError):
             while True:
                 self._read(self._socket.recv(1 << 16))
-        for ident in [ident for ident, (port, _mark) in self._packets.items() if port not in held]:
-            mark = self._packets.pop(ident)[1]
-            self._send(_VERDICT, _attribute(_VERDICT_HEADER, struct.pack('>II', _ACCEPT, ident)) + _attribute(_MARK, struct.pack('>I', mark & ~self._mark)))
+        return [described for described, _mark in self._packets.values()]
+
+    def close(self):
+        """Give up the queue. The kernel drops the packets in it."""
+        self._socket.close()
 
     def _read(self, message):
         if struct.unpack_from('=H', message, 4)[0] != _PACKET:
             return
-        found = dict(_attributes(message[20:struct.unpack_from('=I', message)[0]]))
-        self._packets[struct.unpack_from('>I', found[_HEADER])[0]] = (_port(found[_PAYLOAD]), struct.unpack('>I', found[_MARK])[0])
+        found = dict(attributes(message[20:struct.unpack_from('=I', message)[0]]))
+        self._packets[struct.unpack_from('>I', found[_HEADER])[0]] = (self._describe(found[_PAYLOAD]), struct.unpack('>I', found[_MARK])[0])
 
-    def _send(self, kind, attributes, flags=0):
+    def _send(self, kind, body, flags=0):
         # A netlink header, then one of netfilter with the number of the queue.
-        self._socket.send(struct.pack('=IHHII', 20 + len(attributes), kind, _REQUEST | flags, 0, 0) + struct.pack('>BBH', 0, 0, QUEUE) + attributes)
-
-
-def _attribute(kind, value):
-    return struct.pack('=HH', 4 + len(value), kind) + value + bytes(-len(value) % 4)
-
-
-def _attributes(data):
-    """(type, value) of each attribute."""
-    while len(data) >= 4:
-        length, kind = struct.unpack_from('=HH', data)
-        yield kind, data[4:length]
-        data = data[length + 3 & ~3:]
+        self._socket.send(struct.pack('=IHHII', 20 + len(body), kind, _REQUEST | flags, 0, 0) + struct.pack('>BBH', 0, 0, self._number) + body)
 
 
 def _port(packet):

@@ -15,6 +15,7 @@ from collections import Counter
 from ...errors import NetworkError
 from ..kernel.commands import Commands
 from ..kernel.filter_cache import FilterCache
+from ..switch.diverter import remove_rules
 from ..tunnel.device import Device
 from . import localhost
 from .held_packets import QUEUE, HeldPackets
@@ -229,3 +230,4 @@ if __name__ == '__main__':
     # ringfleet-mesh.service runs this when it is stopped.
     Netfilter().remove()
     Device().remove()
+    remove_rules()

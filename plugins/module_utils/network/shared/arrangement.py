@@ -102,8 +102,11 @@ class Arrangement:
                 before.serving <= rules.serving)
             # A tunnel may be created again, and then needs its routes.
             has_routes = before is not None and before.ip == rules.ip and not rules.tunnel
+            # Replacing the table would drop the packets that wait in a gateway for a deployment.
+            has_table = before is not None and before.nft == rules.nft and rules.tunnel
             self._apply(key[1], replace(rules, redirects='' if is_same else rules.redirects,
-                                        ip='' if has_routes else rules.ip))
+                                        ip='' if has_routes else rules.ip,
+                                        nft='' if has_table else rules.nft))
             self._applied[key] = rules
         return key
 

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from base64 import b64decode, b64encode
-from collections.abc import Iterable, Mapping
+from collections.abc import Container, Iterable, Mapping
 from dataclasses import asdict, dataclass, field, replace
 from ipaddress import IPv4Network
 from typing import Any
@@ -24,7 +24,7 @@ from ...store.interface import Store
 from ...store.values import change_value, value_at
 from ...workloads.networks import connects_hosts
 from . import way
-from .endpoints import as_inspected, endpoints, used_by_several
+from .endpoints import as_inspected, endpoints, steady, used_by_several
 from .plan import Book, numbered
 
 _NUMBERS = 'numbers of hosts'
@@ -104,11 +104,14 @@ class Bookkeeper:
         text = seal(self._key, host, str(book.number), asdict(book))
         return SealedBook(book.number, b64encode(text).decode('ascii'))
 
-    def write(self, others: Mapping[str, Book]) -> tuple[Book, dict[str, Any]]:
+    def write(self, others: Mapping[str, Book],
+              deployed: Mapping[str, Container[str]]) -> tuple[Book, dict[str, Any]]:
         """Bring the Book of this host up to date, and write it if it has changed.
 
         Returns it with {name: container as the engine inspects it} of the containers in it. Raises
         as the store and the engine do.
+
+        :param deployed: {application: services} that stay in it while they have no container.
         """
         host = self._host
         before = self.mine = self.mine or self._open(host, self._books.read(host))
@@ -121,6 +124,7 @@ class Bookkeeper:
         # A container that cannot be inspected keeps its names.
         found += [replace(each, running=locked[each.container].state in UP)
                   for each in before.endpoints if each.container in locked]
+        found = steady(found, before.endpoints, deployed)
         containers.update({name: as_inspected(each) for name, each in locked.items()})
         # Without managed workloads, a network is none of the fleet's business.
         used = {each.network for each in found if each.managed} | elsewhere

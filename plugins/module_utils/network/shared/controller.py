@@ -9,7 +9,7 @@ Then it arranges its own gateways and ambassadors (way.py, plan.py, layout.py).
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from functools import partial
 from ipaddress import IPv4Network
@@ -36,17 +36,19 @@ from ..kernel.traffic import Traffic
 from ..tunnel.controller import Tunnel
 from .arrangement import Arrangement
 from .bookkeeper import Bookkeeper
+from .endpoints import Endpoint
+from .helpers import stands_for
 from .layout import Layout
 from .memory import Known, Memory
 from .namespaces import Namespaces
 from .plan import Ambassador, Book, ambassadors, calls_nobody, conflicts, cut_off
-from .way import most_hosts
+from .way import fleet_address, most_hosts
 
 # Everything is compared again after this time, in case somebody has removed a helper. Earlier while
 # an application moves.
 _AGAIN_S, _SOON_S = 20.0, 1.0
 # Reverse proxies notice a new container after two seconds at most.
-_NOTICED_S = 2.5
+NOTICED_S = 2.5
 # If a container still runs this long after it was closed for its stop, the stop has failed, and the
 # container accepts connections again.
 _CLOSED_S = 15.0
@@ -62,6 +64,7 @@ _FAILOVER_S = 60.0
 
 class SharedNetworks:
     """The shared networks of one host. ``traffic``: by application, for those with replicas.
+    ``deployed``: {application: its services that are being deployed here}.
 
     :param books: store.host_values.HostValues of SealedBooks.
     """
@@ -94,6 +97,9 @@ class SharedNetworks:
         self._lock = new_lock()
         self._memory = Memory(records)
         self.traffic: Mapping[str, Traffic] = {}
+        self.deployed: Mapping[str, frozenset[str]] = {}
+        # The value of ``deployed`` that the helpers reflect.
+        self._arranged = self.deployed
         # {container that is about to stop: until when it takes no new connections}
         self._closed: dict[str, float] = {}
         self._starting: set[str] = set()
@@ -130,6 +136,28 @@ class SharedNetworks:
         self.traffic = traffic
         self._hurry('shared networks')
 
+    def stand_in(self, application: str, services: Collection[str]) -> None:
+        """Let ambassadors keep the names and labels of these services while Compose replaces their
+        containers, until it is called without services. Only one thread at a time may call it."""
+        wanted = {**self.deployed, application: frozenset(services)}
+        self.deployed = {name: each for name, each in wanted.items() if each}
+        if not self.is_arranged(application):
+            self._hurry('shared networks')
+
+    def is_arranged(self, application: str) -> bool:
+        """Whether the last call of ``stand_in`` has taken effect."""
+        return self._arranged.get(application) == self.deployed.get(application)
+
+    def endpoints(self, application: str, services: Collection[str]) -> dict[str, Endpoint]:
+        """{fleet address: endpoint} of these services on this host. Reads nothing."""
+        mine, fleet_range = self._books.mine or Book(), IPv4Network(self._settings.tunnel_range)
+        return {fleet_address(fleet_range, mine.host_number, each.number): each
+                for each in mine.endpoints if each.number and each.is_in({application: services})}
+
+    def fixed_addresses(self) -> set[str]:
+        """The addresses that users have chosen for containers of any host. Reads nothing."""
+        return {each.fixed for book in self._books.known() for each in book.endpoints if each.fixed}
+
     def run(self) -> None:
         """Do what has to be done after a change. Raises as the store and the engine do."""
         now = self._clock.monotonic()
@@ -141,7 +169,8 @@ class SharedNetworks:
         view, seen = self._last_pass.view, ([row.address for row in self._members.hosts()], {
             host: each.number for host, each in self._books.others().items()}, self._down(),
             self.traffic, self._tunnel.mtu, now < self._postponed_until)
-        if view is not self._view or seen != self._seen or now >= self._due:
+        if view is not self._view or seen != self._seen or now >= self._due or (
+                self._arranged != self.deployed):
             with self._lock:
                 self._due = now + (_SOON_S if self._change() else _AGAIN_S)
             self._view, self._seen = view, seen
@@ -206,11 +235,12 @@ class SharedNetworks:
             if not leaving:
                 return
             before = self._memory.known
-            self._memory.replace({**{each.key: Known() for each in leaving}, **before})
+            self._memory.replace({**before, **{
+                each.key: before.get(each.key, Known()).after('', 1) for each in leaving}})
             self._change()
             found = [each for each in leaving if each.key in self._memory.known]
-        if any(each.key not in before for each in found):
-            self._namespaces.wait(_NOTICED_S)
+        if any(each.key not in before or not before[each.key].ambassadors for each in found):
+            self._namespaces.wait(NOTICED_S)
         with self._lock:
             until = self._clock.monotonic() + _CLOSED_S
             self._closed.update((each.container, until) for each in leaving)
@@ -247,13 +277,34 @@ class SharedNetworks:
 
     def _change(self) -> bool:
         """Bring everything up to date. Returns whether that has to be repeated soon."""
+        deployed, known = self.deployed, self._memory.known
+        # Clients may remember the address of an ambassador that goes, so a keeper takes it next.
+        dismissed = [(each.key, address) for each in (self._books.mine or Book()).endpoints
+                     if each.is_in(self._arranged) and not each.is_in(deployed)
+                     if each.key in known and not known[each.key].ambassadors
+                     for helper in self._engine.helpers() if stands_for(helper.name, each)
+                     for address in helper.addresses.values()]
+        is_unfinished = self._update(deployed)
+        if dismissed:
+            kept = dict(self._memory.known)
+            for key, address in dismissed:
+                if key in kept:
+                    kept[key] = kept[key].after(address, 0)
+            self._memory.replace(kept)
+            is_unfinished = self._update(deployed)
+        self._arranged = deployed
+        return is_unfinished
+
+    def _update(self, deployed: Mapping[str, frozenset[str]]) -> bool:
         host, traffic = self._host, self.traffic
         fleet_range = IPv4Network(self._settings.tunnel_range)
         # After a change to a smaller range, a host may not have its new number yet.
         others = {name: book for name, book in self._books.others().items()
                   if book.host_number < most_hosts(fleet_range) and self._settings.tunnel_port}
-        mine, containers = self._books.write(others)
-        rows, books, before = self._last_pass.view.rows, {**others, host: mine}, self._memory.known
+        mine, containers = self._books.write(others, deployed)
+        rows, books = self._last_pass.view.rows, {**others, host: mine}
+        before = {each.key: Known(ambassadors=0) for each in mine.endpoints if each.is_in(deployed)}
+        before.update(self._memory.known)
         found = ambassadors(
             host, books, lambda name: rows[name].owner if name in rows else '',
             {*before, *(each.key for each in mine.endpoints if each.application in traffic)})
@@ -266,7 +317,7 @@ class SharedNetworks:
         moving = {each.application for each in (*mine.endpoints, *(one.endpoint for one in found))
                   if self._is_moving(rows.get(each.application))}
         layout = Layout(host, fleet_range, books, containers, self._closed, moving,
-                        frozenset(self._down()), traffic)
+                        frozenset(self._down()), traffic, deployed)
         known = {each.endpoint.key: layout.known(each, before.get(each.endpoint.key, Known()))
                  for each in found}
         self._memory.replace(known if is_early else {key: known[key].trimmed() for key in known})
@@ -283,7 +334,8 @@ class SharedNetworks:
         """Change the helpers of this host. Returns as Arrangement.change."""
         peers = sorted(row.address for row in self._members.hosts()
                        if row.host in layout.books and row.host != layout.host)
-        networks = layout.connected(found)
+        networks = layout.connected(
+            each for each in found if self._memory.known[each.endpoint.key].ambassadors)
         wanted = [layout.gateway(each, peers, self._tunnel.mtu) for each in networks]
         # First what is about to leave this host, then databases and the like.
         for each in sorted(found, key=lambda one: (

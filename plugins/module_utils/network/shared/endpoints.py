@@ -9,8 +9,9 @@ proxy. Networks with the same name are one network for the whole fleet.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
+import re
+from collections.abc import Container, Iterable, Mapping
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ...engine.create_request import chosen_aliases, labels_of, name_of
@@ -27,6 +28,8 @@ _PROXY_ITSELF = 'com.github.nginx-proxy.nginx-proxy.nginx'
 _VARIABLES = ('VIRTUAL_', 'LETSENCRYPT_', 'ACME_', 'HTTPS_METHOD=', 'CERT_NAME=',
               'NETWORK_ACCESS=', 'HSTS=', 'SSL_POLICY=', 'SERVER_TOKENS=', 'EXTERNAL_HTTP_PORT=',
               'EXTERNAL_HTTPS_PORT=', 'ENABLE_HTTP_ON_MISSING_CERT=')
+# Compose gives a new container such a name until the old one is removed.
+_TEMPORARY = re.compile(r'[0-9a-f]{12}_')
 
 
 @dataclass(frozen=True)
@@ -60,6 +63,15 @@ class Endpoint(FromDict):
     def key(self) -> tuple[str, str]:
         """What identifies it on its host."""
         return self.network, self.container
+
+    @property
+    def service(self) -> str:
+        """Its Compose service, or ''."""
+        return self.labels.get(LABEL_SERVICE, '')
+
+    def is_in(self, services: Mapping[str, Container[str]]) -> bool:
+        """Whether it belongs to one of {application: services}."""
+        return self.service in services.get(self.application, ())
 
     @property
     def handles(self) -> tuple[str, ...]:
@@ -99,6 +111,21 @@ def endpoints(containers: Iterable[Mapping[str, Any]], networks: Iterable[str],
         for network in sorted(set(attached) & set(networks)):
             found.append(_endpoint(each, network, attached[network] or {}, managed))
     return found
+
+
+def steady(found: Iterable[Endpoint], before: Iterable[Endpoint],
+           deployed: Mapping[str, Container[str]]) -> list[Endpoint]:
+    """The endpoints as if the services that are being deployed kept running.
+
+    Their labels do follow, because Traefik drops a route whose containers disagree about it.
+    """
+    result = {each.key: each for each in before if each.is_in(deployed)}
+    for each in found:
+        if each.key in result:
+            result[each.key] = replace(each, running=each.running or result[each.key].running)
+        elif not (each.is_in(deployed) and _TEMPORARY.match(each.container)):
+            result[each.key] = each
+    return list(result.values())
 
 
 def _endpoint(container: Mapping[str, Any], network: str, attached: Mapping[str, Any],

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import hashlib
 import json
+import re
 from typing import Any
 
 from ...names import LABEL_HELPER
@@ -20,7 +21,18 @@ _PREFIX = 'ringfleet'
 
 def gateway(network: str) -> dict[str, Any]:
     """The gateway of a shared network."""
-    return _request('%s-gateway.%s' % (_PREFIX, network), network, (), proxies=True)
+    return _request(gateway_name(network), network, (), proxies=True)
+
+
+def gateway_name(network: str) -> str:
+    """The name of the gateway of a shared network."""
+    return '%s-gateway.%s' % (_PREFIX, network)
+
+
+def stands_for(name: str, endpoint: Endpoint) -> bool:
+    """Whether this is the name of the first ambassador of an endpoint, or of one of its keepers."""
+    subject = re.escape('.%s.%s' % (endpoint.container, endpoint.network))
+    return bool(re.fullmatch(r'%s(-address)?%s(\.\d+)*' % (_PREFIX, subject), name))
 
 
 def ambassador(wanted: Ambassador, number: int) -> dict[str, Any]:

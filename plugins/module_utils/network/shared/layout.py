@@ -29,6 +29,7 @@ class Layout:
     """``containers``: {name: container in the Book of ``host``, as the engine inspects it}.
     ``closed``: names of those that are about to stop. ``moving``: applications whose clients have
     to try again. ``down``: hosts. ``traffic``: by application, for those with replicas.
+    ``deployed``: {application: its services that are being deployed here}.
     """
 
     host: str
@@ -39,6 +40,7 @@ class Layout:
     moving: Container[str]
     down: frozenset[str]
     traffic: Mapping[str, Traffic]
+    deployed: Mapping[str, Container[str]]
 
     @cached_property
     def reserved(self) -> set[str]:
@@ -59,7 +61,9 @@ class Layout:
         """What to remember of the container of an ambassador."""
         others = self._replicas(wanted.endpoint).keys() - {self.host}
         here = self._target(self.host, wanted.endpoint) if wanted.host == self.host else ''
-        return before.after(here, min(_MOST_AMBASSADORS, len(others)))
+        is_only_here = wanted.host == self.host and wanted.endpoint.application not in self.traffic
+        return before.after(
+            here, max(0 if is_only_here else 1, min(_MOST_AMBASSADORS, len(others))))
 
     def ambassadors(self, wanted: Ambassador, known: Known) -> Iterator[Helper]:
         """The ambassadors and keepers of a container."""
@@ -74,10 +78,11 @@ class Layout:
         targets = list(replicas.values()) if traffic else self._owner(wanted)
         # Clients find the replica of this host by themselves.
         others = [address for host, address in replicas.items() if host != self.host]
-        for number in range(known.ambassadors):
+        count = max(known.ambassadors, 1 if endpoint.is_in(self.deployed) else 0)
+        for number in range(count):
             fixed = wanted.fixed if wanted.fixed not in self._used and not number else ''
             yield Helper(helpers.ambassador(wanted, number), endpoint.network,
-                         partial(rules, others[number::known.ambassadors] or targets, fixed))
+                         partial(rules, others[number::count] or targets, fixed))
         for number, address in enumerate(known.addresses):
             if address not in self._used and address not in self.reserved:
                 yield Helper(helpers.keeper(wanted, address if number else ''), endpoint.network,
@@ -101,7 +106,8 @@ class Layout:
 
     def _target(self, host: str, endpoint: Endpoint) -> str:
         if host == self.host:
-            return address_of(self.containers[endpoint.container], endpoint.network)
+            container = self.containers.get(endpoint.container)
+            return address_of(container, endpoint.network) if container else ''
         return way.fleet_address(self.fleet_range, self.books[host].host_number, endpoint.number)
 
     def connected(self, found: Iterable[Ambassador]) -> list[str]:
@@ -115,6 +121,9 @@ class Layout:
         """:param peers, mtu: as for way.gateway."""
         routes = {}
         for each in self._own((network,)):
+            if each.is_in(self.deployed) and not self._target(self.host, each):
+                # The former route stays. Without one, the gateway would not answer ARP requests.
+                continue
             waits = each.container in self.closed or (
                 each.application in self.moving or each.application in self.traffic)
             routes[each.number] = self._target(self.host, each) or (way.HOLD if waits else '')

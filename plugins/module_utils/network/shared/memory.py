@@ -19,7 +19,8 @@ Key = tuple[str, str]
 @dataclass(frozen=True)
 class Known:
     """``addresses``: those that the container has had here: the first one, because some programs
-    ask only once, and the latest ones. ``ambassadors``: their number, which never falls.
+    ask only once, and the latest ones. ``ambassadors``: their number, which never falls. It is 0
+    for a container that has only been deployed here, and has never moved.
     """
 
     addresses: tuple[str, ...] = ()

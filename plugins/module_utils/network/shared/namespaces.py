@@ -8,11 +8,14 @@ from __future__ import annotations
 import re
 import sys
 import time
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from contextlib import contextmanager
 from ipaddress import ip_address, ip_network
 
 from ..kernel.commands import Commands
+from ..kernel.netns import entered
+from ..switch import keep_alive
+from ..switch.diverter import Diverter
 from . import tickle, unused
 from .way import DEVICE, UNMUTE, Rules, mute
 
@@ -40,8 +43,19 @@ class Namespaces:
     @staticmethod
     def ports(pid: int) -> frozenset[int]:
         """The TCP ports at which a container listens, not only at loopback addresses."""
-        listed = _PROGRAMS.execute(*_inside(pid, 'ss', '-Htln')).stdout
-        return frozenset(map(int, re.findall(r' (?!127\.|\[::1\])\S+:(\d+) ', listed)))
+        with entered(pid):
+            return keep_alive.listening_ports()
+
+    @staticmethod
+    def end_idle(pid: int, own: Container[str], waited_s: float) -> bool:
+        """As keep_alive.end_idle, for a container."""
+        with entered(pid):
+            return keep_alive.end_idle(own, waited_s)
+
+    @staticmethod
+    def diverter(pid: int) -> Diverter:
+        """Prepare to hold or redirect the connections that a container opens."""
+        return Diverter(pid)
 
     @staticmethod
     def end_unused(pid: int) -> None:

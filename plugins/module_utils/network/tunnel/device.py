@@ -17,7 +17,7 @@ from .changes import Changes
 from .encryption import Encryption
 from .peers import DEVICE, MASK, Peer, mac, number_of
 from .pings import Pings
-from .ruleset import REMOVE, Plan, ruleset
+from .ruleset import REMOVE, Plan, renewal, ruleset
 from .steering import steer
 
 _ID = 7253
@@ -56,6 +56,7 @@ class Device:
     def __init__(self, encryption: Encryption | None = None,
                  cache: FilterCache | None = None) -> None:
         self._cache = cache or FilterCache()
+        self._tables = ''
         self._pings = Pings()
         self.ping, self.answered = self._pings.send, self._pings.answered
         self._encryption = encryption or Encryption()
@@ -92,7 +93,13 @@ class Device:
     def load(self, plan: Plan) -> None:
         """Replace the tables of ruleset.py."""
         tables = ruleset(plan)
-        self._cache.load('tunnel', tables, lambda: _run('nft', '-f', '-', text=tables))
+
+        def commit() -> None:
+            if tables != self._tables or _execute('nft', '-f', '-', text=renewal(plan)).returncode:
+                _run('nft', '-f', '-', text=tables)
+            self._tables = tables
+
+        self._cache.load('tunnel', tables, commit)
 
     def connect(self, plan: Plan) -> None:
         """Let the tunnel lead to the hosts in the plan and no others. Changes only what differs."""

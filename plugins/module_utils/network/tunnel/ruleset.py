@@ -147,6 +147,15 @@ def ruleset(plan: Plan) -> str:
     return REMOVE + ''.join(_table(plan, version) for version in FAMILIES)
 
 
+def renewal(plan: Plan) -> str:
+    """The same for tables that were loaded from this plan. Fails if they are gone.
+
+    It keeps the chains. When one is deleted, the kernel drops the packets of all held connections.
+    """
+    return ''.join('flush table %s ringfleet_tunnel\n%s' % (name, _table(plan, version))
+                   for version, name in FAMILIES.items())
+
+
 def _table(plan: Plan, version: int) -> str:
     name, peers = FAMILIES[version], [each for each in plan.peers if each.first(version)]
     chains = ''.join(_CHAINS % {

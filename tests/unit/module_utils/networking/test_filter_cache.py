@@ -102,6 +102,17 @@ def test_what_another_program_removes_comes_back(watcher: Watcher, command: str,
     assert before <= lines()
 
 
+def test_the_table_of_the_tunnel_is_not_replaced_when_docker_adds_a_rule(watcher: Watcher) -> None:
+    """The kernel would drop the packets that wait for a deployment."""
+    def handle() -> str:
+        return run("nft", "-a", "list", "table", "ip", "ringfleet_tunnel").splitlines()[0]
+
+    before = handle()
+    run("iptables", "-N", "DOCKER")
+    watcher.check()
+    assert handle() == before
+
+
 def test_a_change_during_an_own_one_is_noticed(watcher: Watcher) -> None:
     def commit() -> None:
         run("nft", "delete", "table", "ip", "ringfleet")

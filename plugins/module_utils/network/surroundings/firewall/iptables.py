@@ -37,7 +37,7 @@ _WORD = re.compile(r'"(?:\\.|[^"\\])*"|\S+')
 # Docker accepts connections to published ports here, and the fleet those that it passes on.
 _ACCEPTED = re.compile(r' -j DOCKER(-FORWARD)?$|--mark .* --comment "?ringfleet"? ')
 _OF_DOCKER = re.compile(r' -j DOCKER-(?:ISOLATION\S*|INGRESS|INTERNAL|CT|BRIDGE)$'
-                        r'|^-A DOCKER .*! -i (\S+) -o \1 ')
+                        r'|^-A DOCKER .*! -i (\S+) -o \1 |^-A DOCKER .*--comment "?ringfleet"? ')
 # People also put rules into this chain, which only packets to containers reach.
 _TO_DOCKER = Rule((Match(rules.OUT, ('docker0', 'br-*')),), rules.JUMP, 'filter DOCKER')
 _MORE_STAGES = {'security FORWARD': rules.FORWARD, 'security INPUT': rules.INPUT,

@@ -1,0 +1,107 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Ends the connections to a container between two requests.
+
+Under load, a proxy never leaves a connection idle, and a pause within an answer looks like its end.
+But the next request proves that the answer was complete. If that is a GET, the connection is reset
+before the application sees it, and the client repeats it on a new one (RFC 9112, section 9.3.1).
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Container, Sequence
+
+from ..kernel.commands import Commands
+from ..kernel.nftables import elements, removal
+from ..kernel.sockets import (
+    ESTABLISHED,
+    FIN_WAIT1,
+    LISTEN,
+    TcpSocket,
+    end_if_unchanged,
+    tcp_sockets,
+)
+
+_PROGRAMS = Commands('nftables')
+# After this silence, an answer counts as complete. The second is for clients that keep asking.
+_IDLE_MS, _GAP_MS = 2000, 20
+# A silent client may be within a transaction, so only the server ends these connections: SQL
+# Server, Oracle, Firebird, MySQL, PostgreSQL, AMQP, Redis, PgBouncer, Neo4j, CockroachDB, MongoDB.
+_DATABASES = frozenset({1433, 1521, 3050, 3306, 5432, 5672, 6379, 6432, 7687, 26257, 27017})
+_TABLE = 'ringfleet_drain'
+# The data begins with "GET /", after a TCP header without or with timestamps.
+_RESET = '''table ip %(table)s
+flush table ip %(table)s
+table ip %(table)s {
+  set used { type ipv4_addr . inet_service; timeout 5s; %(used)s }
+  set ended { type ipv4_addr . inet_service; flags dynamic; timeout 5s; }
+  chain end { add @ended { ip saddr . tcp sport } reject with tcp reset; }
+  chain requests {
+    type filter hook input priority 0;
+    ip saddr . tcp sport != @used accept;
+    ip length > 4096 accept;
+    tcp flags & psh == psh tcp doff 5 @th,160,40 0x474554202f goto end;
+    tcp flags & psh == psh tcp doff 8 @th,256,40 0x474554202f goto end;
+  }
+}
+'''
+
+
+def listening_ports() -> frozenset[int]:
+    """The TCP ports of this thread's network namespace, without those at loopback addresses."""
+    return frozenset(each.port for each in tcp_sockets(LISTEN) if not each.address.is_loopback)
+
+
+def end_idle(own: Container[str], waited_s: float) -> bool:
+    """End idle connections to this thread's network namespace. Returns whether none is in use.
+
+    :param own: addresses of clients that do not count. :param waited_s: since the first call.
+    """
+    found = _from_outside(own)
+    if not found:
+        return True
+    ended = _reset_at_next_request(found)
+    busy = [each for each in _from_outside(own)
+            if not _finish(each, _client(each) in ended, waited_s)]
+    if not busy:
+        _PROGRAMS.execute('nft', '-f', '-', text=removal(_TABLE, ('ip',)))
+    return not busy
+
+
+def _from_outside(own: Container[str]) -> list[TcpSocket]:
+    ports = listening_ports()
+    return [each for each in tcp_sockets(ESTABLISHED, FIN_WAIT1)
+            if each.port in ports and each.peer not in own and not each.address.is_loopback]
+
+
+def _client(connection: TcpSocket) -> str:
+    return '%s . %d' % (connection.peer, connection.peer_port)
+
+
+def _reset_at_next_request(connections: Sequence[TcpSocket]) -> set[str]:
+    """Returns the clients whose connections have been reset so far."""
+    # Clients do not repeat the first request of a connection.
+    used = {_client(each) for each in connections if each.sent and each.received
+            if each.address.version == 4 and each.port not in _DATABASES}
+    _PROGRAMS.run('nft', '-f', '-', text=_RESET % {'table': _TABLE, 'used': elements(sorted(used))})
+    listed = _PROGRAMS.run('nft', '-n', 'list', 'set', 'ip', _TABLE, 'ended')
+    return set(re.findall(r'[\d.]+ \. \d+', listed))
+
+
+def _finish(connection: TcpSocket, is_reset: bool, waited_s: float) -> bool:
+    """End a connection if it is idle. Returns whether it allows the container to stop."""
+    if is_reset:
+        return end_if_unchanged(connection)
+    if connection.queued or connection.received and (
+            not connection.sent or connection.received_ms < connection.sent_ms):
+        return False
+    is_idle = connection.sent_ms >= _IDLE_MS
+    if connection.port in _DATABASES:
+        return is_idle
+    # Request and answer may have the same tick of the kernel's clock.
+    is_answered = min(connection.sent_ms, connection.acknowledged_ms) < connection.received_ms
+    keeps_asking = waited_s * 1000 - connection.received_ms >= _IDLE_MS
+    is_in_gap = keeps_asking and is_answered and connection.sent_ms >= _GAP_MS
+    return (is_idle or is_in_gap) and end_if_unchanged(connection)
