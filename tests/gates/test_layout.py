@@ -62,6 +62,7 @@ PURE = (
     "cluster/ring/view.py", "cluster/ring/splits.py", "failover/drill/result.py", "failover/drill/route.py", "failover/drill/texts.py",
     "failover/drill/application.py", "watcher/notify/journal.py", "data/history/placement.py",
     "jobs/job.py",
+    "deploy/supervision/verdict.py", "deploy/supervision/baseline.py", "deploy/supervision/failure.py", "deploy/supervision/texts.py",
     "lib/problems/*.py", "watcher/status/causes.py", "watcher/status/host_problems.py", "watcher/status/losses.py",
 )
 # Clocks, randomness and I/O. A pure file receives such values as arguments.

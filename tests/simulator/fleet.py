@@ -20,6 +20,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.watcher.outside imp
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.wiring import Watcher
 
 from simulator import shortcuts
+from simulator import fake_compose
 from simulator.clock import VirtualClock, VirtualTime
 from simulator.engine_socket import EngineSocket
 from simulator.fake_cgroups import FakeCgroups
@@ -197,7 +198,7 @@ class SimulatedHost:
             self.hook.run, FakeProcesses(self.engine), self.namespaces, self.tunnel, self.datagrams, self.run_agent, self.fence,
             self.ring_node, self.local_host, Guarded(self.freezer, self.fuse), self.new_id, one_after_the_other,
             busybox=lambda: self.drill.files, http_get=self.drill.get, restic=Guarded(self.restic, self.fuse), offsite=self.offsite,
-            receivers=self.receivers, courier=FakeCourier(self, self.fleet.services))
+            compose=lambda arguments: fake_compose.config(self.host_files, arguments), receivers=self.receivers, courier=FakeCourier(self, self.fleet.services))
 
     def probe(self, address, port):
         """Like detector.probes.probe."""

@@ -11,14 +11,14 @@ from __future__ import annotations
 
 import os
 import re
-import signal
 from collections.abc import Callable
 from typing import Any
 
-from ..errors import RingfleetError, ScaleRefused, StoreError, WatcherUnavailable
+from ..errors import ProtocolError, ScaleRefused, StoreError, WatcherUnavailable
 from ..rpc import operations
 from ..rpc.client import Client
 from . import tables
+from .child import run_child
 from .compose_words import Words
 
 # {command: its outcome for the method replicas.unhold}
@@ -26,8 +26,6 @@ _DEPLOY = {'up': 'deployed', 'down': 'deployed', 'scale': 'deployed', 'restart':
 _ON_EACH = frozenset(('start', 'stop', 'kill', 'pause', 'unpause'))
 _DETACHED = re.compile('--detach(=true)?|--wait(=true)?|-[a-zA-Z]*d[a-zA-Z]*')
 _TURN_S, _ROLLOUT_S, _RENEW_S = 600, 3600, 20
-_SIGNALS = (signal.SIGCHLD, signal.SIGHUP, signal.SIGINT, signal.SIGTERM)
-_INVALID = 2
 
 
 def concerns_all(words: Words) -> bool:
@@ -40,11 +38,6 @@ def concerns_all(words: Words) -> bool:
         raise ScaleRefused('This project has replicas, which are updated one after the other',
                            'Use "ringfleet compose up -d".')
     return (words.command in _DEPLOY or words.command in _ON_EACH) and not words.is_dry_run
-
-
-def _is_ignored(number: int) -> bool:
-    """A blocked signal is received even under nohup."""
-    return signal.getsignal(number) == signal.SIG_IGN
 
 
 class AllReplicas:
@@ -64,7 +57,7 @@ class AllReplicas:
         if command in _ON_EACH:
             return max(128 + self._signal if self._signal else self._compose(host, lambda: None)
                        for host in hosts)
-        status = 1
+        status, earlier = 1, {each['id'] for each in self._supervision(0)['failures']}
         try:
             status = self._compose(self._wait_for_turn(command == 'down'), self._renew)
         finally:
@@ -75,8 +68,27 @@ class AllReplicas:
         if not ended['held']:
             raise ScaleRefused('The fleet has lost contact with this deployment', 'Run it again.')
         found = operations.replicas(self._client, self._name, _ROLLOUT_S, self._say)
+        if self._supervision(0)['is_open']:
+            self._say('Watching the new version of %s.' % self._name)
+            self._supervision(_ROLLOUT_S)
+            found = operations.replicas(self._client, self._name, _ROLLOUT_S, self._say)
+        for each in self._supervision(_ROLLOUT_S)['failures']:
+            if each['id'] not in earlier:
+                self._say(each['message'])
+                if each['log']:
+                    self._say('The last lines of the failed container:\n%s' % each['log'])
+                return 1
         self._say(tables.replicas(found).partition('\n')[0])
         return 1 if found['failure'] else 0
+
+    def _supervision(self, timeout_s: float) -> dict[str, Any]:
+        try:
+            return dict(self._client.poll(lambda answer: not answer['is_open'],
+                                          'compose.supervision', timeout_s=timeout_s, every_s=1.0,
+                                          name=self._name))
+        except ProtocolError:
+            # The watcher has an older version.
+            return {'is_open': False, 'failures': []}
 
     def _wait_for_turn(self, ends: bool) -> str:
         hold = {**self._hold, 'ends': ends}
@@ -100,30 +112,6 @@ class AllReplicas:
     def _compose(self, host: str, renew: Callable[[], None]) -> int:
         """Run Compose in a child process, and return its exit status as a shell would."""
         self._say('On %s:' % host)
-        blocked = signal.pthread_sigmask(signal.SIG_BLOCK, _SIGNALS)
-        try:
-            child = os.fork()
-            if child:
-                return self._wait(child, renew)
-        finally:
-            signal.pthread_sigmask(signal.SIG_SETMASK, blocked)
-        try:
-            self._become(host)
-        except (RingfleetError, OSError) as exc:
-            self._say(str(exc))
-        finally:
-            os._exit(_INVALID)
-
-    def _wait(self, child: int, renew: Callable[[], None]) -> int:
-        """Pass signals on to Compose until it has ended."""
-        while not (ended := os.waitpid(child, os.WNOHANG))[0]:
-            received = signal.sigtimedwait(_SIGNALS, _RENEW_S)
-            if received is None:
-                renew()
-            elif received.si_signo != signal.SIGCHLD and not _is_ignored(received.si_signo):
-                self._signal = received.si_signo
-                # Ctrl-C comes from the kernel, and has reached Compose too.
-                if received.si_pid or received.si_signo != signal.SIGINT:
-                    os.kill(child, received.si_signo)
-        status = os.waitstatus_to_exitcode(ended[1])
-        return status if status >= 0 else 128 - status
+        status, number = run_child(lambda: self._become(host), renew)
+        self._signal = number or self._signal
+        return status

@@ -37,6 +37,12 @@ class Spec:
         """The labels of the workload, as workloads.workload.Workload.labels."""
         return merged_labels({each['name']: each['config'].get('Labels') or {} for each in self.request['containers']})[0]
 
+    def images_without(self, containers):
+        """``images`` without those that only the containers with these names run."""
+        others = {each['config']['Image'] for each in self.request['containers'] if each['name'] not in containers}
+        unused = {each['Image'] for each in self.configs} - others
+        return {name: each for name, each in self.images.items() if name not in unused}
+
 
 def spec_of(workloads, key, workload, containers, is_pinned=False, notes=None):
     """The Spec of a workload on this host. Raises as workloads.workloads.Workloads does.

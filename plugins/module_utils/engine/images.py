@@ -72,10 +72,11 @@ def is_here(engine, name, image_id, layers):
     return bool(ref)
 
 
-def for_creation(engine, name, image, application, arriving=()):
+def for_creation(engine, name, image, application, arriving=(), keeps_tag=False):
     """The name under which to create the containers of an application: ``name``, or an alias if that must keep its meaning on this host.
 
     :param image: ImageIdentity. :param arriving: applications whose containers are about to be created with this name.
+    :param keeps_tag: the name stays with the image that has it.
     :raises NoSuchImage: the engine does not have it.
     """
     ref = ref_of(engine, name, image.id, image.layers)
@@ -84,7 +85,7 @@ def for_creation(engine, name, image, application, arriving=()):
     if ref == name:
         return name
     alias = alias_of(name, image.layers)
-    chosen = name if _is_tag(name) and _may_take(engine, name, ref, application, arriving) else alias
+    chosen = name if _is_tag(name) and not keeps_tag and _may_take(engine, name, ref, application, arriving) else alias
     if chosen != ref:
         engine.tag(ref, chosen)
     if ref == alias != chosen:

@@ -15,7 +15,7 @@ from ..lib.clock import Clock
 from ..lib.texts import listed
 from ..lib.workers import Hurry
 from ..names import application_of
-from ..operations.steps import Ending, Progress, Steps, Wait
+from ..operations.steps import Cancelled, Ending, Progress, Steps, Wait
 from ..store.interface import Store
 from ..workloads.workload import Workload
 from . import versions
@@ -25,6 +25,8 @@ from .sets import Sets
 
 # For the next replica.
 _PATIENCE_S = 900.0
+# In the request of a version.
+_IS_ROLLBACK = 'is_rollback'
 
 
 class Rollback:
@@ -71,16 +73,38 @@ class Rollback:
         """Whether an application has any."""
         return bool(self._sets.read(name).replicas)
 
-    def roll_out(self, name: str, spec: Spec, remember: Callable[[str], None]) -> Steps[Ending]:
-        """Other hosts get the images from this one. :param remember: gets what ``follow`` needs."""
+    def is_rollback(self, name: str, version: str) -> bool:
+        """Whether a rollback has brought a version. Taking that back would begin a loop."""
+        return _IS_ROLLBACK in kept(self._store, self._key, name, version).request
+
+    def take_back(self, name: str, spec: Spec, bad: str) -> Steps[Ending]:
+        """Replace a version that has failed. Several hosts may do this at once, and repeat it."""
+        try:
+            return (yield from self.roll_out(name, spec, lambda _digest: None, bad))
+        except Cancelled:
+            version = self._sets.read(name).version
+            if not version or not self.is_rollback(name, version):
+                raise
+        return (yield from self.follow(name, version))
+
+    def roll_out(self, name: str, spec: Spec, remember: Callable[[str], None],
+                 only_from: str = '') -> Steps[Ending]:
+        """Other hosts get the images from this one. :param remember: gets what ``follow`` needs.
+
+        :raises Cancelled: the set has left the version ``only_from``.
+        """
         versions.check(spec)
         # No host refuses it for a file that a person has edited. That file stays.
-        request = {**spec.request, 'revision': self._sets.read(name).revision, 'needed': []}
+        request = {**spec.request, 'revision': self._sets.read(name).revision, 'needed': [],
+                   _IS_ROLLBACK: True}
         spec = new_spec(self._key, request, spec.images)
         digest = spec.digest
         keep(self._store, self._key, name, spec)
 
         def rolled_back(now: ReplicaSet) -> ReplicaSet:
+            if only_from and (now.version != only_from or now.held or any(
+                    each.state == DEPLOYED for each in now.replicas.values())):
+                raise Cancelled('It was deployed again meanwhile.')
             if now.held:
                 raise HistoryError('"ringfleet compose" is working on %s' % name, 'Try again.')
             return replace(now, version=digest, proven=digest, is_placed=False, refused={},

@@ -12,6 +12,8 @@ OPEN, DONE, FAILED, CANCELLED = 'open', 'done', 'failed', 'cancelled'
 # Its host is down or has long been silent. The host reports the outcome when it returns.
 UNKNOWN = 'unknown'
 BACKUP, DEPLOYMENT, DRILL = 'backup', 'deployment', 'drill'
+# Of a deployment by Watchtower or plain Compose, and of a replica.
+SUPERVISION = 'supervision'
 RESTORE, ROLLBACK, RESTORE_AS, RESTORE_INTO, TRIAL, PLACEMENT = READING_POINTS = (
     'restore', 'rollback', 'restore-as', 'restore-into', 'trial', 'placement')
 # These have their own protocols. The id of the last two is "kind:subject".

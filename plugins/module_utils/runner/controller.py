@@ -5,14 +5,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping, Sequence
+from dataclasses import replace
 from functools import partial
 from logging import Logger
 
 from ..cluster.last_pass import LastPass
+from ..cluster.scheduler.placement_labels import replaces
 from ..cluster.workload_status import OURS
 from ..engine.create_request import labels_of, name_of
-from ..engine.health import failed_start
+from ..engine.health import STARTING, failed_start, health_of
 from ..engine.interface import Inspected
 from ..errors import NoSuchContainer, RingfleetError, StoreError
 from ..lib.backoff import Backoff
@@ -23,7 +25,8 @@ from ..lib.problems import kinds
 from ..lib.problems.problem import Problem
 from ..lib.workers import Workers
 from ..model import RELEASED, WorkloadRow
-from ..names import UP
+from ..names import LABEL_MOVE, LABEL_PROJECT, LABEL_REPLACE, LABEL_SERVICE, UP, is_replica
+from ..workloads.start_order import jobs_of
 from ..workloads.workload import Workload
 from ..workloads.workloads import Workloads
 from .decision import Action, Down, Stopper, decide, is_wanted
@@ -41,11 +44,16 @@ class Runner:
 
     :param record_stop: writes to its row that a container, by name, stays stopped.
     :param is_member: whether this host has registered with the fleet.
+    :param deploying: returns the applications that "ringfleet compose" is deploying.
     """
 
     def __init__(self, host: str, last_pass: LastPass, workloads: Workloads, starter: Starter,
                  stops: Stops, record_stop: Callable[[Workload, str], None],
-                 is_member: Callable[[], bool], clock: Clock, jobs: Workers, log: Logger) -> None:
+                 is_member: Callable[[], bool], clock: Clock, jobs: Workers, log: Logger,
+                 deploying: Callable[[], Collection[str]] = tuple) -> None:
+        self._deploying = deploying
+        # {id of a container: since when nothing has kept Compose from starting it}
+        self._unstarted = Notes()
         self._host = host
         self._last_pass = last_pass
         self._record_stop = record_stop
@@ -125,6 +133,7 @@ class Runner:
         self._down, self._exclusive = down, exclusive
         present = {each.id for workload in ours for each in workload.containers}
         self._crashes.retain(present.__contains__)
+        self._unstarted.retain(down)
         self._tries.retain(present.__contains__)
         for notes in (self._reasons, self._waiting, self._refused):
             notes.retain(names)
@@ -169,8 +178,14 @@ class Runner:
         may_be_stopping = any(self._stops.may_be_stopping(each['Id']) for each in containers)
         for each in containers:
             down = self._down_of(each, len(containers) > 1)
+            if self._awaits_compose(workload, each):
+                down = replace(down, awaits_compose=True,
+                               is_given_up=self._is_given_up(workload, each['Id'], containers))
             action = decide(row, self._host, down)
-            if action is Action.RECORD_STOP:
+            if action is Action.RECORD_STOP and down.awaits_compose:
+                self._log.warning('container %s stays down: Compose has not started it', down.name)
+                self._record_stop(workload, down.name)
+            elif action is Action.RECORD_STOP:
                 self._log.info('container %s ended by itself and is not restarted, as its label '
                                'ringfleet.restart says', down.name)
                 self._record_stop(workload, down.name)
@@ -179,6 +194,29 @@ class Runner:
             elif action is Action.LEAVE:
                 self._waiting.drop(down.name)
         return due
+
+    def _awaits_compose(self, workload: Workload, container: Inspected) -> bool:
+        labels = labels_of(container)
+        if container['State']['Status'] != 'created' or LABEL_PROJECT not in labels or (
+                LABEL_MOVE in labels):
+            return False
+        if LABEL_REPLACE in labels:
+            return True
+        # The guard interrupts Compose for a project that replaces the one on another host.
+        return not (failed_start(container) or replaces(workload.labels))
+
+    def _is_given_up(self, workload: Workload, ident: str, containers: Sequence[Inspected]) -> bool:
+        now, jobs = self._clock.boottime(), jobs_of(containers)
+        running = [each for each in containers if each['State']['Status'] == 'running']
+        may_wait = any(health_of(each).check == STARTING or labels_of(each).get(
+            LABEL_SERVICE) in jobs for each in running)
+        # Without a running container, the record would stop the whole application.
+        if may_wait or not running or workload.name in self._deploying():
+            self._unstarted.drop(ident)
+            return False
+        since = self._unstarted.get(ident, now)
+        self._unstarted.put(ident, since)
+        return now >= since + SETTLED_S and not is_replica(workload.name)
 
     def _down_of(self, container: Inspected, is_in_project: bool) -> Down:
         ident, state = container['Id'], container['State']

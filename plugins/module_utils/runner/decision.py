@@ -64,6 +64,9 @@ class Down:
     is_in_project: bool = False
     is_settled: bool = True
     is_paced: bool = False
+    # Compose has created it, and has not started it; and Compose has had the time to do so.
+    awaits_compose: bool = False
+    is_given_up: bool = False
 
 
 def is_wanted(row: WorkloadRow, host: str, name: str, state: str) -> bool:
@@ -78,6 +81,9 @@ def decide(row: WorkloadRow, host: str, down: Down) -> Action:
     """The Action for a container of an application that ``host`` owns."""
     if not is_wanted(row, host, down.name, down.state) or down.stopper is Stopper.PERSON:
         return Action.LEAVE
+    if down.awaits_compose:
+        # Its migration may have failed. Only a person completes such a deployment.
+        return Action.RECORD_STOP if down.is_given_up else Action.WAIT
     if not row.exclusive:
         is_left_down = down.has_failed_start or down.stopper is Stopper.SHUTDOWN
         return Action.START if is_left_down else Action.LEAVE

@@ -18,6 +18,7 @@ from ..cluster.ring.node import Node
 from ..data.history.access import Offsite
 from ..data.history.restic import Restic
 from ..data.transfer.ssh import SshTransfer
+from ..deploy.supervision.compose_config import run_compose
 from ..engine.events import Events
 from ..engine.interface import Engine
 from ..failover.drill import busybox, http_client
@@ -78,6 +79,7 @@ class Outside:
     lock: Callable[[], Lock] = threading.Lock
     busybox: Callable[[], dict[str, bytes]] = busybox.files
     http_get: Callable[[str, int], str] = http_client.get
+    compose: Callable[[Sequence[str]], str] = run_compose
     restic: Restic = field(default_factory=Restic)
     offsite: Offsite | None = None
     receivers: Receivers = Receivers()

@@ -98,8 +98,13 @@ from ..deploy.containers import ServiceContainers
 from ..deploy.controller import TASK as DEPLOYMENTS_TASK
 from ..deploy.controller import Deployments
 from ..deploy.fresh_copy import FreshCopy
+from ..deploy.supervision.api import SupervisionApi
+from ..deploy.supervision.compose_config import PolicyReader
+from ..deploy.supervision.controller import Supervisions
 from ..deploy.supervision.lookout import Lookout
+from ..deploy.supervision.standings import Standings
 from ..deploy.supervision.supervisor import Supervisor
+from ..deploy.supervision.way_back import WayBack
 from ..engine.interface import Engine
 from ..errors import StoreError
 from ..failover.api import FailoverApi
@@ -305,6 +310,7 @@ class Watcher:
     shelf: Shelf
     trials: Trials
     restorer: Restorer
+    supervisor: Supervisor
     fetcher: Fetcher
 
     def __init__(self, outside: Outside, wake: Callable[[], None]) -> None:
@@ -416,7 +422,8 @@ class Watcher:
         self.applications = Applications(
             self._view, lambda: self.reconciler.missing(), sampler.health, self.clock,
             is_docker_silent=lambda: bool(self.engine_watch.silent_s()),
-            explained=lambda: set(self._more_problems()) | self.runner.explained(),
+            explained=lambda: {*self._more_problems(), *self.runner.explained(),
+                               *self.supervisor.deploying()},
             missing_reasons=lambda: self.missing.reasons(), ran=lambda ident: self.stops.ran(ident),
             hint=lambda name: self.replacements.hint(name))
         self.lookups = Lookups(
@@ -740,11 +747,11 @@ class Watcher:
             self.store, self.workloads, self.clock, adoption, self.inspector, self.start_gate,
             self.takeovers, self.stops, self.ledger, self.host, self.settings.recreate_s,
             self.last_pass, self._more_problems, lambda: self.runner.dependents(),
-            self.journal.switching)
+            self.journal.switching, lambda: self.supervisor.deploying())
         self.runner = Runner(
             self.host, self.last_pass, self.workloads, self.starter, self.stops,
             self.reconciler.record_stop, lambda: self.members.registered, self.clock,
-            self.new_pool('starts', 8), self.log)
+            self.new_pool('starts', 8), self.log, lambda: self.supervisor.deploying())
         self.leases = LeaseController(
             self.fencing, clock=self.clock, engine=self.engine, hooks=self.hooks, host=self.host,
             last_pass=self.last_pass, lease=self.lease, runner=self.runner,
@@ -942,7 +949,7 @@ class Watcher:
             last_pass=self.last_pass, load=self.load, scheduler=self.scheduler, store=self.store)
 
     def _build_restores(self) -> None:
-        first_start = FirstStart(
+        first_start = self.first_start = FirstStart(
             watch=Watch(
                 clock=self.clock, engine=self.engine, giving_away=self.giving_away, host=self.host,
                 settings=self.settings, workloads=self.workloads),
@@ -971,6 +978,7 @@ class Watcher:
                 operations=self.operations),
             former_files=FormerFiles(self.version_reader, self.records), timelines=self.timelines,
             replicas=rollback, sandbox=sandbox, catalogue=self.catalogue,
+            reader=self.version_reader,
             engine=self.engine, fetcher=self.fetcher, host=self.host, journal=self.journal,
             key=self.key, operations=self.operations, records=self.records, store=self.store)
         self.trials = Trials(
@@ -986,6 +994,11 @@ class Watcher:
             new_admission=self.new_admission, new_id=self.new_id, operations=self.operations,
             records=self.records, restorer=self.restorer, scheduler=self.scheduler,
             store=self.store, transfer=self.transfer)
+        self.present = Present(
+            inspect=self._inspect_now, reader=self.version_reader, clock=self.clock,
+            journal=self.journal, key=self.key, ledger=self.ledger, recorder=self.recorder,
+            last_pass=self.last_pass, store=self.store, timelines=self.timelines,
+            of_replica=partial(rollback.version_on, self.host), workloads=self.workloads)
         self.history = HistoryApi(
             self.new_pool('history of the page', 1), of_replicas=rollback.present,
             best_host=self.arrivals.best_host,
@@ -994,11 +1007,7 @@ class Watcher:
                 last_pass=self.last_pass, ledger=self.ledger, new_id=self.new_id,
                 operations=self.operations, standby=self.standby, store=self.store,
                 heartbeats=self.heartbeats, workloads=self.workloads),
-            present=Present(
-                inspect=self._inspect_now, reader=self.version_reader, clock=self.clock,
-                journal=self.journal, key=self.key, ledger=self.ledger, recorder=self.recorder,
-                last_pass=self.last_pass, store=self.store, timelines=self.timelines,
-                of_replica=partial(rollback.version_on, self.host), workloads=self.workloads),
+            present=self.present,
             access=self.access, catalogue=self.catalogue, clock=self.clock, host=self.host,
             host_versions=self.host_versions, hurry=self.hurry, key=self.key, ledger=self.ledger,
             lookups=self.lookups, members=self.members, new_id=self.new_id,
@@ -1008,7 +1017,28 @@ class Watcher:
     def _build_supervision(self) -> None:
         lookout = Lookout(clock=self.clock, engine=self.engine, ports=self.traffic_switch.ports,
                           stops=self.stops)
-        self.supervisor = Supervisor(engine=self.engine, lookout=lookout)
+        self.standings = Standings(self.records, self.clock, self.new_lock())
+        way_back = WayBack(
+            engine=self.engine, first_start=self.first_start, host=self.host, key=self.key,
+            lookout=lookout, reader=self.version_reader, reconciler=self.reconciler,
+            recorder=self.recorder, restorer=self.restorer, rollback=self.rollback,
+            stops=self.stops, store=self.store, workloads=self.workloads,
+            waiting=Waiting(clock=self.clock, hurry=self.hurry, new_id=self.new_id,
+                            store=self.store))
+        self.supervisor = Supervisor(
+            clock=self.clock, engine=self.engine, host=self.host, journal=self.journal,
+            lookout=lookout, operations=self.operations, present=self.present,
+            standings=self.standings, store=self.store, timelines=self.timelines, way_back=way_back)
+        self.supervisions = Supervisions(
+            clock=self.clock, host=self.host, host_versions=self.host_versions,
+            last_pass=self.last_pass, lock=self.new_lock(), lookout=lookout, new_id=self.new_id,
+            operations=self.operations, policies=PolicyReader(self.records, self._outside.compose),
+            rollback=self.rollback, sets=self.sets, standings=self.standings,
+            supervisor=self.supervisor)
+        self.supervision_api = SupervisionApi(
+            host=self.host, members=self.members, reader=self.version_reader,
+            rollback=self.rollback, sets=self.sets, standings=self.standings,
+            supervisions=self.supervisions, transfer=self.transfer)
 
     def _build_deployments(self) -> None:
         self.deployments = Deployments(
@@ -1155,6 +1185,7 @@ class Watcher:
             aside(600.0, 'trials', only(self.trials.run))
             aside(20.0, 'restored files', self.restorer.tidy)
 
+        aside(1.0, 'supervision', only(self.supervisions.run))
         aside(3.0, 'rehearsal', only(self.rehearsal.run))
         every(self.replicas.period_s, 'replicas', only(self.replicas.run))
         every(1.0, 'failover', only(self.failover.run))
@@ -1281,6 +1312,8 @@ class Watcher:
         register(self.job_api)
         self.peer_api.register(self.run_hosts)
         self.peer_api.register(self.logs)
+        register(self.supervision_api)
+        self.peer_api.register(self.supervision_api)
         self.api.add('history.password', self.history.password)
         self.api.add('load.host', self._announced)
         self.api.add(
@@ -1309,6 +1342,7 @@ class Watcher:
             lambda: self.standby.problems().values(), self.standby.unprotected,
             self.disks.problems, self.rehearsal.creations.problems, self.replicas.problems,
             self.dead_docker.problems, self.power.problems, self.renewed.problems,
+            self.standings.problems,
             self.recorder.problems, self.doubts.problems, self.restorer.problems,
             self.drills.problems, self.keeper.problems, self.offsite.problems, self.trials.problems,
             self.auditor.problems, self.replenisher.problems, self.notifier.problems,

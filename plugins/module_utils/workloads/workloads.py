@@ -35,6 +35,8 @@ from .mounts import ANONYMOUS, other_volumes
 
 _ONE_OFF = 'one-off container %s is running: wait for its end'
 NO_RESTART = {'Name': 'no', 'MaximumRetryCount': 0}
+# In a request: its images take no tag from another one. Watchtower would otherwise bring that one again.
+KEEPS_TAGS = 'keeps_tags'
 _STOP_TIMEOUT_S = 10
 # Largest writable layer that a move may lose, in bytes.
 _LAYER_LIMIT = 10 << 20
@@ -211,26 +213,27 @@ class Workloads:
 
     # -- changes ----------------------------------------------------------------------------------------------------
 
-    def create(self, request, move, images=None, host_names=None):
+    def create(self, request, move, images=None, host_names=None, staying=None):
         """Create the containers of a workload, which do not start yet, with all that they need. Returns the id of the workload.
 
         :param request: as returned by ``request``. :param move: id of the move, stored as a label of the containers.
         :param images: {name: ImageIdentity}, or None if the names are known to mean these images.
-        :param host_names: {container: the host name that it keeps}.
+        :param host_names: {container: the host name that it keeps}. :param staying: {name: id} of the containers that exist and stay.
         :raises EngineError: also if a new container would differ from the original.
         """
         key, images = (move, request.get('name')), images or {}
         try:
             with self._image_lock if images else contextlib.nullcontext():
                 others = self._arriving.all()
-                refs = {name: for_creation(self._engine, name, image, request['name'], [each[1] for each, names in others.items() if full_name(name) in names])
+                refs = {name: for_creation(self._engine, name, image, request['name'], [each[1] for each, names in others.items() if full_name(name) in names],
+                                           KEEPS_TAGS in request)
                         for name, image in images.items()}
                 self._arriving.put(key, set(map(full_name, images)))
-            return self._create(request, move, images, refs, host_names or {})
+            return self._create(request, move, images, refs, host_names or {}, staying or {})
         finally:
             self._arriving.drop(key)
 
-    def _create(self, request, move, images, refs, host_names):
+    def _create(self, request, move, images, refs, host_names, staying):
         """:param refs: {name of an image: that name, or its alias}."""
         for mount in (mount for each in request['containers'] for mount in each['config']['HostConfig'].get('Mounts') or ()):
             if mount.get('Type') == 'image' and refs.get(mount['Source'], mount['Source']) != mount['Source']:
@@ -244,7 +247,10 @@ class Workloads:
         for each in request['volumes']:
             self.data.placeholders.create_volume(each)
         idents = {each.name: each.id for each in self._engine.matching(LABEL_MOVE, move)}
+        idents.update(staying)
         for each in request['containers']:
+            if each['name'] in staying:
+                continue
             ident = idents.get(each['name'])
             image = images.get(each['config']['Image'])
             if ident and self._differences(each, ident, idents, image) and self._engine.inspect(ident)['State']['Status'] == 'created':
@@ -294,7 +300,11 @@ class Workloads:
 
     def stop(self, ref):
         """Stop all containers, those that others depend on last."""
-        for level in reversed(start_order.levels(self.inspect(ref))):
+        self.stop_containers(self.inspect(ref))
+
+    def stop_containers(self, containers):
+        """The same for some inspected containers."""
+        for level in reversed(start_order.levels(containers)):
             self._for_each(lambda each: self._engine.stop(each['Id'], stop_timeout_s(each)), [each for each in level if each['State']['Status'] in UP])
 
     def remove(self, ref):

@@ -10,13 +10,8 @@ from unittest.mock import Mock
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cli.main import main
-from ansible_collections.ringfleet.core.plugins.module_utils.operations.runner import (
-    OperationRunner,
-)
-from ansible_collections.ringfleet.core.plugins.module_utils.operations.steps import Wait
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc import client
 from ansible_collections.ringfleet.core.plugins.modules import recover
-from simulator.crash_injection import Crash
 from simulator.fixtures import replicas
 from simulator.fixtures.command_line import connect
 from simulator.fixtures.drill import settled, traces
@@ -30,41 +25,12 @@ from simulator.fixtures.history import (
     running,
     write,
 )
+from simulator.fixtures.kills import kill_at_each_step
 
 
 @pytest.fixture
 def kills(monkeypatch):
-    """Yields None for an undisturbed run. Then it yields each step that this run took, and the watcher is killed there."""
-    seen, armed = {}, []
-    enter, end = OperationRunner._enter, OperationRunner._end
-
-    def reach(*step):
-        seen[step] = True
-        if step in armed:
-            armed.clear()
-            raise Crash(step)
-
-    def entering(self, run, step):
-        is_entered = enter(self, run, step)
-        reach(run.operation.kind, run.operation.step, isinstance(step, Wait))
-        return is_entered
-
-    def ending(self, run, result):
-        reach(run.operation.kind, "before its result is recorded")
-        end(self, run, result)
-        reach(run.operation.kind, "before the ring has its result")
-
-    def each_step():
-        yield None
-        assert len(seen) > 3
-        for step in list(seen):
-            armed.append(step)
-            yield step
-            assert not armed
-
-    monkeypatch.setattr(OperationRunner, "_enter", entering)
-    monkeypatch.setattr(OperationRunner, "_end", ending)
-    return each_step()
+    return kill_at_each_step(monkeypatch)
 
 
 def command(fleet, *words):

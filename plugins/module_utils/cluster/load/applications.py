@@ -14,6 +14,7 @@ from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
 from ...lib.texts import age
 from ...model import RUNNING as WANTED
+from ...names import LABEL_MOVE
 from .condition import (
     CRASHES,
     CREATED,
@@ -89,7 +90,9 @@ class Applications:
             wanted[workload.name] = {}
             for each in workload.containers:
                 health, before = self._health_of(each.id), self._conditions.get(each.id)
-                if each.name in row.stopped or health is None:
+                # The row also has the containers that Compose has given up.
+                is_given_up = each.state == CREATED and LABEL_MOVE not in each.labels
+                if each.name in row.stopped and not is_given_up or health is None:
                     continue
                 wanted[workload.name][each.name] = each.id
                 if health.status == RUNNING:

@@ -278,6 +278,17 @@ class VersionRecorder:
             if is_over and health == HEALTHY:
                 self._probations.drop(name)
 
+    def reject(self, name: str, good: str, bad: str = '') -> None:
+        """The present version has failed its deployment, although it may have looked healthy.
+
+        :param good, bad: the hashes of a specification that is not meant, and of the one that is.
+        """
+        with self._lock:
+            line = self._timelines.known.get(name)
+            if line is not None and line.deployed != good and bad in ('', line.deployed):
+                self._probations.drop(name)
+                self._set_health(line, NEVER_HEALTHY)
+
     def _set_health(self, known: Timeline, health: str) -> None:
         def change(line: Timeline) -> Timeline:
             if line.deployed != known.deployed or line.point.health == health or line.is_restoring:

@@ -40,6 +40,12 @@ class Baseline(FromDict):
         """Whether a container has the image and the options of this version."""
         return self.fingerprints.get(name_of(container)) == fingerprint_of(container)
 
+    def has_other_build(self, container: Inspected) -> bool:
+        """Whether a container has another image under the same name, and the same options."""
+        options, _blank, image = self.fingerprints.get(name_of(container), '').partition(' ')
+        return options == labels_of(container).get(LABEL_CONFIG_HASH) and (
+            image != container['Image'])
+
 
 def fingerprint_of(container: Inspected) -> str:
     """Equal for containers that Compose has created from the same service and image."""

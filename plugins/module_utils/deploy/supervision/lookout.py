@@ -147,6 +147,11 @@ class Lookout:
             yield Progress('letting the new containers finish their start', True)
             yield Wait(listed(services))
 
+    def symptom(self, container: Inspected) -> Failure | None:
+        """What is wrong with a container now, with its log."""
+        found = verdict.symptom(container, self.age_s(container))
+        return replace(found, log=self.log(container['Id'])) if found else None
+
     def log(self, ident: str) -> str:
         """The last lines of a container; '' if its log driver keeps none."""
         try:

@@ -1,34 +1,151 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""All that follows Compose in a deployment."""
+"""All that follows Compose in a deployment. The only place that decides which version runs then."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Mapping, Sequence
+import contextlib
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
 from typing import Any
 
-from ...engine.interface import Engine
-from ...errors import NoSuchContainer
-from ...operations.steps import Ending, Steps
-from ...rpc.operation_record import FAILED
+from ...data.history.points import NEVER_HEALTHY
+from ...data.history.timeline import EDITS_MS
+from ...data.history.timelines import Timelines
+from ...engine.create_request import image_name, labels_of, name_of
+from ...engine.health import STARTING, UNHEALTHY, health_of
+from ...engine.interface import Engine, Inspected
+from ...engine.labels import is_true
+from ...errors import (
+    EngineUnavailable,
+    HistoryError,
+    NoSuchContainer,
+    OperationRefused,
+    RingfleetError,
+    StoreError,
+)
+from ...lib.clock import Clock
+from ...lib.texts import listed
+from ...model import WorkloadRow
+from ...names import LABEL_AUTO_ROLLBACK, LABEL_MOVE, LABEL_STANDBY
+from ...operations.runner import OperationRunner
+from ...operations.steps import Cancelled, Ending, Progress, Steps, Wait
+from ...replicas.local.readiness import has_finished
+from ...rpc.operation_record import DEPLOYMENT, DONE, FAILED, RESTORE, ROLLBACK
+from ...runner.restore.journal import Journal
+from ...runner.restore.present import Present
+from ...store.interface import Store
+from .. import policy as actions
 from ..policy import UpdatePolicy
+from . import texts
 from .baseline import Baseline, service_of
-from .failure import ComposeEnd, Failure
+from .failure import SUPERSEDED, ComposeEnd, Failure
 from .lookout import Lookout
+from .standings import Standings
+from .way_back import Stopping, WayBack
+
+# Without the ring or Docker, for example after a boot.
+_PATIENCE_S = 900
+# For so long, "status" shows a failure after which a whole version runs.
+_REPORTED_MS = 3600_000
+# A version that people have kept for so long counts as good. Otherwise one service that is never
+# healthy would bring back a version of months ago.
+_ACCEPTED_MS = 3600_000
+
+
+@dataclass(frozen=True)
+class Deployed:
+    """A deployment after the end of Compose. ``id``: that of its operation."""
+
+    id: str
+    name: str
+    before: Baseline
+    policies: Mapping[str, UpdatePolicy]
+    stopping: Stopping
+    end: ComposeEnd = ComposeEnd.SUCCEEDED
+    twin_failure: Failure | None = None
+    # By Watchtower or plain Compose, which may bring the same image again.
+    may_repeat: bool = False
+    # Only for a replica: ReplicaSet.version.
+    version: str = ''
 
 
 class Supervisor:
     """``before`` is what the method of that name has returned."""
 
-    def __init__(self, *, engine: Engine, lookout: Lookout) -> None:
+    def __init__(self, *, clock: Clock, engine: Engine, host: str, journal: Journal,
+                 lookout: Lookout, operations: OperationRunner, present: Present,
+                 standings: Standings, store: Store, timelines: Timelines,
+                 way_back: WayBack) -> None:
+        self._clock = clock
         self._engine = engine
+        self._host = host
+        self._journal = journal
         self._lookout = lookout
-        self._logs: dict[str, str] = {}
+        self._operations = operations
+        self._present = present
+        self._standings = standings
+        self._store = store
+        self._timelines = timelines
+        self._way_back = way_back
+
+    def deploying(self) -> dict[str, tuple[str, ...]]:
+        """{application that a command is deploying: the ids of its accepted containers}."""
+        names = (self._operations.get(each).subject
+                 for each in self._operations.claims((DEPLOYMENT,)))
+        return {name: self._standings.of(name).seen for name in names}
+
+    def is_restoring(self, name: str) -> bool:
+        """Whether a restore or rollback works on an application."""
+        return name in self._journal.switching() or (
+            name in self._operations.claims((RESTORE, ROLLBACK)).values())
 
     def before(self, name: str) -> dict[str, Any]:
-        """What runs now, as JSON."""
-        return self._lookout.baseline(name, '', ()).to_dict()
+        """What runs now, as JSON. :raises OperationRefused: it is being restored."""
+        if self.is_restoring(name):
+            raise OperationRefused('Application %s is being restored or rolled back' % name,
+                                   '"ringfleet operations" shows how far that is.')
+        row = self._store.read(WorkloadRow, name)
+        if row is None or row.owner != self._host:
+            return self._lookout.baseline(name, '', ()).to_dict()
+        self._present.record(row)
+        self.note_seen(name)
+        found = self._lookout.baseline(name, self.deployed_spec(row), row.stopped)
+        standing = self._standings.of(name)
+        if not standing.is_unproven and self.is_good(name, row.stopped):
+            self._standings.change(name, good=found)
+        elif standing.good.spec_hash:
+            found = replace(found, ports=standing.good.ports, exposed=standing.good.exposed)
+        return found.to_dict()
+
+    def deployed_spec(self, row: WorkloadRow) -> str:
+        """The hash of the present specification, without the edits for the next deployment."""
+        line, standing = self._timelines.known.get(row.name), self._standings.of(row.name)
+        if line is None:
+            is_same = set(standing.seen) == set(standing.good.starts)
+            return standing.good.spec_hash if is_same and standing.good.spec_hash else row.spec_hash
+        if not line.point.release or {each[:12] for each in standing.seen} != set(line.containers):
+            return ''
+        is_edited = line.is_edit and self._clock.wall() < line.began_at + EDITS_MS
+        return line.former if is_edited else line.deployed
+
+    def is_good(self, name: str, idle: Sequence[str]) -> bool:
+        """Whether the present version is one to go back to."""
+        if self._clock.wall() >= self._standings.of(name).seen_at + _ACCEPTED_MS:
+            return True
+        line = self._timelines.known.get(name)
+        if line is not None:
+            return line.point.health != NEVER_HEALTHY
+        return all(is_well(each) for each in self._lookout.containers(name)
+                   if name_of(each) not in idle)
+
+    def note_seen(self, name: str, **fields: Any) -> None:
+        """The present containers need no other supervision. :param fields: of their Standing."""
+        containers = self._lookout.containers(name)
+        moves = {labels_of(each).get(LABEL_MOVE, '') for each in containers}
+        self._standings.change(name, seen=tuple(each['Id'] for each in containers),
+                               moves=tuple(sorted(moves)), **fields)
 
     def is_ready(self, service: str, ident: str, before: Mapping[str, Any],
                  policy: UpdatePolicy | None) -> bool:
@@ -44,21 +161,233 @@ class Supervisor:
         """Wait until containers, by service, are ready and ``monitor`` is over."""
         return self._lookout.watch(containers, Baseline.from_dict(dict(before)), policies)
 
-    def conclude(self, ident: str, name: str, before: Mapping[str, Any],
-                 policies: Mapping[str, UpdatePolicy], end: ComposeEnd, failure: Failure | None,
-                 stopping: Callable[[Collection[str]], Steps[None]]) -> Steps[Ending]:
-        """Watch the new containers."""
-        if policies and end is ComposeEnd.SUCCEEDED and not failure:
-            new = {service_of(each): [each['Id']] for each in self._lookout.containers(name)
-                   if service_of(each) in policies}
-            failure = yield from self.watch(new, before, policies)
-        if failure:
-            self._logs[ident] = failure.log
-            return Ending('%s.' % failure, FAILED)
-        if end is not ComposeEnd.SUCCEEDED:
-            return Ending('Compose has not completed the deployment.', FAILED)
-        return Ending('%s is deployed.' % name)
-
     def log_of(self, ident: str) -> str:
         """The last lines of the container that has failed in an operation, or ''."""
-        return self._logs.get(ident, '')
+        return next((each.failure.log for each in self._standings.known.values()
+                     if each.operation == ident and each.failure), '')
+
+    def conclude(self, ident: str, name: str, before: Mapping[str, Any],
+                 policies: Mapping[str, UpdatePolicy], end: ComposeEnd, failure: Failure | None,
+                 stopping: Stopping) -> Steps[Ending]:
+        """``supervise`` for the command. :param failure: that of a twin."""
+        return self.supervise(Deployed(ident, name, Baseline.from_dict(dict(before)), policies,
+                                       stopping, end, failure))
+
+    def supervise(self, deployed: Deployed) -> Steps[Ending]:
+        """Watch the new containers, and take a bad version back if that is allowed. Can be
+        repeated after a restart. The first line of a failed Ending is the cause.
+        """
+        for _second in range(_PATIENCE_S):
+            with contextlib.suppress(StoreError, EngineUnavailable, NoSuchContainer):
+                return (yield from self._supervise(deployed))
+            yield Wait('the ring and Docker', 1.0)
+        return (yield from self._supervise(deployed))
+
+    def _supervise(self, deployed: Deployed) -> Steps[Ending]:
+        name = deployed.name
+        if self._standings.of(name).operation != deployed.id:
+            failure = deployed.twin_failure
+            if deployed.end is ComposeEnd.SUCCEEDED and not failure:
+                failure = yield from self._watch_new(deployed)
+                if failure is None:
+                    self._close(deployed, is_unproven=False, report='', unread='')
+                    return Ending('%s is deployed.' % name)
+                if failure.kind == SUPERSEDED:
+                    raise Cancelled('%s.' % failure)
+                if deployed.policies[failure.service].failure_action == actions.CONTINUE:
+                    self._close(deployed)
+                    return Ending('%s is deployed, but %s.' % (name, failure))
+            self._standings.change(name, operation=deployed.id, is_returning=False,
+                                   failure=failure or self._visible_failure(deployed))
+        try:
+            return (yield from self._mend(deployed))
+        except (StoreError, EngineUnavailable, NoSuchContainer):
+            raise
+        except RingfleetError as exc:
+            return (yield from self._leave(deployed, str(exc)))
+
+    def _changed(self, deployed: Deployed) -> list[Inspected]:
+        return [each for each in self._lookout.containers(deployed.name)
+                if not deployed.before.is_untouched(each)]
+
+    def _watch_new(self, deployed: Deployed) -> Steps[Failure | None]:
+        standing = self._standings.of(deployed.name)
+        watched: dict[str, list[str]] = {}
+        for each in self._lookout.containers(deployed.name):
+            is_unproven = standing.is_unproven and not standing.good.has(each)
+            if service_of(each) in deployed.policies and (
+                    is_unproven or not deployed.before.is_untouched(each)):
+                watched.setdefault(service_of(each), []).append(each['Id'])
+        if not watched:
+            return None
+        self._close(deployed, is_unproven=True)
+        return (yield from self._lookout.watch(watched, deployed.before, deployed.policies))
+
+    def _visible_failure(self, deployed: Deployed) -> Failure | None:
+        """What has made Compose give up, if a new container shows it."""
+        if deployed.end is not ComposeEnd.FAILED:
+            return None
+        return next(filter(None, map(self._lookout.symptom, self._changed(deployed))), None)
+
+    # -- after a failure --------------------------------------------------------------------------
+
+    def _mend(self, deployed: Deployed) -> Steps[Ending]:
+        name, before, way_back = deployed.name, deployed.before, self._way_back
+        standing = self._standings.of(name)
+        resumed = yield from way_back.resume(deployed.id, name)
+        row = self._store.read(WorkloadRow, name)
+        if row is not None and row.owner not in ('', self._host):
+            return Ending('%s\n%s has taken %s over, with %s.' % (
+                texts.cause(deployed.end, standing.failure), row.owner, name, row.image), FAILED)
+        if standing.is_returning and (self._recreated(deployed) or resumed and (
+                resumed.outcome == DONE)):
+            return self._returned(deployed, resumed or Ending(''))
+        if standing.is_returning and deployed.version:
+            return (yield from self._go_back(deployed, standing.good))
+        yield Progress('looking at its containers', deployed.end is ComposeEnd.SUCCEEDED)
+        if deployed.end is not ComposeEnd.SUCCEEDED:
+            yield from way_back.tidy(name)
+        containers, changed = self._lookout.containers(name), self._changed(deployed)
+        up = {name_of(each) for each in containers if each['State']['Status'] != 'exited'}
+        is_judged = deployed.end is ComposeEnd.SUCCEEDED and not deployed.twin_failure
+        if not is_judged and not changed and up.issuperset(before.running):
+            return self._unchanged(deployed)
+        if deployed.end is ComposeEnd.INTERRUPTED:
+            return (yield from self._make_whole(deployed))
+        if not self._wants_back(deployed):
+            return (yield from self._leave(deployed))
+        if obstacle := (yield from self._obstacle(deployed)):
+            return (yield from self._leave(deployed, obstacle))
+        return (yield from self._go_back(deployed, standing.good))
+
+    def _make_whole(self, deployed: Deployed) -> Steps[Ending]:
+        name, before = deployed.name, deployed.before
+        containers = self._lookout.containers(name)
+        has_started = any(each['State']['Status'] != 'created' and not before.has(each)
+                          for each in containers)
+        if not has_started and before.starts:
+            return (yield from self._go_back(deployed, before))
+        if self._wants_back(deployed) and not (yield from self._obstacle(deployed)):
+            return (yield from self._go_back(deployed, self._standings.of(name).good))
+        # Compose creates all containers before it starts the first one.
+        if not has_started or set(before.running).difference(map(name_of, containers)):
+            return (yield from self._leave(deployed))
+        yield from self._way_back.start(name, before)
+        return self._failed(deployed, 'The fleet has completed the deployment. %s' % (
+            texts.what_runs(self._lookout.containers(name), before)))
+
+    def _wants_back(self, deployed: Deployed) -> bool:
+        failure, services = self._standings.of(deployed.name).failure, list(deployed.policies)
+        if failure and failure.service in services:
+            services = [failure.service]
+        return any(deployed.policies[each].failure_action == actions.ROLLBACK for each in services)
+
+    def _obstacle(self, deployed: Deployed) -> Steps[str]:
+        """Why the fleet must not go back by itself, or ''."""
+        name, good = deployed.name, self._standings.of(deployed.name).good
+        if not good.spec_hash:
+            return texts.NO_FORMER_VERSION
+        containers = self._lookout.containers(name)
+        has_data = self._way_back.has_data(name, good, containers)
+        if has_data and not any(is_true(labels_of(each).get(LABEL_AUTO_ROLLBACK, ''))
+                                for each in containers):
+            return texts.NEEDS_LABEL
+        starting = yield from self._lookout.let_start(self._changed(deployed), deployed.before,
+                                                      has_data)
+        return '%s may still be starting' % listed(starting) if starting else ''
+
+    def _go_back(self, deployed: Deployed, target: Baseline) -> Steps[Ending]:
+        name, way_back = deployed.name, self._way_back
+        standing, containers = self._standings.of(name), self._lookout.containers(name)
+        keeps_tags = deployed.may_repeat and any(map(target.has_other_build, containers))
+        if deployed.version:
+            self._standings.change(name, is_returning=True)
+            return self._returned(deployed, (yield from way_back.replace_replicas(
+                deployed.id, name, target, deployed.version, keeps_tags)))
+        is_judged = deployed.end is ComposeEnd.SUCCEEDED
+        if self.is_restoring(name) or is_judged and any(
+                each['Id'] not in standing.seen for each in containers):
+            raise Cancelled('It was deployed or restored again meanwhile.')
+        # A person who has pressed Ctrl-C wants to keep the edits.
+        with_files = deployed.end is not ComposeEnd.INTERRUPTED
+        differing = way_back.differing(name, target, deployed.before, with_files)
+        if not differing and is_judged:
+            raise HistoryError(texts.SAME_VERSION)
+        if not differing:
+            yield from way_back.start(name, target)
+            return self._unchanged(deployed)
+        if not target.spec_hash:
+            raise HistoryError(texts.NO_FORMER_VERSION)
+        self._standings.change(name, is_returning=True)
+        ending = yield from way_back.replace_containers(
+            deployed.id, name, target, differing, deployed.stopping, with_files=with_files,
+            keeps_tags=keeps_tags)
+        if ending.outcome != DONE:
+            raise HistoryError(ending.result['failure'])
+        return self._returned(deployed, ending)
+
+    def _recreated(self, deployed: Deployed) -> list[Inspected]:
+        return [each for each in self._lookout.containers(deployed.name)
+                if labels_of(each).get(LABEL_MOVE) == deployed.id]
+
+    # -- endings ----------------------------------------------------------------------------------
+
+    def _returned(self, deployed: Deployed, ending: Ending) -> Ending:
+        name, containers = deployed.name, self._lookout.containers(deployed.name)
+        recreated = containers if deployed.version else self._recreated(deployed)
+        self._way_back.record(name)
+        good = self._standings.of(name).good
+        lines = [texts.runs_again(
+            name, recreated, self._way_back.has_data(name, good, containers),
+            any(LABEL_STANDBY in labels_of(each) for each in containers))]
+        if ending.result.get('kept'):
+            lines.append('The replaced files are kept as %s.' % ', '.join(ending.result['kept']))
+        is_pinned = deployed.may_repeat and any(
+            image_name(each) != each['Config']['Image'] for each in recreated)
+        if is_pinned:
+            lines.append(texts.TAG_KEPT)
+        if all(map(good.has, containers)):
+            self._standings.change(name, is_unproven=False)
+        if not deployed.version:
+            self.note_seen(name)
+        return self._failed(deployed, '\n'.join(lines), lasts=is_pinned)
+
+    def _unchanged(self, deployed: Deployed) -> Ending:
+        name, containers = deployed.name, self._lookout.containers(deployed.name)
+        text = 'No service has changed. %s' % texts.what_runs(containers, deployed.before)
+        if deployed.twin_failure and self._way_back.has_data(name, deployed.before, containers):
+            text += '\n' + texts.TWIN_HAS_RUN % name
+        return self._failed(deployed, text, lasts=self._standings.of(name).is_unproven)
+
+    def _leave(self, deployed: Deployed, obstacle: str = '') -> Steps[Ending]:
+        name = deployed.name
+        if not deployed.version:
+            with contextlib.suppress(HistoryError):
+                yield from self._way_back.keep_down(name)
+        containers = self._lookout.containers(name)
+        lines = ['It was not taken back: %s.' % obstacle.rstrip('.')] if obstacle else []
+        is_other = bool(deployed.before.starts) and not all(map(deployed.before.has, containers))
+        lines += [texts.what_runs(containers, deployed.before), texts.remedy(name, is_other)]
+        self._standings.change(name, is_unproven=True)
+        return self._failed(deployed, '\n'.join(lines), lasts=True)
+
+    def _failed(self, deployed: Deployed, text: str, lasts: bool = False) -> Ending:
+        cause = texts.cause(deployed.end, self._standings.of(deployed.name).failure)
+        report = '%s\n%s' % (cause, text)
+        self._close(deployed, report=report,
+                    reported_until=0 if lasts else self._clock.wall() + _REPORTED_MS)
+        return Ending(report, FAILED)
+
+    def _close(self, deployed: Deployed, **fields: Any) -> None:
+        # Watchtower may have replaced further containers, which get a supervision of their own.
+        if deployed.may_repeat or deployed.version:
+            self._standings.change(deployed.name, **fields)
+        else:
+            self.note_seen(deployed.name, **fields)
+
+
+def is_well(container: Inspected) -> bool:
+    """Whether a container runs and passes its health check, or has done its work."""
+    health = health_of(container)
+    return has_finished(container) or health.status in ('running', 'paused') and (
+        health.check not in (STARTING, UNHEALTHY))

@@ -12,7 +12,7 @@ from ...engine.health import HEALTHY, STARTING, UNHEALTHY, has_check, health_of
 from ...engine.interface import Inspected
 from ...runner.decision import Stopper
 from . import failure
-from .baseline import Baseline
+from .baseline import Baseline, service_of
 from .failure import Failure
 
 READY_S = 60
@@ -98,6 +98,7 @@ class Candidate:
     monitor_s: float
     # When it last ran, or had a reason not to.
     excused_at: float
+    started_at: float | None = None
     ready_at: float | None = None
     has_passed: bool = False
 
@@ -123,15 +124,29 @@ class Candidate:
 
     def _judge_running(self, seen: Sighting, now: float) -> Failure | None:
         check, limit_s = health_of(seen.container).check, ready_limit_s(seen.container)
+        if self.started_at is None:
+            # The restart of an unhealthy container does not give it more time.
+            self.started_at = now - seen.age_s
         if self.ready_at is None and seen.is_ready:
             self.ready_at = now
         if self.ready_at is None:
             kind = failure.NOT_HEALTHY if check in (STARTING, UNHEALTHY) else failure.NOT_LISTENING
-            return Failure(self.service, kind, limit_s=limit_s) if seen.age_s >= limit_s else None
+            is_late = now >= self.started_at + limit_s
+            return Failure(self.service, kind, limit_s=limit_s) if is_late else None
         if check == UNHEALTHY:
             return Failure(self.service, failure.TURNED_UNHEALTHY)
         self.has_passed = now >= self.ready_at + self.monitor_s
         return None
+
+
+def symptom(container: Inspected, age_s: float) -> Failure | None:
+    """The Failure of a new container for which Compose has waited in vain."""
+    health, service = health_of(container), service_of(container)
+    if health.restarts or health.status in ('exited', 'restarting') and health.exit_code:
+        return Failure(service, failure.CRASHED, exit_code=health.exit_code)
+    if health.check == UNHEALTHY:
+        return Failure(service, failure.NOT_HEALTHY, limit_s=int(age_s))
+    return None
 
 
 def is_starting(seen: Sighting, has_data: bool) -> bool:

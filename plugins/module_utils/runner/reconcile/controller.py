@@ -49,10 +49,12 @@ class Reconciler:
     :param recreate_s: seconds within which a removed workload may be recreated.
     :param more_problems: () to {workload: problem} from other parts. :param dependents: as runner.controller.Runner.dependents.
     :param switching: () to the names of the workloads whose containers a restore is replacing. They are left alone.
+    :param deploying: as deploy.supervision.supervisor.Supervisor.deploying. What Compose stops or removes meanwhile is not the wish of a user.
     """
 
     def __init__(self, store, workloads, clock, adoption, inspector, gate, takeovers, stops, ledger, host, recreate_s, last_pass, more_problems, dependents,
-                 switching=frozenset):
+                 switching=frozenset, deploying=dict):
+        self._deploying = deploying
         self._switching = switching
         self._stops = stops
         self._ledger = ledger
@@ -144,7 +146,7 @@ class Reconciler:
         self._confirm_stops(rows, managed)
         self._confirm_removals(rows, {each.name for each in managed} | set(problems) | switching)
         self._confirm_released(rows, summaries)
-        missing = tuple(name for name in missing_in(rows, summaries, self._host) if name not in switching)
+        missing = tuple(name for name in missing_in(rows, summaries, self._host) if name not in switching and name not in self._deploying())
         self._inspector.retain(managed)
         self._inspector.services.retain({name for name, row in rows.items() if row.owner == self._host}.union(self._arriving))
         inspected = inspected_in(self._last_pass.view, self._inspector, managed, statuses, rows)
@@ -185,6 +187,8 @@ class Reconciler:
             elif found is None or self._starts_soon(summary) or not self.time.take() or self._waits_for_lease(local, problems):
                 self._arriving.append(name)
                 return
+            elif status == VERSION and self._is_unproven(local, summary, rows[name]):
+                status = self._adopt(replace(local, has_failed=rows[name].desired_state == RUNNING, spec_hash=rows[name].spec_hash), rows, placements)
             else:
                 status = self._adopt(replace(local, has_failed=self._has_failed(summary)), rows, placements)
         statuses[name] = status
@@ -201,7 +205,7 @@ class Reconciler:
         row = rows[local.name]
         # During a move the copy has a temporary restart policy, which must not get into the stored creation request.
         found = self._inspector.of(summary, row.spec_hash) if not row.move else None
-        if found is not None and found.missing:
+        if found is not None and found.missing and local.name not in self._deploying():
             text = _MISSING % (local.name, ', '.join(found.missing), ', and its data is not copied' if found.unstored else '')
             problems.setdefault(local.name, Problem(kinds.SERVICE_MISSING, text, 'Run "ringfleet compose up -d", or take the service out of the Compose file'))
         elif found is not None and (found.replaced or found.rebuilt):
@@ -210,7 +214,7 @@ class Reconciler:
             text = 'Application %s gets no copies and no restore points of its present version: %s' % (local.name, found.unstored)
             problems.setdefault(local.name, Problem(kinds.COPY_IMPOSSIBLE, text))
         started = (row.desired_state == STOPPED and local.running) or any(each.name in row.stopped and each.state in UP for each in summary.containers)
-        is_new = found is not None and found.spec_hash not in ('', row.spec_hash)
+        is_new = found is not None and found.spec_hash not in ('', row.spec_hash) and not self._is_unproven(local, summary, row)
         if not (started or is_new or local.exclusive != row.exclusive) or not self.time.take():
             return
         if local.exclusive != row.exclusive:
@@ -221,6 +225,11 @@ class Reconciler:
             now = self._store.read(WorkloadRow, local.name)
             if now is not None and (now.owner, now.instance, now.move) == (self._host, local.instance, ''):
                 rows[local.name] = self._adoption.set_spec(now, found.spec_hash) or now
+
+    def _is_unproven(self, local, summary, row):
+        """Whether Compose is replacing containers of a workload. Until it has ended, a failover must start the former version, and not a mixture."""
+        idents = tuple(each.id for each in summary.containers)
+        return bool(row.spec_hash) and local.exclusive == row.exclusive and self._deploying().get(local.name, idents) != idents
 
     @staticmethod
     def local(summary):
@@ -336,6 +345,8 @@ class Reconciler:
             if not self.time.take():
                 break
             workload, container = there.get(name, (None, None))
+            if container is not None and container.id == ident and workload.name in self._deploying():
+                continue
             if container is None or container.id != ident or container.state in UP or self._desired_state.write(rows, workload, (name,), self._dependents()):
                 self._stops.recorded(name)
 
@@ -344,8 +355,8 @@ class Reconciler:
             if not self.time.take():
                 break
             row = self._store.read(WorkloadRow, name)
-            if row is not None and row.move:
-                # Wait for the end of the move, which may recreate the workload.
+            if row is not None and row.move or name in self._deploying():
+                # Wait for the end of the move or deployment, which may recreate the workload.
                 continue
             ours = name not in names and row is not None and row.owner == self._host and row.instance in removal.idents
             # A prune is meant to free disk space. A workload that had ended by itself, and should run, is missing and not released.

@@ -30,6 +30,8 @@ from ..starter import Starter
 
 # For the lease, and for containers that wait for others.
 _MORE_S = 120.0
+# Until all containers of a project have had their turn to start.
+_TURNS_S = 600.0
 # Between two starts of a container that crashes.
 _AGAIN_S = 5.0
 
@@ -82,6 +84,24 @@ class FirstStart:
             unwell = [each for each in ran
                       if each in crashed or health_of(each).check in (STARTING, UNHEALTHY)]
             yield Wait(listed([name_of(each) for each in unwell]))
+
+    def resume(self, name: str, instance: str, idle: Collection[str], is_exclusive: bool,
+               resumed: Collection[str]) -> Steps[None]:
+        """Only start the new containers, and the stopped ones among ``resumed``. Raises as ``run``.
+        """
+        stopped = {each['Id']: each['State']['StartedAt']
+                   for each in self._workloads.inspect(instance)
+                   if each['State']['Status'] == 'exited' and name_of(each) in resumed}
+        until = self._clock.monotonic() + _TURNS_S
+        while True:
+            again = [each['Id'] for each in self._workloads.inspect(instance)
+                     if stopped.get(each['Id']) == each['State']['StartedAt']]
+            outcome = self._starter.start_new(name, instance, idle, is_exclusive, again)
+            if outcome.step is Step.GO:
+                return
+            if outcome.step is Step.REFUSE or self._clock.monotonic() > until:
+                raise HistoryError('it cannot start: %s' % outcome.reason)
+            yield Wait()
 
     def symptoms(self, instance: str, idle: Collection[str]) -> dict[str, str]:
         """{container: what is wrong}. Without log lines: all hosts and readers see these texts."""

@@ -73,6 +73,12 @@ class Restore(FromDict):
     # The restored Point, and the Point.position and generation of the former data.
     restored: Mapping[str, Any] = field(default_factory=dict)
     old_position: Mapping[str, Any] = field(default_factory=dict)
+    # After a failed deployment: {name: id} of the containers that are not replaced, the names of
+    # all that must run, and the specification of the failed version, which its row may lack.
+    is_partial: bool = False
+    staying: Mapping[str, str] = field(default_factory=dict)
+    running: tuple[str, ...] = ()
+    present_hash: str = ''
 
 
 class Journal:

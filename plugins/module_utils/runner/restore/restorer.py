@@ -18,8 +18,10 @@ from ...data.history.branches import with_compose_files
 from ...data.history.catalogue import Catalogue, History
 from ...data.history.fetch import Fetcher
 from ...data.history.manifest import Manifest
-from ...data.history.points import Point
+from ...data.history.points import VERSION, Point
 from ...data.history.timelines import Timelines
+from ...data.history.version_reader import VersionReader
+from ...engine import images
 from ...engine.interface import Engine
 from ...errors import HistoryError, OperationRefused, RingfleetError
 from ...lib.problems.problem import Problem
@@ -29,11 +31,13 @@ from ...model import WorkloadRow
 from ...operations.runner import OperationRunner, State, interrupted
 from ...operations.steps import Cancelled, Ending, Progress, Steps, Wait
 from ...rpc.operation_record import (
+    DEPLOYMENT,
     DONE,
     READING_POINTS,
     RESTORE,
     RESTORE_AS,
     RESTORE_INTO,
+    SUPERVISION,
     Operation,
 )
 from ...store.interface import Store
@@ -74,7 +78,7 @@ class Restorer:
     """
 
     def __init__(self, *, announce: Callable[[str, str], None], catalogue: Catalogue,
-                 engine: Engine, fetcher: Fetcher, host: str,
+                 engine: Engine, fetcher: Fetcher, host: str, reader: VersionReader,
                  journal: Journal, key: bytes, operations: OperationRunner,
                  former_files: FormerFiles, records: HostFiles, replicas: ReplicaRollback,
                  sandbox: Sandbox, store: Store, switch: Switch, timelines: Timelines) -> None:
@@ -83,6 +87,7 @@ class Restorer:
         self._engine = engine
         self._fetcher = fetcher
         self._host = host
+        self._reader = reader
         self._journal = journal
         self._key = key
         self._operations = operations
@@ -176,6 +181,35 @@ class Restorer:
         if 'digest' in state:
             return (yield from self._announced(name, self._replicas.follow(name, state['digest'])))
         raise interrupted(operation, 'Nothing was changed. Run it again.')
+
+    def bring_images(self, ident: str, name: str, spec: Spec) -> Steps[None]:
+        """Give Docker the images of a Spec. Asks the repositories only if one is missing."""
+        if not all(images.is_here(self._engine, image, each.id, each.layers)
+                   for image, each in spec.images.items()):
+            yield from self._fetcher.bring_images(spec.images, self._catalogue.read(name),
+                                                  self._fetcher.folder(ident, 'image'))
+
+    def take_back(self, entry: Restore, spec: Spec, with_files: bool,
+                  before_stop: Steps[None]) -> Steps[Ending]:
+        """Undo a failed deployment. The ring has the former version, so no point is needed."""
+        name, own, files = entry.name, Fetched(spec, self.point_folder(entry.id)), FilePlan()
+        yield from self.bring_images(entry.id, name,
+                                     replace(spec, images=spec.images_without(entry.staying)))
+        manifest.write(self._files, own.folder, spec, entry.idle)
+        if with_files:
+            present = kept_if_any(self._store, self._key, name, entry.present_hash)
+            files = self._former_files.gather(own, own, own, present, True, with_keys=False)
+        if name in self._timelines.known:
+            point = Point('', name, VERSION, digest=self._reader.of(spec).digest(self._key))
+            entry = replace(entry, restored=manifest.described(point, self._key, spec).to_dict())
+        yield from before_stop
+        return (yield from self._switch.begin(entry, Manifest(spec, entry.idle), files))
+
+    def resume_taking_back(self, ident: str, name: str) -> Steps[Ending | None]:
+        """Go on with that after a restart. None if nothing is under way."""
+        if any(each.id == ident for each in self._journal.all()):
+            return (yield from self._switch.resume(name))
+        return None
 
     def _row(self, name: str) -> WorkloadRow:
         return self._store.read(WorkloadRow, name) or WorkloadRow(name)
@@ -310,7 +344,8 @@ class Restorer:
     def tidy(self) -> None:
         """Delete the restored files that nothing needs any more. Their points still exist."""
         for path in self._files.children(self._fetcher.folder()):
-            name, open_now = posixpath.basename(path), self._operations.claims(READING_POINTS)
+            name = posixpath.basename(path)
+            open_now = self._operations.claims((*READING_POINTS, DEPLOYMENT, SUPERVISION))
             copy = name.removeprefix(_COPY) if name.startswith(_COPY) else ''
             if name in {*open_now, *self._fetcher.sending(),
                         *(each.id for each in self._journal.all())} or copy in open_now.values():

@@ -17,7 +17,7 @@ from dataclasses import replace
 from logging import Logger
 
 from ...cluster.last_pass import LastPass
-from ...cluster.locks.lock import Lock, released, taken
+from ...cluster.locks.lock import Lock, lock_of, released, taken
 from ...cluster.scheduler.placement_labels import priority
 from ...cluster.spec_store import Spec, keep, kept, kept_if_any
 from ...data.history.manifest import Manifest
@@ -100,7 +100,8 @@ class Switch:
     def begin(self, entry: Restore, manifest: Manifest, files: FilePlan) -> Steps[Ending]:
         """Run a new restore."""
         spec, before = manifest.spec, self._row(entry.name)
-        last = kept_if_any(self._store, self._key, entry.name, before.spec_hash)
+        last = kept_if_any(self._store, self._key, entry.name,
+                           entry.present_hash if entry.is_partial else before.spec_hash)
         present = last if before.owner else None
         reasons = self._workloads.conflicts(dict(spec.request, data=[], files=''))
         if reasons:
@@ -177,6 +178,9 @@ class Switch:
         if row.locked_by == _BY:
             self._store.swap(row, released(row))
         ending = _ending(entry, self._host, row.owner, readers)
+        if entry.is_partial:
+            ending = replace(ending, result={'kept': list(entry.kept),
+                                             'failure': entry.failure or ending.message})
         # Without the entry, a new watcher could not tell this restore from one that never began.
         # The runner writes it later if the disk is full.
         with contextlib.suppress(FilesError):
@@ -199,7 +203,8 @@ class Switch:
                                                     for each in here):
             raise HistoryError('%s has containers of that name which the fleet does not own'
                                % self._host, 'Remove them, or wait until they are adopted.')
-        if row.owner:
+        # The command that has deployed the failed version still has its lock.
+        if row.owner and not (entry.is_partial and lock_of(row, now)):
             self._store.swap(row, taken(row, Lock(_BY, 'a restore', now + _LOCK_S * 1000, _LOCK_S),
                                         now))
         old = self._workloads.inspect(row.instance) if here else []
@@ -208,7 +213,7 @@ class Switch:
                                'Deploy it without that option, or use --into.')
         self._journal.put(replace(
             entry, stage=STOPPING, before=row.to_dict(), stopped_at=now,
-            old={each['Id']: name_of(each) for each in old},
+            old={each['Id']: name_of(each) for each in old if name_of(each) not in entry.staying},
             # After "docker compose down", only the specification has the names.
             old_host_names={**present.host_names, **present_host_names(present.request, old)},
             down=tuple(name_of(each) for each in old if each['State']['Status'] not in UP),
@@ -228,33 +233,44 @@ class Switch:
             self._create(entry, spec)
         elif entry.stage == PLACING:
             entry = self._journal.rename_all(entry)
-            if not is_named:
+            if not is_named or entry.staying:
                 self._name(row, entry, spec)
             self._journal.put(replace(entry, stage=STARTING, has_run=True))
         else:
-            yield from self._first_start.run(entry.name, entry.instance, spec, entry.idle,
-                                             is_exclusive(spec.labels))
+            if entry.is_partial:
+                yield from self._first_start.resume(entry.name, entry.instance, entry.idle,
+                                                    is_exclusive(spec.labels), entry.running)
+            # The trouble of a service that was not deployed must not bring the bad version back.
+            idle = (*entry.idle, *entry.staying)
+            if not entry.is_partial or set(entry.running).difference(idle):
+                yield from self._first_start.run(entry.name, entry.instance, spec, idle,
+                                                 is_exclusive(spec.labels))
             self._journal.put(replace(entry, stage=FINISHING))
 
     def _create(self, entry: Restore, spec: Spec) -> None:
         old, first = list(map(self._engine.inspect, entry.old)), entry.before['instance']
-        if any(each['State']['Status'] in UP for each in old):
-            # Docker would start them at a boot, with data that is not theirs.
-            self._workloads.disable_restart(first)
-            self._stops.announce(list(entry.old))
-            self._workloads.stop(first)
+        if first not in entry.old:
+            first = min(entry.old, default='')
         for each in old:
+            # Docker would start them at a boot, with data that is not theirs.
             self._engine.set_restart(each['Id'], NO_RESTART)
+        if any(each['State']['Status'] in UP for each in old):
+            self._stops.announce(list(entry.old))
+            self._workloads.stop_containers(old)
+        for each in old:
             if name_of(each) == entry.old[each['Id']]:
                 self._engine.rename(each['Id'], leftover_name(name_of(each), first))
         entry = self._journal.rename_all(entry)
-        instance = self._workloads.create(dict(spec.request, files=''), entry.id, spec.images,
-                                          {**entry.old_host_names, **entry.host_names})
+        instance = self._workloads.create(dict(spec.request, files=''), entry.id,
+                                          spec.images_without(entry.staying),
+                                          {**entry.old_host_names, **entry.host_names},
+                                          entry.staying)
         new = self._workloads.inspect(instance)
         if entry.with_data:
             self._places.fill_layers(spec, self._folder_of(entry.id), new)
-        entry = self._places.plan_data(
-            entry, spec, new, [dict(each, Name='/' + entry.old[each['Id']]) for each in old])
+        former = [dict(each, Name='/' + entry.old[each['Id']]) for each in old]
+        former += [each for each in new if name_of(each) in entry.staying]
+        entry = self._places.plan_data(entry, spec, new, former)
         self._journal.put(replace(entry, stage=PLACING, instance=instance))
 
     def _name(self, row: WorkloadRow, entry: Restore, spec: Spec) -> None:

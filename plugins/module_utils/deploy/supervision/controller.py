@@ -1,0 +1,212 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Notices the deployments of Watchtower, of plain Compose and of replicas, and supervises them."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Callable, Collection
+from dataclasses import replace
+
+from ...cluster.last_pass import LastPass
+from ...cluster.versions import HostVersions
+from ...cluster.workload_status import OURS
+from ...engine.create_request import name_of
+from ...engine.interface import Inspected
+from ...errors import EngineError, FilesError
+from ...lib.clock import Clock
+from ...lib.workers import Lock
+from ...model import WorkloadRow
+from ...names import LABEL_MOVE, LABEL_PROJECT, application_of, is_replica, replica_name
+from ...operations.runner import OperationRunner, State
+from ...operations.steps import Cancelled, Ending, Steps
+from ...replicas.local.containers import ids_of
+from ...replicas.replica_set import HEALTHY, STARTING, UNHEALTHY, ReplicaSet
+from ...replicas.rollback import Rollback
+from ...replicas.sets import Sets
+from ...rpc.operation_record import SUPERVISION, Operation
+from ...workloads.workload import Workload
+from ..policy import UpdatePolicy
+from .baseline import Baseline, service_of
+from .compose_config import PolicyReader
+from .lookout import Lookout
+from .standings import Standings
+from .supervisor import Deployed, Supervisor, is_well
+from .verdict import READY_S
+
+SINCE = '1.14.0'
+_STARTED = (STARTING, HEALTHY, UNHEALTHY)
+_CLAIM = 'supervision %s'
+# Between two looks at a version that has not been good so far.
+_AGAIN_S = 5.0
+
+
+class Supervisions:
+    """``run`` needs a thread of its own, and raises as the store does."""
+
+    def __init__(self, *, clock: Clock, host: str, host_versions: HostVersions, last_pass: LastPass,
+                 lock: Lock, lookout: Lookout, new_id: Callable[[], str],
+                 operations: OperationRunner, policies: PolicyReader, rollback: Rollback,
+                 sets: Sets, standings: Standings, supervisor: Supervisor) -> None:
+        self._clock = clock
+        self._host = host
+        self._host_versions = host_versions
+        self._last_pass = last_pass
+        self._lock = lock
+        self._lookout = lookout
+        self._new_id = new_id
+        self._operations = operations
+        self._policies = policies
+        self._rollback = rollback
+        self._sets = sets
+        self._standings = standings
+        self._supervisor = supervisor
+        self._deploying: Collection[str] = ()
+        # {project: (what the last look at its version has found, when the next one is due)}
+        self._looks: dict[str, tuple[object, float]] = {}
+        operations.on_restart(SUPERVISION, self._steps)
+
+    def is_open(self, name: str) -> bool:
+        """Whether the replica of this host is being supervised, or is about to be."""
+        with self._lock:
+            own = self._sets.known.get(name, ReplicaSet()).replicas.get(self._host)
+            standing, view = self._standings.known.get(name), self._last_pass.view
+            replica = replica_name(name, self._host)
+            is_here = view.statuses.get(replica) == OURS or replica in view.arriving
+            if is_here and own and standing and own.version and own.state in _STARTED:
+                return standing.seen != (own.version,) or self._is_supervised(name)
+            return self._is_supervised(name)
+
+    def _is_supervised(self, name: str) -> bool:
+        return _CLAIM % name in self._operations.claims((SUPERVISION,)).values()
+
+    def run(self) -> None:
+        """Look at all projects. Asks neither Docker nor the ring about those that are settled."""
+        if self._last_pass.last_run_at is None:
+            return
+        view, deploying = self._last_pass.view, self._supervisor.deploying()
+        if set(self._deploying).difference(deploying):
+            # The reconciler has postponed its writes.
+            self._last_pass.look_again()
+        self._deploying = deploying
+        for workload in view.managed:
+            name = application_of(workload.name)
+            is_busy = name in deploying or self._is_supervised(name) or (
+                self._supervisor.is_restoring(name))
+            if view.statuses.get(workload.name) == OURS and LABEL_PROJECT in workload.labels and (
+                    not is_busy and not view.rows[workload.name].move):
+                # The reconciler reports what Docker refuses.
+                with self._lock, contextlib.suppress(EngineError):
+                    self._look(name, workload, view.rows[workload.name])
+        names = {application_of(row.name) for row in view.rows.values() if row.owner == self._host}
+        names.update(deploying, map(application_of, view.arriving),
+                     filter(self._is_supervised, self._standings.known),
+                     (name for name, each in dict(self._sets.known).items()
+                      if self._host in each.replicas))
+        self._standings.retain(names)
+        self._looks = {name: each for name, each in self._looks.items() if name in names}
+
+    def _look(self, name: str, workload: Workload, row: WorkloadRow) -> None:
+        standing, version = self._standings.of(name), ''
+        seen = tuple(each.id for each in workload.containers)
+        if is_replica(workload.name):
+            own = self._sets.known.get(name, ReplicaSet()).replicas.get(self._host)
+            if own is None or not own.version or own.state not in _STARTED:
+                return
+            version, seen = own.version, (own.version,)
+            if own.containers != ids_of(workload) and seen == standing.seen:
+                return
+        if not set(seen) <= set(standing.seen):
+            self._notice(name, workload, seen, version)
+        elif standing.report and 0 < standing.reported_until <= self._clock.wall():
+            self._standings.change(name, report='')
+        elif workload.name not in self._last_pass.view.uninspected:
+            self._note_good(name, row, seen, version)
+
+    def _notice(self, name: str, workload: Workload, seen: tuple[str, ...], version: str) -> None:
+        """A project has new containers, or its replica has a new version."""
+        standing, containers = self._standings.of(name), self._lookout.containers(name)
+        if [each['Id'] for each in containers] != [each.id for each in workload.containers]:
+            return
+        moves = {each.id: each.labels.get(LABEL_MOVE, '') for each in workload.containers}
+        noted = {'seen': seen, 'moves': tuple(sorted(set(moves.values()))), 'unread': ''}
+        if version and self._rollback.is_rollback(name, version):
+            self._standings.change(name, **noted, is_unproven=False,
+                                   report=standing.report if standing.is_returning else '')
+            return
+        is_by_person = any(move in ('', *standing.moves) for ident, move in moves.items()
+                           if ident not in standing.seen and ident not in standing.good.starts)
+        new = [each for each in containers if version or each['Id'] not in standing.good.starts]
+        policies = {}
+        if standing.good.spec_hash and (version or is_by_person) and (
+                not self._host_versions.has_older(SINCE)):
+            try:
+                policies = self._policies.of(name, new)
+            except FilesError as exc:
+                noted['unread'] = exc.message
+        if name in self._supervisor.deploying():
+            return
+        if not any(service_of(each) in policies for each in new):
+            self._standings.change(name, **noted, is_unproven=False, report='')
+            return
+        starts = {each['Id']: '' if each in new else each['State']['StartedAt']
+                  for each in containers}
+        state = {'before': replace(standing.good, starts=starts).to_dict(), 'version': version,
+                 'policies': {service: each.to_dict() for service, each in policies.items()}}
+        operation = Operation(self._new_id(), SUPERVISION, name)
+        self._standings.change(name, **noted, is_unproven=True)
+        self._operations.start(operation, self._steps(operation, state), _CLAIM % name, **state)
+
+    def _steps(self, operation: Operation, state: State) -> Steps[Ending]:
+        name = operation.subject
+        policies = {key: UpdatePolicy.from_dict(each) for key, each in state['policies'].items()}
+        steps = self._supervisor.supervise(Deployed(
+            operation.id, name, Baseline.from_dict(state['before']), policies, _hold_nothing,
+            may_repeat=True, version=state['version']))
+        while name not in self._supervisor.deploying() or self._supervisor.is_restoring(name):
+            try:
+                step = next(steps)
+            except StopIteration as end:
+                ending: Ending = end.value
+                return ending
+            yield step
+        raise Cancelled('Another deployment has begun.')
+
+    def _note_good(self, name: str, row: WorkloadRow, seen: tuple[str, ...], version: str) -> None:
+        """Remember the present version for the next deployment, as soon as it works."""
+        standing, now = self._standings.of(name), self._clock.monotonic()
+        spec_hash = version or self._supervisor.deployed_spec(row)
+        found = (seen, spec_hash, row.stopped, standing.is_unproven)
+        last, due = self._looks.get(name, (None, 0.0))
+        if not spec_hash or seen != standing.seen or found == last and now < due:
+            return
+        self._looks[name] = found, now + _AGAIN_S
+        containers = self._lookout.containers(name)
+        if not containers or not version and tuple(each['Id'] for each in containers) != seen:
+            return
+        age_s = min(map(self._lookout.age_s, containers))
+        if standing.is_unproven:
+            wanted = [each for each in containers if name_of(each) not in standing.good.idle
+                      if not (standing.good.has(each) and name_of(each) in row.stopped)]
+            is_good = all(self._has_recovered(each, standing.good) for each in wanted)
+        else:
+            is_good = self._supervisor.is_good(name, row.stopped)
+        if not is_good:
+            return
+        good = self._lookout.baseline(name, spec_hash, row.stopped)
+        if list(good.starts) == [each['Id'] for each in containers]:
+            self._standings.change(name, good=good, is_unproven=False,
+                                   report='' if standing.is_unproven else standing.report)
+            # A young container may open more ports.
+            self._looks[name] = found, now + READY_S if age_s < READY_S else float('inf')
+
+    def _has_recovered(self, container: Inspected, good: Baseline) -> bool:
+        if container['State']['Status'] != 'running':
+            return is_well(container)
+        return self._lookout.age_s(container) >= READY_S and self._lookout.is_ready(
+            service_of(container), container, good)
+
+
+def _hold_nothing(_services: Collection[str]) -> Steps[None]:
+    yield from ()

@@ -1,0 +1,196 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Lets a project run one whole version after a deployment has gone wrong. Never changes data."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Callable, Collection, Sequence
+from functools import partial
+
+from ...cluster.spec_store import Spec, kept, kept_if_any, new_spec
+from ...data.history.recorder import VersionRecorder
+from ...data.history.version_reader import VersionReader
+from ...engine.create_request import labels_of, name_of, shared_with
+from ...engine.interface import Engine, Inspected
+from ...errors import HistoryError, RingfleetError
+from ...model import WorkloadRow
+from ...names import is_compose_successor
+from ...operations.steps import Ending, Progress, Steps
+from ...operations.waiting import Waiting
+from ...replicas.rollback import Rollback
+from ...runner.reconcile.controller import Reconciler
+from ...runner.restore.first_start import FirstStart
+from ...runner.restore.journal import Restore
+from ...runner.restore.restorer import Restorer
+from ...runner.stops import Stops
+from ...store.interface import Store
+from ...workloads.data import VOLUME, data_in
+from ...workloads.file_versions import is_below
+from ...workloads.workloads import KEEPS_TAGS, Workloads
+from .baseline import Baseline, service_of
+from .lookout import Lookout
+
+# Is called with services before their containers stop.
+Stopping = Callable[[Collection[str]], Steps[None]]
+_ADOPTION_S = 60.0
+
+
+class WayBack:
+    """Methods raise HistoryError if they cannot do their work, and as store and engine do."""
+
+    def __init__(self, *, engine: Engine, host: str, key: bytes, lookout: Lookout,
+                 reader: VersionReader, reconciler: Reconciler, recorder: VersionRecorder,
+                 restorer: Restorer, rollback: Rollback, first_start: FirstStart, stops: Stops,
+                 store: Store, waiting: Waiting, workloads: Workloads) -> None:
+        self._engine = engine
+        self._host = host
+        self._key = key
+        self._lookout = lookout
+        self._reader = reader
+        self._reconciler = reconciler
+        self._recorder = recorder
+        self._restorer = restorer
+        self._rollback = rollback
+        self._first_start = first_start
+        self._stops = stops
+        self._store = store
+        self._waiting = waiting
+        self._workloads = workloads
+
+    def tidy(self, name: str) -> Steps[None]:
+        """Leave one container for each name, if Compose has ended while it replaced one."""
+        # Docker completes a stop although its client is gone.
+        yield from self._waiting.until(
+            partial(self._lookout.containers, name),
+            lambda found: not any(self._stops.may_be_stopping(each['Id']) for each in found),
+            _ADOPTION_S, 'containers to stop')
+        containers = {name_of(each): each for each in self._lookout.containers(name)}
+        for temporary, each in containers.items():
+            if is_compose_successor(temporary, labels_of(each), each['State']['Status']):
+                final = temporary.partition('_')[2]
+                if final in containers:
+                    self._engine.remove(each['Id'])
+                else:
+                    self._engine.rename(each['Id'], final)
+
+    def _adopted(self, name: str) -> Steps[WorkloadRow]:
+        """The row, as soon as it names the present containers."""
+        def look() -> WorkloadRow | None:
+            row = self._store.read(WorkloadRow, name) or WorkloadRow(name)
+            if row.move or row.owner not in ('', self._host):
+                raise HistoryError('%s has taken it over' % (row.move_to or row.owner))
+            here = self._lookout.containers(name)
+            return row if row.owner and (not here or here[0]['Id'] == row.instance) else None
+
+        found = yield from self._waiting.until(look, bool, _ADOPTION_S, 'its adoption')
+        if found is None:
+            raise HistoryError('the fleet has not adopted its containers')
+        return found
+
+    def has_data(self, name: str, target: Baseline, containers: Sequence[Inspected]) -> bool:
+        """Whether the present or the former version writes data."""
+        mounts = self._workloads.mounts(containers)
+        data, shared = list(mounts.data), list(mounts.shared)
+        if spec := kept_if_any(self._store, self._key, name, target.spec_hash):
+            data += data_in(spec.request)
+            shared += spec.request['shared']
+        return bool(shared) or any(not each.read_only for each in data)
+
+    def differing(self, name: str, target: Baseline, before: Baseline,
+                  with_files: bool) -> list[str]:
+        """The names of the containers that are not those of a version, or that are missing."""
+        containers = self._lookout.containers(name)
+        spec = kept_if_any(self._store, self._key, name, target.spec_hash)
+        edited = self._reader.edited(spec) if spec and with_files else []
+
+        def has_read_edits(container: Inspected) -> bool:
+            mounted = [each['Source'] for each in container['Mounts'] if each.get('Source')]
+            return not before.is_untouched(container) and any(
+                is_below(path, mounted) for path in edited)
+
+        same = [each for each in containers if target.has(each) and not has_read_edits(each)]
+        leaving = {each['Id'] for each in containers if each not in same}
+        staying = {name_of(each) for each in same if not shared_with(each) & leaving}
+        return sorted({*target.images, *map(name_of, containers)} - staying)
+
+    def start(self, name: str, before: Baseline) -> Steps[None]:
+        """Start the containers that Compose has created or stopped."""
+        yield Progress('starting its containers')
+        row = yield from self._adopted(name)
+        yield from self._first_start.resume(name, row.instance, before.idle, row.exclusive,
+                                            before.running)
+
+    def keep_down(self, name: str) -> Steps[None]:
+        """Let no host start the containers that Compose has only created."""
+        unstarted = [name_of(each) for each in self._lookout.containers(name)
+                     if each['State']['Status'] == 'created']
+        if unstarted:
+            row = yield from self._adopted(name)
+            for each in unstarted:
+                self._reconciler.record_stop(self._workloads.find(row.instance), each)
+
+    def _spec(self, name: str, target: Baseline, keeps_tags: bool) -> Spec:
+        spec: Spec = kept(self._store, self._key, name, target.spec_hash)
+        if keeps_tags:
+            spec = new_spec(self._key, {**spec.request, KEEPS_TAGS: True}, spec.images)
+        return spec
+
+    def replace_containers(self, ident: str, name: str, target: Baseline,
+                           differing: Collection[str], stopping: Stopping, *, with_files: bool,
+                           keeps_tags: bool) -> Steps[Ending]:
+        """Give the containers with some names a former version. The others keep running."""
+        yield Progress('going back to the former version')
+        containers = self._lookout.containers(name)
+        row = yield from self._adopted(name)
+        spec = self._spec(name, target, keeps_tags)
+        for data in data_in(spec.request):
+            if data.kind == VOLUME and not data.volume and (
+                    data.container not in map(name_of, containers)):
+                raise HistoryError('the container that had %s is gone' % data)
+        present = self._record(row) if containers else ''
+        self._recorder.reject(name, target.spec_hash)
+        entry = Restore(
+            ident, name, is_partial=True, present_hash=present, running=target.running,
+            idle=target.idle,
+            staying={name_of(each): each['Id'] for each in containers
+                     if name_of(each) not in differing})
+
+        def announce() -> Steps[None]:
+            yield from stopping(sorted({service_of(each) for each in containers
+                                        if name_of(each) in differing}))
+            yield Progress('going back to the former version')
+            if [each['Id'] for each in self._lookout.containers(name)] != [
+                    each['Id'] for each in containers]:
+                raise HistoryError('it was deployed again meanwhile')
+
+        return (yield from self._restorer.take_back(entry, spec, with_files, announce()))
+
+    def _record(self, row: WorkloadRow) -> str:
+        found = self._reconciler.inspected(self._workloads.find(row.instance))
+        self._recorder.record(row.name)
+        return str(found.spec_hash)
+
+    def record(self, name: str) -> None:
+        """Record the present version, before the next deployment can pass for it."""
+        # The next pass also records it.
+        with contextlib.suppress(RingfleetError):
+            row = self._store.read(WorkloadRow, name)
+            if row is not None and row.owner == self._host:
+                self._record(row)
+
+    def resume(self, ident: str, name: str) -> Steps[Ending | None]:
+        """Go on with ``replace_containers`` after a restart. None if nothing is under way."""
+        return self._restorer.resume_taking_back(ident, name)
+
+    def replace_replicas(self, ident: str, name: str, target: Baseline, bad: str,
+                         keeps_tags: bool) -> Steps[Ending]:
+        """Give all replicas a former version. :param bad: the version of the set that failed."""
+        yield Progress('going back to the former version')
+        spec = self._spec(name, target, keeps_tags)
+        yield from self._restorer.bring_images(ident, name, spec)
+        yield Progress('replacing its replicas one after the other')
+        self._recorder.record(name)
+        self._recorder.reject(name, target.spec_hash, bad)
+        return (yield from self._rollback.take_back(name, spec, bad))

@@ -1,0 +1,120 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Compose gives up, or the command, the watcher or the host is killed."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.deploy.supervision.failure import (
+    ComposeEnd,
+)
+from simulator.fixtures.exclusive import power_off, power_on
+from simulator.fixtures.history import running
+from simulator.fixtures.kills import kill_at_each_step
+from simulator.fixtures.project import states
+from simulator.fixtures.supervision import ALLOWED, COPIES, DB, WEB, Shop
+
+FORMER, GIVEN_UP = {DB: "db:1", WEB: "web:1"}, {DB: "running", WEB: "created"}
+EXCLUSIVE = {"ringfleet.exclusive": "true"}
+both = pytest.mark.parametrize("labels", [{}, EXCLUSIVE], ids=["ordinary", "exclusive"])
+
+
+def fail_over(shop):
+    """Returns the new owner."""
+    power_off(shop.host)
+    shop.fleet.run_until(lambda: shop.fleet.row("shop").owner != "h1" and not shop.fleet.row("shop").move, 400)
+    shop.fleet.run(20)
+    return shop.fleet[shop.fleet.row("shop").owner]
+
+
+@both
+def test_no_host_starts_what_plain_compose_has_given_up(labels):
+    shop = Shop(None, labels)
+    shop.up("web:2", steps=4)
+    shop.fleet.run(90)
+    assert states(shop.host) == GIVEN_UP
+    assert "never started" in shop.problems()["container-down"]
+    assert states(fail_over(shop)) == GIVEN_UP
+
+
+def test_what_the_command_has_given_up_stays_until_a_person_starts_it():
+    shop = Shop(None, EXCLUSIVE)
+    shop.deploy("web:2", ComposeEnd.FAILED, steps=4)
+    assert (states(shop.host), shop.fleet.row("shop").stopped) == (GIVEN_UP, (WEB,))
+    assert "web (web:2, new) was not started. Deploy again, or go back: ringfleet rollback shop" in shop.problems()["deployment-failed"]
+    shop.engine.start(WEB)
+    shop.fleet.run(60)
+    assert (shop.fleet.row("shop").stopped, shop.problems()) == ((), {})
+
+
+def test_with_the_key_it_goes_back_although_the_database_is_unhealthy():
+    shop = Shop(labels=ALLOWED)
+    shop.engine.hang(DB)
+    assert "web:1 runs again" in shop.deploy("web:2", ComposeEnd.FAILED, steps=4).message
+    shop.up("web:2", steps=4)
+    assert "web was not started" in shop.result().message
+    assert (running(shop.host), shop.fleet.row("shop").stopped) == (FORMER, ())
+
+
+@pytest.mark.parametrize("labels", [{}, COPIES], ids=["ordinary", "with data"])
+@pytest.mark.parametrize("reboots", [False, True])
+def test_compose_is_interrupted_after_each_step(labels, reboots):
+    shop = Shop(None, labels)
+    for steps in range(6):
+        shop.begin()
+        shop.up("web:2", steps)
+        shop.fleet.run(15)
+        if reboots:
+            power_off(shop.host)
+            power_on(shop.host)
+        shop.end = ComposeEnd.INTERRUPTED
+        ended, image = shop.result(), "web:2" if steps == 5 else "web:1"
+        assert (running(shop.host), shop.fleet.row("shop").stopped) == ({DB: "db:1", WEB: image}, ()), ended
+        assert image in shop.problems()["deployment-failed"]
+
+
+@pytest.mark.parametrize(("labels", "steps"), [({}, 2), ({}, 4), (COPIES, 4)])
+def test_a_failover_during_compose_starts_the_former_version(labels, steps):
+    shop = Shop(None, labels)
+    shop.begin()
+    shop.up("web:2", steps)
+    shop.fleet.run(20)
+    assert running(fail_over(shop)) == FORMER
+    shop.end = ComposeEnd.INTERRUPTED
+    power_on(shop.host)
+    assert "has taken shop over" in shop.result().message
+
+
+def test_a_failover_during_the_watch_starts_the_former_version():
+    shop = Shop(labels=ALLOWED)
+    shop.begin()
+    shop.up("broken:2")
+    shop.end = ComposeEnd.SUCCEEDED
+    shop.fleet.run(20)
+    assert running(fail_over(shop)) == FORMER
+
+
+@pytest.mark.parametrize("labels", [{}, pytest.param(ALLOWED, marks=pytest.mark.extended)], ids=["ordinary", "with data"])
+@pytest.mark.parametrize("reboots", [pytest.param(False, marks=pytest.mark.extended), True])
+def test_killed_at_each_step_of_going_back(labels, reboots, monkeypatch):
+    shop = Shop(labels=labels)
+    for step in kill_at_each_step(monkeypatch):
+        crashes = shop.host.crashes
+        shop.up("crashing:2")
+        if step and reboots:
+            shop.fleet.run_until(lambda crashes=crashes: shop.host.crashes > crashes)
+            power_off(shop.host)
+            power_on(shop.host)
+        assert "web:1 runs again" in shop.result().message, step
+        assert "web:1 runs again" in shop.problems()["deployment-failed"], step
+        assert (running(shop.host), shop.fleet.row("shop").locked_by) == (FORMER, ""), step
+
+
+@pytest.mark.extended
+def test_the_watcher_of_a_replica_is_killed_at_each_step(monkeypatch):
+    shop = Shop(labels={"ringfleet.replicas": "2"})
+    for step in kill_at_each_step(monkeypatch):
+        shop.up("broken:2")
+        assert "again" in shop.result().message, step
+        assert [running(each) for each in shop.fleet.hosts.values() if states(each)] == [FORMER] * 2, step
