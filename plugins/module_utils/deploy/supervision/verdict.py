@@ -20,6 +20,8 @@ READY_S = 60
 _ALL_PORTS_S = 20.0
 # Linux chooses ports from here on for programs that ask for any.
 _EPHEMERAL = 32768
+# In these network modes, the ports of a container cannot be told from those of others.
+_BORROWED = ('host', 'container')
 
 
 def _tcp(ports: Iterable[str] | None) -> set[int]:
@@ -40,6 +42,8 @@ def _published_by(container: Inspected) -> set[int]:
 def accepts_connections(service: str, container: Inspected, listening: Collection[int],
                         before: Baseline, age_s: float) -> bool:
     """Whether a container listens where its clients expect it. :param age_s: since its start."""
+    if (container['HostConfig'].get('NetworkMode') or '').partition(':')[0] in _BORROWED:
+        return True
     exposed, published = exposed_by(container), _published_by(container)
     once_exposed = set(before.exposed.get(service, ()))
 
