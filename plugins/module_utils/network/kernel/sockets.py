@@ -23,13 +23,13 @@ _NETLINK_SOCK_DIAG, _INET_DIAG_INFO = 4, 2
 _ERROR, _DONE, _BY_FAMILY, _DESTROY = 2, 3, 20, 21
 _REQUEST, _ACKNOWLEDGE, _DUMP = 1, 4, 0x300
 # The fields of inet_diag_msg and tcp_info that a TcpSocket has.
-_MESSAGE, _INFO = struct.Struct('=BB2x48s4xII8x'), struct.Struct('=44xI4xII92xII')
+_MESSAGE, _INFO = struct.Struct('=BB2x48s4xII8x'), struct.Struct('=44xI4xI96xII')
 
 
 @dataclass(frozen=True)
 class TcpSocket:
     """``key``: its family and its id in the kernel. ``queued``: bytes that one side has not read.
-    ``*_ms``: time since the last data or acknowledgement. ``received``, ``sent``: data segments."""
+    ``*_ms``: time since the last data. ``received``, ``sent``: data segments."""
 
     key: tuple[int, bytes]
     state: int
@@ -40,7 +40,6 @@ class TcpSocket:
     queued: int
     sent_ms: int
     received_ms: int
-    acknowledged_ms: int
     received: int
     sent: int
 

@@ -30,13 +30,15 @@ _MOST_NEW = 12
 class Helper:
     """A gateway, an ambassador or a keeper. ``rules``: (its address on the network) to its Rules.
 
-    ``address``: the only one that it may have, '' if any will do.
+    ``address``: the only one that it may have, '' if any will do. ``is_postponed``: it stays if it
+    exists, but is not created now.
     """
 
     request: dict[str, Any]
     network: str
     rules: Callable[[str], Rules]
     address: str = ''
+    is_postponed: bool = False
 
     def may_have(self, address: str, reserved: Container[str]) -> bool:
         """Whether it may have this address."""
@@ -88,7 +90,7 @@ class Arrangement:
                 present.add(self._update(
                     inspected, helper.rules(address_of(inspected, helper.network))))
         for each in there.values():
-            self._remove(each.id)
+            self.remove(each.id)
         self._applied = {key: own for key, own in self._applied.items() if key in present}
         return created >= _MOST_NEW
 
@@ -117,12 +119,12 @@ class Arrangement:
         if found.state in UP and found.labels[LABEL_HELPER] == label and helper.may_have(
                 address_of(inspected, helper.network), reserved):
             return inspected
-        self._remove(found.id)
+        self.remove(found.id)
         return None
 
     def _create(self, helper: Helper, reserved: Collection[str]) -> Any:
         """Returns the new container, inspected. None if it cannot get its address."""
-        if helper.address in self._taken:
+        if helper.is_postponed or helper.address in self._taken:
             return None
         # Docker gives out the lowest free address. Other containers fill the gaps below it.
         fillers, found = [], None
@@ -138,7 +140,7 @@ class Arrangement:
             if helper.address and IPv4Address(address) > IPv4Address(helper.address):
                 break
         for ident in fillers:
-            self._remove(ident)
+            self.remove(ident)
         if found is None and helper.address:
             self._taken.add(helper.address)
         return found
@@ -155,6 +157,7 @@ class Arrangement:
         self._engine.start(ident)
         return self._engine.inspect(ident)
 
-    def _remove(self, ident: str) -> None:
+    def remove(self, ident: str) -> None:
+        """Remove a helper."""
         self._engine.stop(ident, 0)
         self._engine.remove(ident)

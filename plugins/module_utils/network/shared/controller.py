@@ -37,7 +37,7 @@ from ..tunnel.controller import Tunnel
 from .arrangement import Arrangement
 from .bookkeeper import Bookkeeper
 from .endpoints import Endpoint
-from .helpers import stands_for
+from .helpers import ambassador_name
 from .layout import Layout
 from .memory import Known, Memory
 from .namespaces import Namespaces
@@ -99,7 +99,7 @@ class SharedNetworks:
         self.traffic: Mapping[str, Traffic] = {}
         self.deployed: Mapping[str, frozenset[str]] = {}
         # The value of ``deployed`` that the helpers reflect.
-        self._arranged = self.deployed
+        self._arranged: Mapping[str, frozenset[str]] = {}
         # {container that is about to stop: until when it takes no new connections}
         self._closed: dict[str, float] = {}
         self._starting: set[str] = set()
@@ -277,26 +277,8 @@ class SharedNetworks:
 
     def _change(self) -> bool:
         """Bring everything up to date. Returns whether that has to be repeated soon."""
-        deployed, known = self.deployed, self._memory.known
-        # Clients may remember the address of an ambassador that goes, so a keeper takes it next.
-        dismissed = [(each.key, address) for each in (self._books.mine or Book()).endpoints
-                     if each.is_in(self._arranged) and not each.is_in(deployed)
-                     if each.key in known and not known[each.key].ambassadors
-                     for helper in self._engine.helpers() if stands_for(helper.name, each)
-                     for address in helper.addresses.values()]
-        is_unfinished = self._update(deployed)
-        if dismissed:
-            kept = dict(self._memory.known)
-            for key, address in dismissed:
-                if key in kept:
-                    kept[key] = kept[key].after(address, 0)
-            self._memory.replace(kept)
-            is_unfinished = self._update(deployed)
-        self._arranged = deployed
-        return is_unfinished
-
-    def _update(self, deployed: Mapping[str, frozenset[str]]) -> bool:
-        host, traffic = self._host, self.traffic
+        host, traffic, deployed = self._host, self.traffic, self.deployed
+        self._dismiss(deployed)
         fleet_range = IPv4Network(self._settings.tunnel_range)
         # After a change to a smaller range, a host may not have its new number yet.
         others = {name: book for name, book in self._books.others().items()
@@ -326,9 +308,23 @@ class SharedNetworks:
             self._problem = ''
         except (EngineError, NetworkError) as exc:
             self._problem = 'containers of other hosts cannot be reached by name: %s' % exc
-            return True
+            is_cut = True
+        self._arranged = deployed
         return is_cut or bool(self._closed) or any(
             each.endpoint.application in moving for each in found)
+
+    def _dismiss(self, deployed: Mapping[str, frozenset[str]]) -> None:
+        """Remove the ambassadors that only a deployment has needed. Clients may remember their
+        addresses, so keepers take these next."""
+        for each in (self._books.mine or Book()).endpoints:
+            known = self._memory.known.get(each.key, Known())
+            if known.ambassadors or each.is_in(deployed) or not each.is_in(self._arranged):
+                continue
+            for helper in self._engine.helpers():
+                if helper.name == ambassador_name(each):
+                    self._memory.replace({**self._memory.known, each.key: known.after(
+                        helper.addresses.get(each.network, ''), 0)})
+                    self._arrangement.remove(helper.id)
 
     def _arrange(self, layout: Layout, found: list[Ambassador]) -> bool:
         """Change the helpers of this host. Returns as Arrangement.change."""

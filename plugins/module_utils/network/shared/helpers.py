@@ -38,8 +38,13 @@ def stands_for(name: str, endpoint: Endpoint) -> bool:
 def ambassador(wanted: Ambassador, number: int) -> dict[str, Any]:
     """An ambassador of a container on another host. :param number: 0 for the first one."""
     each = wanted.endpoint
-    name = '%s%s.%s.%s' % (_PREFIX, '-%d' % number if number else '', each.container, each.network)
-    return _request(name, each.network, wanted.names, each)
+    return _request(ambassador_name(each, number), each.network, wanted.names, each)
+
+
+def ambassador_name(endpoint: Endpoint, number: int = 0) -> str:
+    """The name of an ambassador."""
+    prefix = '%s-%d' % (_PREFIX, number) if number else _PREFIX
+    return '%s.%s.%s' % (prefix, endpoint.container, endpoint.network)
 
 
 def keeper(wanted: Ambassador, suffix: str) -> dict[str, Any]:

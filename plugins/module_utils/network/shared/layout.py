@@ -85,8 +85,9 @@ class Layout:
                          partial(rules, others[number::count] or targets, fixed))
         for number, address in enumerate(known.addresses):
             if address not in self._used and address not in self.reserved:
+                # In a deployment, the new container usually gets the address of the old one.
                 yield Helper(helpers.keeper(wanted, address if number else ''), endpoint.network,
-                             partial(rules, targets, ''), address)
+                             partial(rules, targets, ''), address, endpoint.is_in(self.deployed))
 
     def _owner(self, wanted: Ambassador) -> list[str]:
         """The address of a container without replicas; none while its connections wait."""

@@ -31,16 +31,24 @@ _IDLE_MS, _GAP_MS = 2000, 20
 # Server, Oracle, Firebird, MySQL, PostgreSQL, AMQP, Redis, PgBouncer, Neo4j, CockroachDB, MongoDB.
 _DATABASES = frozenset({1433, 1521, 3050, 3306, 5432, 5672, 6379, 6432, 7687, 26257, 27017})
 _TABLE = 'ringfleet_drain'
-# The data begins with "GET /", after a TCP header without or with timestamps.
-_RESET = '''table ip %(table)s
+# The data begins with "GET /", after a TCP header without or with timestamps. The set "answered"
+# shows who has sent last, even if request and answer have the same tick of the kernel's clock.
+_RESET = '''table ip %(table)s { set used { type ipv4_addr . inet_service; timeout 5s; }; }
 flush table ip %(table)s
+flush set ip %(table)s used
 table ip %(table)s {
   set used { type ipv4_addr . inet_service; timeout 5s; %(used)s }
   set ended { type ipv4_addr . inet_service; flags dynamic; timeout 5s; }
+  set answered { type ipv4_addr . inet_service; flags dynamic; timeout 5s; }
+  chain answers {
+    type filter hook output priority 0;
+    ip daddr . tcp dport @used tcp flags & psh == psh add @answered { ip daddr . tcp dport };
+  }
   chain end { add @ended { ip saddr . tcp sport } reject with tcp reset; }
   chain requests {
     type filter hook input priority 0;
     ip saddr . tcp sport != @used accept;
+    tcp flags & psh == psh delete @answered { ip saddr . tcp sport };
     ip length > 4096 accept;
     tcp flags & psh == psh tcp doff 5 @th,160,40 0x474554202f goto end;
     tcp flags & psh == psh tcp doff 8 @th,256,40 0x474554202f goto end;
@@ -62,9 +70,13 @@ def end_idle(own: Container[str], waited_s: float) -> bool:
     found = _from_outside(own)
     if not found:
         return True
-    ended = _reset_at_next_request(found)
-    busy = [each for each in _from_outside(own)
-            if not _finish(each, _client(each) in ended, waited_s)]
+    _reset_at_next_request(found)
+    ended = _clients_in('ended')
+    found = _from_outside(own)
+    # After the listing, so that a later request shows as a change of the socket.
+    answered = _clients_in('answered')
+    busy = [each for each in found
+            if not _finish(each, _client(each) in ended, _client(each) in answered, waited_s)]
     if not busy:
         _PROGRAMS.execute('nft', '-f', '-', text=removal(_TABLE, ('ip',)))
     return not busy
@@ -80,17 +92,19 @@ def _client(connection: TcpSocket) -> str:
     return '%s . %d' % (connection.peer, connection.peer_port)
 
 
-def _reset_at_next_request(connections: Sequence[TcpSocket]) -> set[str]:
-    """Returns the clients whose connections have been reset so far."""
+def _reset_at_next_request(connections: Sequence[TcpSocket]) -> None:
     # Clients do not repeat the first request of a connection.
     used = {_client(each) for each in connections if each.sent and each.received
             if each.address.version == 4 and each.port not in _DATABASES}
     _PROGRAMS.run('nft', '-f', '-', text=_RESET % {'table': _TABLE, 'used': elements(sorted(used))})
-    listed = _PROGRAMS.run('nft', '-n', 'list', 'set', 'ip', _TABLE, 'ended')
+
+
+def _clients_in(name: str) -> set[str]:
+    listed = _PROGRAMS.run('nft', '-n', 'list', 'set', 'ip', _TABLE, name)
     return set(re.findall(r'[\d.]+ \. \d+', listed))
 
 
-def _finish(connection: TcpSocket, is_reset: bool, waited_s: float) -> bool:
+def _finish(connection: TcpSocket, is_reset: bool, is_answered: bool, waited_s: float) -> bool:
     """End a connection if it is idle. Returns whether it allows the container to stop."""
     if is_reset:
         return end_if_unchanged(connection)
@@ -100,8 +114,6 @@ def _finish(connection: TcpSocket, is_reset: bool, waited_s: float) -> bool:
     is_idle = connection.sent_ms >= _IDLE_MS
     if connection.port in _DATABASES:
         return is_idle
-    # Request and answer may have the same tick of the kernel's clock.
-    is_answered = min(connection.sent_ms, connection.acknowledged_ms) < connection.received_ms
     keeps_asking = waited_s * 1000 - connection.received_ms >= _IDLE_MS
     is_in_gap = keeps_asking and is_answered and connection.sent_ms >= _GAP_MS
     return (is_idle or is_in_gap) and end_if_unchanged(connection)

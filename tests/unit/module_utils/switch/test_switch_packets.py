@@ -142,6 +142,19 @@ def test_a_busy_connection_ends_at_a_request_that_the_client_may_repeat(scene, m
     assert scene.drain()
 
 
+def test_a_client_that_only_posts_is_disconnected_after_an_answer(scene, monkeypatch):
+    monkeypatch.setattr(keep_alive, "_IDLE_MS", NEVER_MS)
+    monkeypatch.setattr(keep_alive, "_GAP_MS", 0)
+    client, server = scene.used_connection()
+    assert not scene.drain()
+    send(server, ANSWER, client)
+    send(client, POST, server)
+    assert not scene.drain(waited_s=NEVER_MS)
+    send(client, POST, server)
+    send(server, ANSWER, client)
+    until(lambda: scene.drain(waited_s=NEVER_MS))
+
+
 def test_an_open_request_is_answered_and_then_its_connection_ends(scene, monkeypatch):
     monkeypatch.setattr(keep_alive, "_IDLE_MS", 0)
     listener = scene.listen("server")
