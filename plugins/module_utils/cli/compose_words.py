@@ -57,6 +57,7 @@ _VARIABLE = re.compile(
     re.MULTILINE,
 )
 _DEFAULT = re.compile(r'\$\{(\w+):?-([^}]*)\}')
+_DRY_RUN = re.compile('--dry-run(=(1|[tT]|true|True|TRUE))?')
 _VOLUMES = re.compile('--volumes|-[a-z]*v')
 # These let the project end.
 _END = frozenset(('down', 'kill', 'rm', 'stop'))
@@ -108,7 +109,7 @@ class Words:
     @property
     def is_dry_run(self) -> bool:
         """Whether Compose only shows what it would do."""
-        return ('--dry-run', None) in self.options or '--dry-run' in self.arguments
+        return any(map(_DRY_RUN.fullmatch, (*self.without(), *self.arguments)))
 
     @property
     def deletes_volumes(self) -> bool:

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 
 from ...rpc.deployment import ALWAYS, AUTO, NEVER
@@ -40,6 +40,16 @@ class Arguments:
         """ALWAYS, NEVER or AUTO."""
         chosen = [COPY_OPTIONS[name] for name, _value in self.options if name in COPY_OPTIONS]
         return chosen[-1] if chosen else AUTO
+
+    @property
+    def scales(self) -> dict[str, str]:
+        """{service: the number of --scale, as it was typed}."""
+        return dict((value or '').partition('=')[::2] for name, value in self.options
+                    if name == '--scale')
+
+    def scales_of(self, services: Collection[str]) -> list[str]:
+        """The words of --scale for some services."""
+        return ['--scale=%s=%s' % each for each in self.scales.items() if each[0] in services]
 
     def only(self, *names: str) -> list[str]:
         """The words of some options."""

@@ -13,10 +13,13 @@ from ...names import LABEL_ONEOFF, LABEL_PROJECT, LABEL_SERVICE
 from ...rpc.deployment import reachable
 from .arguments import Arguments
 from .docker import Config, Docker
+from .images import SEPARATOR
 
 _EVENT = re.compile(r'Container +"?([^ "]+)"? +(Running|Creating|Recreate|Stopping|Removing)\b')
 # The first version with all options that are used here.
 _OLDEST = (2, 22)
+_NO_SERVICE = 'ringfleet:no-service'
+_PULL_POLICIES = ('always', 'build', 'if_not_present', 'missing', 'never')
 _DECIDING = ('--always-recreate-deps', '--force-recreate', '--no-deps', '--no-recreate',
              '--renew-anon-volumes', '--scale')
 
@@ -43,7 +46,27 @@ def selected(docker: Docker, command: str, arguments: Arguments, whole: Config) 
         config = {**whole, **config}
     elif not names or not arguments.has('--no-deps'):
         names = set(services)
+    if not _is_accepted(docker, command, arguments, names):
+        return None
+    unnamed = ['%s_%s' % (config['name'], name) for name, each in services.items()
+               if 'image' not in each]
+    if unnamed and unnamed[0] in docker.ask_compose('config', '--images',
+                                                    *arguments.services).stdout.split():
+        config[SEPARATOR] = '_'
     return {**config, 'services': {name: each for name, each in services.items() if name in names}}
+
+
+def _is_accepted(docker: Docker, command: str, arguments: Arguments, services: set[str]) -> bool:
+    """Whether Compose accepts the options. A typing error must not come out after a migration."""
+    if command == 'restart':
+        return not docker.ask_compose(command, *arguments.without(), '--help').returncode
+    if arguments.only('--pull') and arguments.value('--pull') not in _PULL_POLICIES:
+        return False
+    if not all(name in services and count.isdecimal() for name, count in arguments.scales.items()):
+        return False
+    # Compose checks the other options before it looks for services.
+    return arguments.without() == ['--detach'] or _NO_SERVICE in docker.ask_compose(
+        '--dry-run', command, *arguments.without(), '--', _NO_SERVICE).stderr
 
 
 def restarted_with(services: Config, names: Collection[str]) -> set[str]:
@@ -68,8 +91,13 @@ def changing(docker: Docker, config: Config, arguments: Arguments) -> set[str]:
     The images must be there. In doubt a service counts, which only makes its clients wait.
     """
     containers, services = existing(docker, config['name']), config['services']
+    # Even a dry run calls the program of a provider.
+    plain = [name for name, each in services.items() if 'provider' not in each]
+    if not plain:
+        return set()
+    named = arguments.services if len(plain) == len(services) else ('--no-deps', *plain)
     done = docker.ask_compose('--dry-run', 'up', '--no-start', '--no-build', '--pull=never',
-                              *arguments.only(*_DECIDING), *arguments.services)
+                              *arguments.only(*_DECIDING), *named)
     events = _EVENT.findall(done.stdout + done.stderr)
     found = {containers.get(name, '') for name, event in events if event != 'Running'}
     if any(event == 'Creating' for _name, event in events):

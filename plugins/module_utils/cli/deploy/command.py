@@ -10,9 +10,10 @@ import time
 from collections.abc import Collection
 from typing import Any
 
+from ...names import UP
 from ...rpc import deployment as protocol
 from ...rpc.client import Client
-from ...rpc.deployment import ALWAYS, AUTO, COMPLETED, NEVER, Service
+from ...rpc.deployment import ALWAYS, AUTO, COMPLETED, HEALTHY, NEVER, Service, reachable
 from ..progress import ProgressDisplay
 from . import changes, images, twins
 from .arguments import Arguments
@@ -38,7 +39,7 @@ class DeployCommand:
         self._command = command
         self._arguments = arguments
         self._selected = selected
-        self._whole = {**whole, **{
+        self._whole = {**whole, **selected, **{
             kind: {**whole.get(kind, {}), **selected.get(kind, {})}
             for kind in ('services', 'networks', 'volumes', 'configs', 'secrets')}}
         self._client = client
@@ -68,7 +69,7 @@ class DeployCommand:
         return 0 if session.end(report) and report == protocol.SUCCEEDED else 1
 
     def _begin(self) -> dict[str, Any]:
-        """The answer of compose.begin, after earlier deployments. {} if nothing would stop."""
+        """The answer of compose.begin, after earlier deployments. {} if it has nothing to do."""
         copy, about = self._arguments.copy, {'host': self._host, 'name': self._whole['name']}
         if copy == AUTO and self._command == 'restart':
             copy = NEVER
@@ -76,9 +77,12 @@ class DeployCommand:
             services = self._services()
             changes_any = copy == ALWAYS or any(each.changes for each in services.values())
             if self._client.call('compose.is_free', replaces=changes_any, **about):
-                begun = self._client.call('compose.begin', copy=copy, services={
-                    name: each._asdict() for name, each in services.items()}, **about,
-                ) if changes_any else {}
+                # The version that runs may have failed before.
+                if not changes_any and all(each.update_config is None
+                                           for each in services.values()):
+                    return {}
+                begun: dict[str, Any] = self._client.call('compose.begin', copy=copy, services={
+                    name: each._asdict() for name, each in services.items()}, **about)
                 if not begun.get('is_busy'):
                     return begun
             self._progress.say('Waiting for the end of another deployment of %(name)s.' % about)
@@ -94,7 +98,8 @@ class DeployCommand:
             starts_first = name in changing and (update_config or {}).get('order') == 'start-first'
             networks = twins.resources_of(self._whole, name)['networks']
             found[name] = Service(
-                is_selected=name in selected and is_up, changes=name in changing,
+                is_selected=name in selected and is_up and self._is_wanted(name),
+                changes=name in changing,
                 depends_on={other: one.get('condition', '')
                             for other, one in each.get('depends_on', {}).items()},
                 update_config=update_config,
@@ -112,6 +117,8 @@ class DeployCommand:
         """Service.obstacle."""
         if self._command == 'restart' and name in self._outdated():
             return 'its Compose file or image has changed, which "restart" does not deploy'
+        if not self._is_wanted(name):
+            return 'it gets no new container'
         if self._repeats_jobs():
             return 'the command forces Compose to recreate a service that must run once'
         for kind, used in twins.resources_of(self._whole, name).items():
@@ -121,17 +128,27 @@ class DeployCommand:
         if image.returncode:
             return 'its image cannot be inspected'
         volumes = (json.loads(image.stdout)[0].get('Config') or {}).get('Volumes')
-        return twins.obstacle(self._whole, name, volumes or ())
+        if obstacle := twins.obstacle(self._whole, name, volumes or ()):
+            return obstacle
+        if not self._docker.accepts(twins.project(self._whole, [name], 'check', {})):
+            return 'Compose cannot read what "docker compose config" prints for it'
+        return ''
 
-    def _jobs(self) -> set[str]:
-        """The selected services for whose end others wait."""
+    def _is_wanted(self, name: str) -> bool:
+        """Whether a service is to have a container."""
+        service = self._whole['services'][name]
+        scale = service.get('scale', service.get('deploy', {}).get('replicas', 1))
+        return bool(int(self._arguments.scales.get(name, scale)))
+
+    def _awaited(self, condition: str) -> dict[str, bool]:
+        """{selected service for which others wait with this condition: whether it is required}."""
         services = self._selected['services']
-        return {name for each in services.values()
-                for name, one in each.get('depends_on', {}).items()
-                if one.get('condition') == COMPLETED and name in services}
+        return dict(sorted((name, one.get('required', True)) for each in services.values()
+                           for name, one in each.get('depends_on', {}).items()
+                           if one.get('condition') == condition and name in services))
 
     def _repeats_jobs(self) -> bool:
-        arguments, jobs = self._arguments, self._jobs()
+        arguments, jobs = self._arguments, set(self._awaited(COMPLETED))
         if arguments.has('--always-recreate-deps'):
             return bool(jobs)
         named = jobs.intersection(arguments.services or jobs)
@@ -146,7 +163,7 @@ class DeployCommand:
             self._start_prerequisites(begun['prerequisites'])
             config = twins.project(self._whole, begun['twins'], begun['id'],
                                    changes.existing(self._docker, self._whole['name']))
-            self._docker.compose_config(config, 'up', '--detach', is_quiet=True)
+            self._docker.compose_config(config, '--progress=quiet', 'up', '--detach')
             report = protocol.TWINS_STARTED
         if not session.wait_for(protocol.RUN_COMPOSE, report):
             return ''
@@ -157,21 +174,32 @@ class DeployCommand:
         """Start what the twins depend on, and wait as Compose would for their services."""
         if not names:
             return
-        docker = self._docker
+        docker, arguments, jobs = self._docker, self._arguments, self._awaited(COMPLETED)
+        edges = {name: () if arguments.has('--no-deps') else each.get('depends_on', ())
+                 for name, each in self._selected['services'].items()}
         docker.compose('up', '--detach', '--remove-orphans=false', *self._image_options,
-                       *self._arguments.only('--no-deps', '--no-recreate', '--yes'), *names)
+                       *arguments.only('--no-deps', '--no-recreate', '--yes'),
+                       *arguments.scales_of({*names, *reachable(edges, names)}), *names)
         for container, name in sorted(changes.existing(docker, self._whole['name']).items()):
-            if name in names and name in self._jobs():
-                status = docker.ask('wait', container).stdout.strip()
-                if status != '0':
+            if name in names and name in jobs:
+                status = self._exit_status(container)
+                if status != '0' and jobs[name]:
                     docker.compose('logs', '--tail=20', name)
                     self._progress.say('%s has failed: exit status %s.' % (name, status or '?'))
                     raise ComposeEnded(1)
-        healthy = {name for each in self._selected['services'].values()
-                   for name, one in each.get('depends_on', {}).items()
-                   if name in names and one.get('condition') == protocol.HEALTHY}
-        if healthy:
-            self._start(healthy, ['--wait'])
+        if healthy := list(filter(self._awaited(HEALTHY).get, names)):
+            self._start(healthy, ['--wait', *arguments.only('--wait-timeout')])
+
+    def _exit_status(self, container: str) -> str:
+        """Wait until a container has ended for good: its restart policy may try again."""
+        while True:
+            self._docker.ask('wait', container)
+            state, _comma, status = self._docker.ask(
+                'inspect', '--format={{.State.Status}},{{.State.ExitCode}}', container,
+            ).stdout.strip().partition(',')
+            if state not in UP:
+                return status
+            time.sleep(_TURN_S)
 
     def _compose(self, started: Collection[str]) -> None:
         """Run the person's command, but do not start some services again."""
@@ -186,9 +214,9 @@ class DeployCommand:
             docker.compose('up', '--no-start', *arguments.without('--build', '--pull', *_WAITING),
                            *self._image_options, *arguments.services)
             self._start(self._selected['services'].keys() - started,
-                        arguments.only('--scale', *_WAITING))
+                        arguments.only(*_WAITING))
 
     def _start(self, names: Collection[str], options: list[str]) -> None:
         self._docker.compose('up', '--detach', '--no-deps', '--no-recreate',
                              '--remove-orphans=false', *self._image_options, *options,
-                             *sorted(names))
+                             *self._arguments.scales_of(names), *sorted(names))

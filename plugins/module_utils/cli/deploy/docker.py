@@ -35,7 +35,8 @@ class Docker:
     def __init__(self, words: Words, folder: str, environment: Mapping[str, str]) -> None:
         self._words = words
         self._folder = folder
-        self._environment = environment
+        # "build" adds attestations where "up" does not, and they give each build another id.
+        self._environment = {'BUILDX_NO_DEFAULT_ATTESTATIONS': '1', **environment}
         self.inherited: tuple[int, ...] = ()
 
     def compose(self, *words: str) -> None:
@@ -43,18 +44,24 @@ class Docker:
         self.rewind()
         self._run([*COMPOSE, *self._words.without(), *words])
 
-    def compose_config(self, config: Config, *words: str, is_quiet: bool = False) -> None:
+    def compose_config(self, config: Config, *words: str) -> None:
         """The same for another Config than that of the person's files."""
-        options = ['--file=-', '--project-name=%s' % config['name'],
-                   '--project-directory=%s' % self._folder,
-                   *('--env-file=%s' % each for each in self._words.all('--env-file'))]
-        if is_quiet:
-            options.append('--progress=quiet')
         # It has secrets, so it stays in memory.
         with open(os.memfd_create('compose'), 'w+', encoding='utf-8') as stream:
             json.dump(config, stream, ensure_ascii=False)
             stream.seek(0)
-            self._run([*COMPOSE, *options, *words], stream)
+            self._run([*self._compose_for(config), *words], stream)
+
+    def accepts(self, config: Config) -> bool:
+        """Whether Compose can read a Config. It cannot read all that it prints."""
+        return not subprocess.run(
+            [*self._compose_for(config), 'config', '--quiet'], env=self._environment, check=False,
+            input=json.dumps(config, ensure_ascii=False).encode(), capture_output=True).returncode
+
+    def _compose_for(self, config: Config) -> list[str]:
+        return [*COMPOSE, '--file=-', '--project-name=%s' % config['name'],
+                '--project-directory=%s' % self._folder,
+                *('--env-file=%s' % each for each in self._words.all('--env-file'))]
 
     def ask_compose(self, *words: str) -> subprocess.CompletedProcess[str]:
         """Run Compose for its output."""

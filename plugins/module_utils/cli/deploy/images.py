@@ -5,18 +5,24 @@
 
 from __future__ import annotations
 
+import re
+import time
 from collections.abc import Collection
 
 from .arguments import Arguments
 from .docker import Config, Docker
 
-_IF_MISSING = ('', 'missing', 'if_not_present')
+# In a Config: "_" if Compose names images as its version 1 did.
+SEPARATOR = 'x-ringfleet-separator'
+_PERIODS = {'daily': '1d', 'weekly': '1w'}
+_UNITS_S = {'w': 604800, 'd': 86400, 'h': 3600, 'm': 60, 's': 1}
 _NO_PULL = ('never', 'build')
 
 
 def image_of(config: Config, service: str) -> str:
     """The name of a service's image, also if Compose chooses it."""
-    return str(config['services'][service].get('image') or '%s-%s' % (config['name'], service))
+    default = config['name'] + config.get(SEPARATOR, '-') + service
+    return str(config['services'][service].get('image') or default)
 
 
 def provide(docker: Docker, config: Config, arguments: Arguments) -> list[str]:
@@ -31,7 +37,7 @@ def provide(docker: Docker, config: Config, arguments: Arguments) -> list[str]:
     missing = _missing(docker, config, services)
     pulled = [name for name, policy in policies.items()
               if services[name].get('image') and policy not in _NO_PULL
-              if name in missing or policy not in _IF_MISSING]
+              if name in missing or _is_due(docker, services[name]['image'], policy)]
     # One service may use the image that another one builds.
     buildable = {image_of(config, name) for name in services if 'build' in services[name]}
     pulled = [name for name in pulled
@@ -54,6 +60,16 @@ def provide(docker: Docker, config: Config, arguments: Arguments) -> list[str]:
     return ['--no-build', '--pull=never' if _missing(docker, config, missing) else '--pull=missing']
 
 
+def _is_due(docker: Docker, image: str, policy: str) -> bool:
+    """Whether an image is pulled again. Before Compose 5.5, only "up" knows periods."""
+    period = re.findall(r'(\d+)([wdhms])', _PERIODS.get(policy, policy))
+    if not period:
+        return policy == 'always'
+    tagged = docker.ask('image', 'inspect', '--format={{.Metadata.LastTagTime.Unix}}', '--', image)
+    period_s = sum(int(count) * _UNITS_S[unit] for count, unit in period)
+    return bool(tagged.returncode) or time.time() > int(tagged.stdout) + period_s
+
+
 def _missing(docker: Docker, config: Config, services: Collection[str]) -> list[str]:
     def lacks(*names: str) -> bool:
         images = [image_of(config, name) for name in names]
@@ -63,7 +79,10 @@ def _missing(docker: Docker, config: Config, services: Collection[str]) -> list[
 
 
 def _build(docker: Docker, config: Config, names: list[str], options: list[str]) -> None:
-    services = dict(config['services'])
+    # With --no-deps, other keys would name services that are left out.
+    services = {name: {'image': image_of(config, name), **{
+        key: each[key] for key in ('build', 'platform') if key in each}}
+        for name, each in config['services'].items()}
     several = [name for name in names if services[name]['build'].get('platforms')]
     if not several:
         docker.compose('build', *options, *names)

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import json
+import time
 from subprocess import CompletedProcess
 
 import pytest
@@ -26,9 +28,14 @@ class Docker:
     def ask(self, *words):
         if words[0] == "ps":
             return CompletedProcess(words, 0, "shop-db-1\tdb\nfront\tweb\n")
-        return CompletedProcess(words, not self.present.issuperset(words[words.index("--") + 1:]))
+        if words[0] == "compose":
+            return CompletedProcess(words, 0, "2.26.1")
+        # Each image is two days old.
+        return CompletedProcess(words, not self.present.issuperset(words[words.index("--") + 1:]), str(int(time.time()) - 2 * 86400))
 
     def ask_compose(self, *words):
+        if words[0] == "config":
+            return CompletedProcess(words, 0, "shop_web" if "--images" in words else json.dumps(shop(web={"build": {}})))
         return CompletedProcess(words, self.dry_run[0], "", self.dry_run[1])
 
 
@@ -59,6 +66,8 @@ def test_only_commands_that_end_are_deployments(typed, expected):
     ({"image": "web:1", "pull_policy": "always"}, ["web:1"], "", ["pull web"]),
     ({"image": "web:1", "pull_policy": "always"}, ["web:1"], "--pull never", []),
     ({"image": "web:1"}, ["web:1"], "--pull always", ["pull --policy=always web"]),
+    ({"image": "web:1", "pull_policy": "weekly"}, ["web:1"], "", []),
+    ({"image": "web:1", "pull_policy": "every_1d12h"}, ["web:1"], "", ["pull web"]),
     ({"build": {}}, [], "", ["build web"]),
     ({"build": {}}, ["shop-web"], "", []),
     ({"build": {}, "image": "web:1"}, [], "--build", ["build web"]),
@@ -100,3 +109,13 @@ def test_nothing_leads_a_client_to_a_twin():
     assert [word for word in ("front", "8080", "always") if word in str(found)] == []
     assert (name, twin["image"], twin["environment"]) == ("shop-web-twin", "shop-web", {"KEY": "a$$b"})
     assert (found["networks"]["default"], found["volumes"]["static"]) == ({"name": "shop_default", "external": True}, {"name": "shop_static", "external": True})
+
+
+@pytest.mark.parametrize("typed", ["-d --dryrun", "-d --pull alwys", "-d --scale wbe=2", "-d --scale web"])
+def test_a_typing_error_is_left_to_plain_compose(typed):
+    docker = Docker(dry_run=(1, "unknown flag" if "dryrun" in typed else "no such service: ringfleet:no-service"))
+    assert changes.selected(docker, "up", parse(typed.split()), {}) is None
+
+
+def test_compose_says_how_it_names_images():
+    assert images.image_of(changes.selected(Docker(), "up", parse(["-d"]), {}), "web") == "shop_web"
