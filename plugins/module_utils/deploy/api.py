@@ -37,7 +37,7 @@ class DeploymentApi:
     def begin(self, host: str, name: str, services: dict,  # type: ignore[type-arg]
               copy: str = AUTO) -> object:
         """Begin a deployment. Returns ``is_busy``, or its ``id`` with ``twins`` and
-        ``prerequisites`` as in Plan.
+        ``prerequisites`` as in Plan, or {} if there is nothing to change or to watch again.
 
         :raises OperationRefused: the application is being restored.
         """

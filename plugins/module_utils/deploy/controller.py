@@ -21,7 +21,7 @@ from ..names import LABEL_EXCLUSIVE, LABEL_STANDBY
 from ..network.switch.controller import TrafficSwitch
 from ..operations import runner
 from ..operations.steps import Ending, Steps
-from ..rpc.deployment import EXIT, HEALTHY, WAIT, Service
+from ..rpc.deployment import ALWAYS, EXIT, HEALTHY, NEVER, WAIT, Service
 from ..rpc.operation_record import DEPLOYMENT, Operation
 from . import texts
 from .containers import ServiceContainers, running_ids
@@ -77,6 +77,14 @@ class Deployments:
 
     def begin(self, name: str, services: Mapping[str, Service], copy: str) -> Answer:
         """The answer of compose.begin."""
+        unproven = self._supervisor.unproven(name)
+        update_configs = {service: each.update_config for service, each in services.items()
+                          if each.update_config is not None
+                          if each.changes or each.is_selected and service in unproven}
+        if copy != ALWAYS and not any(each.changes for each in services.values()):
+            if not update_configs:
+                return {}
+            copy = NEVER
         if not self.is_free(name, True):
             return {'is_busy': True}
         before, containers = self._supervisor.before(name), self._containers.of(name)
@@ -88,9 +96,7 @@ class Deployments:
         awaited = {other for each in services.values() if each.is_selected
                    for other, condition in each.depends_on.items() if condition == HEALTHY}
         record = Record(
-            planned.to_dict(), before,
-            {service: each.update_config for service, each in services.items()
-             if each.changes and each.update_config is not None}, copy,
+            planned.to_dict(), before, update_configs, copy,
             sorted(awaited.difference(planned.stopping)) if any(
                 LABEL_STANDBY in each for each in labels) else ())
         ident = self._new_id()

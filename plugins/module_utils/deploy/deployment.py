@@ -45,7 +45,7 @@ class Record(FromDict):
     # Plan.to_dict(), and the result of Supervisor.before.
     plan: dict[str, Any]
     before: dict[str, Any]
-    # Of the services that change.
+    # Of the services that change, or are watched again.
     update_configs: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
     copy: str = protocol.NEVER
     # The services for whose health Compose waits.

@@ -96,6 +96,12 @@ class Supervisor:
                  for each in self._operations.claims((DEPLOYMENT,)))
         return {name: self._standings.of(name).seen for name in names}
 
+    def unproven(self, name: str) -> Sequence[str]:
+        """The services that have failed, or were not watched to the end."""
+        standing = self._standings.of(name)
+        return [service_of(each) for each in self._lookout.containers(name)
+                if standing.is_unproven and not standing.good.has(each)]
+
     def is_restoring(self, name: str) -> bool:
         """Whether a restore or rollback works on an application."""
         return name in self._journal.switching() or (
@@ -292,8 +298,9 @@ class Supervisor:
         if has_data and not any(is_true(labels_of(each).get(LABEL_AUTO_ROLLBACK, ''))
                                 for each in containers):
             return texts.NEEDS_LABEL
-        starting = yield from self._lookout.let_start(self._changed(deployed), deployed.before,
-                                                      has_data)
+        new = [each for each in containers
+               if not deployed.before.is_untouched(each) or not good.has(each)]
+        starting = yield from self._lookout.let_start(new, deployed.before, has_data)
         return '%s may still be starting' % listed(starting) if starting else ''
 
     def _go_back(self, deployed: Deployed, target: Baseline) -> Steps[Ending]:
