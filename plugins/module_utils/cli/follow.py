@@ -110,7 +110,9 @@ class LogFollower:
     """
 
     def __init__(self, client: Client, name: str, lines: int, say: Callable[[str], None],
-                 start: Callable[[Callable[[], Any]], Future[Any]] = _on_thread) -> None:
+                 start: Callable[[Callable[[], Any]], Future[Any]] = _on_thread,
+                 now_ns: Callable[[], int] = time.time_ns) -> None:
+        self._began_ns = now_ns()
         self._client = client
         self._say = say
         self._start = start
@@ -162,7 +164,8 @@ class LogFollower:
                      if workload in ('', source.workload)}
         source.request = self._start(partial(
             self._client.call, 'logs.follow', name=source.workload, host=host,
-            session=source.session, positions=positions, lines=source.lines))
+            session=source.session, positions=positions, lines=source.lines,
+            began_ns=self._began_ns))
         return source.request
 
     def _take(self, host: str, source: _LogSource) -> list[LogLine]:

@@ -70,6 +70,7 @@ class Deployments:
             if (each.kind, each.subject) != (DEPLOYMENT, name) or not (each.is_open or active):
                 continue
             if active and replaces and active.gives_way():
+                active.has_successor = True
                 with contextlib.suppress(OperationRefused):
                     self._operations.cancel(each.id)
             return bool(active and active.ending and not replaces)

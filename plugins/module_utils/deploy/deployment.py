@@ -85,6 +85,7 @@ class Deployment:
         self.record = record
         self.handover = new_handover(self._plan.needs, self._is_ready)
         self.notes: list[str] = []
+        self.has_successor = False
         self.ending: Ending | None = None
 
     def hear(self, report: str) -> None:
@@ -117,9 +118,15 @@ class Deployment:
         self._note(report=self._report)
         self._ended_at = self._clock.monotonic()
         handover.expect_no_stop()
-        ending = yield from self._supervisor.conclude(
-            self._ident, self._name, record.before, self._policies,
-            ComposeEnd.FAILED if failure else ComposeEnd(self._report), failure, self._take_traffic)
+        end = ComposeEnd.FAILED if failure else ComposeEnd(self._report)
+        try:
+            ending = yield from self._supervisor.conclude(
+                self._ident, self._name, record.before, self._policies, end, failure,
+                self._take_traffic)
+        except Cancelled:
+            if not self.has_successor:
+                self._supervisor.end_watch(self._name)
+            raise
         with contextlib.suppress(Cancelled):
             yield from self._finish(ending)
         return ending

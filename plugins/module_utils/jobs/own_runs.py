@@ -12,7 +12,7 @@ from typing import Any
 from ..errors import FilesError, StoreError
 from ..lib.clock import Clock
 from ..lib.files.record import Record, RecordFiles
-from .job import INTERRUPTED, UNKNOWN
+from .job import INTERRUPTED, RUNNING, UNKNOWN
 from .rows import JobRows
 
 # "ringfleet once" renews its lease every 5 s.
@@ -20,9 +20,11 @@ _SILENT_S = 30.0
 
 
 class OwnRuns:
-    """The runs that a command on this host has asked for. Without any, it makes no request."""
+    """The runs that a command on this host has asked for."""
 
-    def __init__(self, rows: JobRows, records: RecordFiles, clock: Clock) -> None:
+    def __init__(self, rows: JobRows, records: RecordFiles, clock: Clock, host: str) -> None:
+        self._host = host
+        self._has_adopted = False
         self._rows = rows
         self._clock = clock
         # {id of a run: {'name': of its job, 'end': the fields of JobRun that its end has set}}
@@ -60,12 +62,22 @@ class OwnRuns:
 
     def run(self) -> None:
         """Write the ends that wait, and mark the runs whose command has vanished."""
+        if not self._has_adopted:
+            with contextlib.suppress(StoreError, FilesError):
+                self._adopt()
         now = self._clock.monotonic()
         for ident, entry in sorted(self._record.entries().items()):
             if entry['end'] or now - self._heard.setdefault(ident, now) > _SILENT_S:
                 # The next pass tries again, and other tasks report a ring that is out of reach.
                 with contextlib.suppress(StoreError):
                     self._write(entry['name'], ident, entry['end'] or {'state': UNKNOWN})
+
+    def _adopt(self) -> None:
+        """A run that the record has lost would stay running, and silently skip all later ones."""
+        for name, job in sorted(self._rows.all().items()):
+            if (job.run.host, job.run.state) == (self._host, RUNNING):
+                self.hear(name, job.run.id)
+        self._has_adopted = True
 
     def _write(self, name: str, ident: str, fields: dict[str, Any]) -> None:
         if fields.get('exit_status') is None:

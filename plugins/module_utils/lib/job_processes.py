@@ -38,7 +38,7 @@ def of_run(ident: str, known: Collection[JobProcess] = (), child: int = 0) -> se
                 continue
             process = JobProcess(int(pid), int(fields[19]))
             children.setdefault(int(fields[1]), []).append(process)
-            if (process.pid == child or process in known or
+            if process.pid == child or process in known or (
                     variable in _read(pid, 'environ').split(b'\0')):
                 waiting.append(process)
     found = set()

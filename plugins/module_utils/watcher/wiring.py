@@ -102,6 +102,7 @@ from ..deploy.supervision.api import SupervisionApi
 from ..deploy.supervision.compose_config import PolicyReader
 from ..deploy.supervision.controller import Supervisions
 from ..deploy.supervision.lookout import Lookout
+from ..deploy.supervision.shared import SharedStandings
 from ..deploy.supervision.standings import Standings
 from ..deploy.supervision.supervisor import Supervisor
 from ..deploy.supervision.way_back import WayBack
@@ -525,7 +526,9 @@ class Watcher:
         self.timelines = Timelines(
             lock=self.new_lock(), clock=self.clock, host=self.host, new_id=self.new_id,
             host_versions=self.host_versions, records=self.records, store=self.store)
+        self.standings = Standings(self.records, self.clock, self.new_lock())
         self.recorder = VersionRecorder(
+            has_failed=self.standings.has_failed,
             replicated=lambda name: self.rollback.deployed(self.host, name), lock=self.new_lock(),
             reader=self.version_reader, clock=self.clock, engine=self.engine, host=self.host,
             key=self.key, last_pass=self.last_pass, settings=self.settings, store=self.store,
@@ -1017,12 +1020,11 @@ class Watcher:
     def _build_supervision(self) -> None:
         lookout = Lookout(clock=self.clock, engine=self.engine, ports=self.traffic_switch.ports,
                           stops=self.stops)
-        self.standings = Standings(self.records, self.clock, self.new_lock())
         way_back = WayBack(
             engine=self.engine, first_start=self.first_start, host=self.host, key=self.key,
             lookout=lookout, reader=self.version_reader, reconciler=self.reconciler,
             recorder=self.recorder, restorer=self.restorer, rollback=self.rollback,
-            stops=self.stops, store=self.store, workloads=self.workloads,
+            stops=self.stops, store=self.store, workloads=self.workloads, files=self.records,
             waiting=Waiting(clock=self.clock, hurry=self.hurry, new_id=self.new_id,
                             store=self.store))
         self.supervisor = Supervisor(
@@ -1034,7 +1036,7 @@ class Watcher:
             last_pass=self.last_pass, lock=self.new_lock(), lookout=lookout, new_id=self.new_id,
             operations=self.operations, policies=PolicyReader(self.records, self._outside.compose),
             rollback=self.rollback, sets=self.sets, standings=self.standings,
-            supervisor=self.supervisor)
+            shared=SharedStandings(self.standings, self.store), supervisor=self.supervisor)
         self.supervision_api = SupervisionApi(
             host=self.host, members=self.members, reader=self.version_reader,
             rollback=self.rollback, sets=self.sets, standings=self.standings,
@@ -1054,6 +1056,7 @@ class Watcher:
 
     def _build_commands(self) -> None:
         self.project_files = ProjectFiles(
+            taken_back=lambda name: self.standings.of(name).taken_back,
             host=self.host, new_id=self.new_id, records=self.records, settings=self.settings,
             transfer=self.transfer, workloads=self.workloads)
         self.renewed = RenewedFiles(
@@ -1075,7 +1078,7 @@ class Watcher:
 
     def _build_jobs(self) -> None:
         rows = JobRows(self.store)
-        self.own_runs = OwnRuns(rows, self.records, self.clock)
+        self.own_runs = OwnRuns(rows, self.records, self.clock, self.host)
         self.run_hosts = RunHosts(
             clock=self.clock, me=self.me, members=self.members, store=self.store,
             transfer=self.transfer)

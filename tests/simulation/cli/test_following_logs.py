@@ -28,7 +28,7 @@ class Reader:
 
     def __init__(self, fleet, name="web", lines=100):
         self.notes, self.hanging, self.loses_answers, self.name = [], set(), False, name
-        self.follower = follow.LogFollower(fleet["h3"], name, lines, self.notes.append, self.start)
+        self.follower = follow.LogFollower(fleet["h3"], name, lines, self.notes.append, self.start, lambda: fleet["h3"].clock.wall() * 10 ** 6)
 
     def start(self, call):
         future = Future()
@@ -58,6 +58,16 @@ def log(host, name="web"):
 def write(host, text, name="web"):
     host.fleet.run(0.5)
     log(host, name).append((host.clock.wall() * 10 ** 6, text))
+
+
+def test_no_line_is_lost_before_the_first_answer(fleet):
+    reader = Reader(fleet, lines=1)
+    reader.loses_answers = True
+    reader.read()
+    for text in "abc":
+        write(fleet["h1"], text)
+    reader.loses_answers = False
+    assert reader.read() == list("abc")
 
 
 def test_services_are_merged_by_time():
@@ -154,7 +164,7 @@ def test_an_older_host_is_named(fleet):
 
 
 def test_only_root_reads_and_only_managed_applications(fleet):
-    request = {"name": "web", "host": "h2", "session": "s", "positions": {}, "lines": 1}
+    request = {"name": "web", "host": "h2", "session": "s", "positions": {}, "began_ns": 0, "lines": 1}
     with pytest.raises(NotPermitted):
         fleet["h1"].watcher.api.queries(DEPLOYING).call("logs.follow", **request)
     fleet["h2"].engine.run("web", IMAGE, {})

@@ -234,3 +234,11 @@ def test_deployers_run_jobs_and_readers_only_list_them(fleet):
         begin(api.queries(), "b")
     with pytest.raises(NotPermitted):
         api.queries().call("job.clear", name="dump")
+
+
+def test_a_run_that_its_host_has_forgotten_is_a_problem(fleet):
+    assert begin(fleet["h1"], "a")
+    fleet["h1"].host_files.write_record("jobs", {})
+    fleet["h1"].boot()
+    fleet.run(60)
+    assert codes(fleet) == ["job-interrupted"]

@@ -62,12 +62,15 @@ class VersionRecorder:
 
     :param replicated: returns {application: (the hash of its specification, Point.health)} for the
         replicas on this host that have the last deployment. With a name, it reads that set first.
+    :param has_failed: as deploy.supervision.standings.Standings.has_failed.
     """
 
     def __init__(self, *, clock: Clock, engine: Engine, host: str, key: bytes, last_pass: LastPass,
                  lock: Lock, reader: VersionReader,
                  replicated: Callable[[str], Mapping[str, tuple[str, str]]], settings: Settings,
-                 store: Store, timelines: Timelines) -> None:
+                 store: Store, timelines: Timelines,
+                 has_failed: Callable[[str, str], bool]) -> None:
+        self._has_failed = has_failed
         self._clock = clock
         self._engine = engine
         self._host = host
@@ -273,10 +276,20 @@ class VersionRecorder:
                           for each in self._last.get(name).containers]
             health = probation.judge(containers, view.rows[name].stopped, known, now,
                                      self._settings.settle_s)
+            if self._has_failed(name, line.deployed):
+                health = NEVER_HEALTHY
             if health != known:
                 self._set_health(line, health)
             if is_over and health == HEALTHY:
                 self._probations.drop(name)
+
+    def judge_again(self, name: str) -> None:
+        """Begin another probation of the present version, which lasts until it is healthy."""
+        with self._lock:
+            if last := self._last.get(name):
+                self._probations.put(
+                    name, Probation(self._clock.monotonic(), _short(last.containers)))
+                self._record_health(name)
 
     def reject(self, name: str, good: str, bad: str = '') -> None:
         """The present version has failed its deployment, although it may have looked healthy.

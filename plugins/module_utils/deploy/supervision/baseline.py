@@ -6,12 +6,13 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from ...engine.create_request import labels_of, name_of
 from ...engine.interface import Inspected
 from ...from_dict import FromDict
 from ...names import LABEL_CONFIG_HASH, LABEL_SERVICE
+from ...workloads.start_order import jobs_of
 
 
 @dataclass(frozen=True)
@@ -39,6 +40,13 @@ class Baseline(FromDict):
     def has(self, container: Inspected) -> bool:
         """Whether a container has the image and the options of this version."""
         return self.fingerprints.get(name_of(container)) == fingerprint_of(container)
+
+    def with_started(self, containers: Sequence[Inspected], before: Baseline) -> Baseline:
+        """This version, in which the services run that a deployment has started since."""
+        jobs = jobs_of(containers)
+        started = {name_of(each) for each in containers if service_of(each) not in jobs
+                   if each['State']['Status'] != 'created' and not before.is_untouched(each)}
+        return replace(self, idle=tuple(each for each in self.idle if each not in started))
 
     def has_other_build(self, container: Inspected) -> bool:
         """Whether a container has another image under the same name, and the same options."""

@@ -13,26 +13,26 @@ from ...cluster.last_pass import LastPass
 from ...cluster.versions import HostVersions
 from ...cluster.workload_status import OURS
 from ...engine.create_request import name_of
-from ...engine.interface import Inspected
 from ...errors import EngineError, FilesError
 from ...lib.clock import Clock
 from ...lib.workers import Lock
 from ...model import WorkloadRow
 from ...names import LABEL_MOVE, LABEL_PROJECT, application_of, is_replica, replica_name
 from ...operations.runner import OperationRunner, State
-from ...operations.steps import Cancelled, Ending, Steps
+from ...operations.steps import Ending, Steps
 from ...replicas.local.containers import ids_of
 from ...replicas.replica_set import HEALTHY, STARTING, UNHEALTHY, ReplicaSet
 from ...replicas.rollback import Rollback
 from ...replicas.sets import Sets
-from ...rpc.operation_record import SUPERVISION, Operation
+from ...rpc.operation_record import CANCELLED, SUPERVISION, Operation
 from ...workloads.workload import Workload
 from ..policy import UpdatePolicy
 from .baseline import Baseline, service_of
 from .compose_config import PolicyReader
 from .lookout import Lookout
+from .shared import SharedStandings
 from .standings import Standings
-from .supervisor import Deployed, Supervisor, is_well
+from .supervisor import Deployed, Supervisor
 from .verdict import READY_S
 
 SINCE = '1.14.0'
@@ -48,7 +48,8 @@ class Supervisions:
     def __init__(self, *, clock: Clock, host: str, host_versions: HostVersions, last_pass: LastPass,
                  lock: Lock, lookout: Lookout, new_id: Callable[[], str],
                  operations: OperationRunner, policies: PolicyReader, rollback: Rollback,
-                 sets: Sets, standings: Standings, supervisor: Supervisor) -> None:
+                 sets: Sets, shared: SharedStandings, standings: Standings,
+                 supervisor: Supervisor) -> None:
         self._clock = clock
         self._host = host
         self._host_versions = host_versions
@@ -60,6 +61,7 @@ class Supervisions:
         self._policies = policies
         self._rollback = rollback
         self._sets = sets
+        self._shared = shared
         self._standings = standings
         self._supervisor = supervisor
         self._deploying: Collection[str] = ()
@@ -106,6 +108,9 @@ class Supervisions:
                       if self._host in each.replicas))
         self._standings.retain(names)
         self._looks = {name: each for name, each in self._looks.items() if name in names}
+        for name in sorted(self._standings.known):
+            if view.statuses.get(name) == OURS:
+                self._shared.publish(view.rows[name])
 
     def _look(self, name: str, workload: Workload, row: WorkloadRow) -> None:
         standing, version = self._standings.of(name), ''
@@ -118,26 +123,34 @@ class Supervisions:
             if own.containers != ids_of(workload) and seen == standing.seen:
                 return
         if not set(seen) <= set(standing.seen):
-            self._notice(name, workload, seen, version)
-        elif standing.report and 0 < standing.reported_until <= self._clock.wall():
+            self._notice(name, workload, row, seen, version)
+        elif standing.pending:
+            self._watch(name, version)
+        elif standing.report and not standing.unproven and (
+                standing.reported_until <= self._clock.wall()):
             self._standings.change(name, report='')
         elif workload.name not in self._last_pass.view.uninspected:
             self._note_good(name, row, seen, version)
 
-    def _notice(self, name: str, workload: Workload, seen: tuple[str, ...], version: str) -> None:
+    def _notice(self, name: str, workload: Workload, row: WorkloadRow, seen: tuple[str, ...],
+                version: str) -> None:
         """A project has new containers, or its replica has a new version."""
         standing, containers = self._standings.of(name), self._lookout.containers(name)
         if [each['Id'] for each in containers] != [each.id for each in workload.containers]:
             return
         moves = {each.id: each.labels.get(LABEL_MOVE, '') for each in workload.containers}
         noted = {'seen': seen, 'moves': tuple(sorted(set(moves.values()))), 'unread': ''}
+        if all(moves.values()) and not standing.seen and not version:
+            self._shared.inherit(row, containers)
+            self._standings.change(name, **noted)
+            return
         if version and self._rollback.is_rollback(name, version):
-            self._standings.change(name, **noted, is_unproven=False,
+            self._standings.change(name, **noted, unproven=(), pending={},
                                    report=standing.report if standing.is_returning else '')
             return
         is_by_person = any(move in ('', *standing.moves) for ident, move in moves.items()
                            if ident not in standing.seen and ident not in standing.good.starts)
-        new = [each for each in containers if version or each['Id'] not in standing.good.starts]
+        new = [each for each in containers if version or each['Id'] not in standing.seen]
         policies = {}
         if standing.good.spec_hash and (version or is_by_person) and (
                 not self._host_versions.has_older(SINCE)):
@@ -147,15 +160,23 @@ class Supervisions:
                 noted['unread'] = exc.message
         if name in self._supervisor.deploying():
             return
-        if not any(service_of(each) in policies for each in new):
-            self._standings.change(name, **noted, is_unproven=False, report='')
-            return
-        starts = {each['Id']: '' if each in new else each['State']['StartedAt']
-                  for each in containers}
+        replaced = set(map(service_of, new))
+        self._standings.expect(name, {service: each.to_dict() for service, each in policies.items()
+                                      if service in replaced or service in standing.unproven})
+        self._standings.settle(name, containers, replaced - policies.keys())
+        self._standings.change(name, **noted)
+        if self._standings.of(name).pending:
+            self._watch(name, version)
+
+    def _watch(self, name: str, version: str) -> None:
+        """Begin a watch, or go on with one that a command or a move has ended."""
+        standing = self._standings.of(name)
+        starts = {each['Id']: each['State']['StartedAt'] for each in self._lookout.containers(name)
+                  if service_of(each) not in standing.pending
+                  if service_of(each) in standing.unproven or standing.good.has(each)}
         state = {'before': replace(standing.good, starts=starts).to_dict(), 'version': version,
-                 'policies': {service: each.to_dict() for service, each in policies.items()}}
+                 'policies': dict(standing.pending)}
         operation = Operation(self._new_id(), SUPERVISION, name)
-        self._standings.change(name, **noted, is_unproven=True)
         self._operations.start(operation, self._steps(operation, state), _CLAIM % name, **state)
 
     def _steps(self, operation: Operation, state: State) -> Steps[Ending]:
@@ -164,20 +185,31 @@ class Supervisions:
         steps = self._supervisor.supervise(Deployed(
             operation.id, name, Baseline.from_dict(state['before']), policies, _hold_nothing,
             may_repeat=True, version=state['version']))
-        while name not in self._supervisor.deploying() or self._supervisor.is_restoring(name):
-            try:
-                step = next(steps)
-            except StopIteration as end:
-                ending: Ending = end.value
-                return ending
-            yield step
-        raise Cancelled('Another deployment has begun.')
+        try:
+            while not (reason := self._reason_to_give_way(name, state['version'])):
+                yield next(steps)
+        except StopIteration as end:
+            ending: Ending = end.value
+            return ending
+        except Exception:
+            # After a cancellation or an error, the watch must not begin again and again.
+            self._supervisor.end_watch(name)
+            raise
+        return Ending(reason, CANCELLED)
+
+    def _reason_to_give_way(self, name: str, version: str) -> str:
+        if self._supervisor.is_restoring(name):
+            return ''
+        row = self._last_pass.view.rows.get(name)
+        if row and not version and (row.move or row.owner not in ('', self._host)):
+            return 'The watch goes on after the move.'
+        return 'Another deployment has begun.' if name in self._supervisor.deploying() else ''
 
     def _note_good(self, name: str, row: WorkloadRow, seen: tuple[str, ...], version: str) -> None:
         """Remember the present version for the next deployment, as soon as it works."""
         standing, now = self._standings.of(name), self._clock.monotonic()
         spec_hash = version or self._supervisor.deployed_spec(row)
-        found = (seen, spec_hash, row.stopped, standing.is_unproven)
+        found = (seen, spec_hash, row.stopped, standing.unproven)
         last, due = self._looks.get(name, (None, 0.0))
         if not spec_hash or seen != standing.seen or found == last and now < due:
             return
@@ -186,26 +218,19 @@ class Supervisions:
         if not containers or not version and tuple(each['Id'] for each in containers) != seen:
             return
         age_s = min(map(self._lookout.age_s, containers))
-        if standing.is_unproven:
-            wanted = [each for each in containers if name_of(each) not in standing.good.idle
-                      if not (standing.good.has(each) and name_of(each) in row.stopped)]
-            is_good = all(self._has_recovered(each, standing.good) for each in wanted)
-        else:
-            is_good = self._supervisor.is_good(name, row.stopped)
-        if not is_good:
+        if standing.unproven:
+            if all(self._lookout.works(each, standing.good, READY_S) for each in containers
+                   if service_of(each) in standing.unproven
+                   if not (standing.good.has(each) and name_of(each) in row.stopped)):
+                self._standings.settle(name, containers, standing.unproven)
+            return
+        if not self._supervisor.is_good(name, row.stopped):
             return
         good = self._lookout.baseline(name, spec_hash, row.stopped)
         if list(good.starts) == [each['Id'] for each in containers]:
-            self._standings.change(name, good=good, is_unproven=False,
-                                   report='' if standing.is_unproven else standing.report)
+            self._standings.change(name, good=good)
             # A young container may open more ports.
             self._looks[name] = found, now + READY_S if age_s < READY_S else float('inf')
-
-    def _has_recovered(self, container: Inspected, good: Baseline) -> bool:
-        if container['State']['Status'] != 'running':
-            return is_well(container)
-        return self._lookout.age_s(container) >= READY_S and self._lookout.is_ready(
-            service_of(container), container, good)
 
 
 def _hold_nothing(_services: Collection[str]) -> Steps[None]:

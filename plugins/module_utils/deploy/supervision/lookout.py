@@ -9,7 +9,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 
 from ...engine.create_request import image_name, labels_of, name_of
-from ...engine.health import HEALTHY, NONE, STARTING, health_of
+from ...engine.health import HEALTHY, NONE, STARTING, UNHEALTHY, health_of
 from ...engine.interface import Engine, Inspected
 from ...engine.layer import NEVER, ns_of
 from ...errors import EngineError, EngineUnavailable, NoSuchContainer
@@ -22,7 +22,7 @@ from ...runner.decision import Stopper
 from ...runner.stops import Stops
 from ...workloads.start_order import jobs_of
 from ...workloads.workload import group
-from ..policy import UpdatePolicy
+from ..policy import CONTINUE, UpdatePolicy
 from . import verdict
 from .baseline import Baseline, fingerprint_of, service_of
 from .failure import SUPERSEDED, Failure
@@ -77,9 +77,20 @@ class Lookout:
         return verdict.accepts_connections(service, container, self._ports(container['Id']), before,
                                            self.age_s(container))
 
+    def works(self, container: Inspected, before: Baseline, for_s: float | None = None) -> bool:
+        """Whether a container is ready, or has done its work. :param for_s: its least age."""
+        if container['State']['Status'] != 'running':
+            return is_well(container)
+        return (for_s is None or self.age_s(container) >= for_s) and self.is_ready(
+            service_of(container), container, before)
+
     def watch(self, containers: Mapping[str, Sequence[str]], before: Baseline,
               policies: Mapping[str, UpdatePolicy]) -> Steps[Failure | None]:
-        """Wait until containers are ready, and their ``monitor_s`` is over."""
+        """Wait until containers are ready, and their ``monitor_s`` is over. The failure of a
+        service with ``continue`` is returned only after all others have passed.
+        """
+        tolerant = [name for name, each in policies.items() if each.failure_action == CONTINUE]
+        tolerated = None
         candidates = {
             ident: Candidate(service, policies[service].monitor_s if service in policies else 0.0,
                              self._clock.monotonic())
@@ -91,9 +102,13 @@ class Lookout:
             except EngineUnavailable:
                 yield Wait('Docker', 1.0)
                 continue
-            candidates = {ident: each for ident, each in candidates.items() if not each.has_passed}
-            if failure or not candidates:
+            if failure and failure.service not in tolerant:
                 return failure
+            tolerated = tolerated or failure
+            candidates = {ident: each for ident, each in candidates.items() if not each.has_passed
+                          if not failure or each.service != failure.service}
+            if not candidates:
+                return tolerated
             unready = {each.service for each in candidates.values() if each.ready_at is None}
             yield Wait(listed(sorted(unready)) if unready else 'the end of "monitor"')
 
@@ -159,3 +174,10 @@ class Lookout:
         except EngineError:
             return ''
         return '\n'.join(text.rstrip()[:_LINE_LENGTH] for _at, text in lines)
+
+
+def is_well(container: Inspected) -> bool:
+    """Whether a container runs and passes its health check, or has done its work."""
+    health = health_of(container)
+    return has_finished(container) or health.status in ('running', 'paused') and (
+        health.check not in (STARTING, UNHEALTHY))

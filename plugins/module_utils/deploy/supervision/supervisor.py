@@ -13,8 +13,7 @@ from typing import Any
 from ...data.history.points import NEVER_HEALTHY
 from ...data.history.timeline import EDITS_MS
 from ...data.history.timelines import Timelines
-from ...engine.create_request import image_name, labels_of, name_of
-from ...engine.health import STARTING, UNHEALTHY, health_of
+from ...engine.create_request import labels_of, name_of
 from ...engine.interface import Engine, Inspected
 from ...engine.labels import is_true
 from ...errors import (
@@ -31,8 +30,7 @@ from ...model import WorkloadRow
 from ...names import LABEL_AUTO_ROLLBACK, LABEL_MOVE, LABEL_STANDBY
 from ...operations.runner import OperationRunner
 from ...operations.steps import Cancelled, Ending, Progress, Steps, Wait
-from ...replicas.local.readiness import has_finished
-from ...rpc.operation_record import DEPLOYMENT, DONE, FAILED, RESTORE, ROLLBACK
+from ...rpc.operation_record import CANCELLED, DEPLOYMENT, DONE, FAILED, RESTORE, ROLLBACK
 from ...runner.restore.journal import Journal
 from ...runner.restore.present import Present
 from ...store.interface import Store
@@ -41,8 +39,8 @@ from ..policy import UpdatePolicy
 from . import texts
 from .baseline import Baseline, service_of
 from .failure import SUPERSEDED, ComposeEnd, Failure
-from .lookout import Lookout
-from .standings import Standings
+from .lookout import Lookout, is_well
+from .standings import Standings, pinned_in
 from .way_back import Stopping, WayBack
 
 # Without the ring or Docker, for example after a boot.
@@ -69,6 +67,10 @@ class Deployed:
     may_repeat: bool = False
     # Only for a replica: ReplicaSet.version.
     version: str = ''
+
+    def tolerates(self, failure: Failure) -> bool:
+        """Whether the service that has failed has ``failure_action: continue``."""
+        return self.policies.get(failure.service, UpdatePolicy()).failure_action == actions.CONTINUE
 
 
 class Supervisor:
@@ -98,9 +100,11 @@ class Supervisor:
 
     def unproven(self, name: str) -> Sequence[str]:
         """The services that have failed, or were not watched to the end."""
-        standing = self._standings.of(name)
-        return [service_of(each) for each in self._lookout.containers(name)
-                if standing.is_unproven and not standing.good.has(each)]
+        return self._standings.of(name).unproven
+
+    def end_watch(self, name: str) -> None:
+        """A person has cancelled the watch, so no other operation goes on with it."""
+        self._standings.change(name, pending={})
 
     def is_restoring(self, name: str) -> bool:
         """Whether a restore or rollback works on an application."""
@@ -119,7 +123,7 @@ class Supervisor:
         self.note_seen(name)
         found = self._lookout.baseline(name, self.deployed_spec(row), row.stopped)
         standing = self._standings.of(name)
-        if not standing.is_unproven and self.is_good(name, row.stopped):
+        if not standing.unproven and self.is_good(name, row.stopped):
             self._standings.change(name, good=found)
         elif standing.good.spec_hash:
             found = replace(found, ports=standing.good.ports, exposed=standing.good.exposed)
@@ -146,12 +150,12 @@ class Supervisor:
         return all(is_well(each) for each in self._lookout.containers(name)
                    if name_of(each) not in idle)
 
-    def note_seen(self, name: str, **fields: Any) -> None:
-        """The present containers need no other supervision. :param fields: of their Standing."""
+    def note_seen(self, name: str) -> None:
+        """The present containers need no other supervision."""
         containers = self._lookout.containers(name)
         moves = {labels_of(each).get(LABEL_MOVE, '') for each in containers}
         self._standings.change(name, seen=tuple(each['Id'] for each in containers),
-                               moves=tuple(sorted(moves)), **fields)
+                               moves=tuple(sorted(moves)))
 
     def is_ready(self, service: str, ident: str, before: Mapping[str, Any],
                  policy: UpdatePolicy | None) -> bool:
@@ -196,12 +200,12 @@ class Supervisor:
             if deployed.end is ComposeEnd.SUCCEEDED and not failure:
                 failure = yield from self._watch_new(deployed)
                 if failure is None:
-                    self._close(deployed, is_unproven=False, report='', unread='')
                     return Ending('%s is deployed.' % name)
                 if failure.kind == SUPERSEDED:
-                    raise Cancelled('%s.' % failure)
-                if deployed.policies[failure.service].failure_action == actions.CONTINUE:
-                    self._close(deployed)
+                    if not (self._store.read(WorkloadRow, name) or WorkloadRow(name)).move:
+                        self._standings.end_watch(name, [failure.service])
+                    return Ending('%s.' % failure, CANCELLED)
+                if deployed.tolerates(failure):
                     return Ending('%s is deployed, but %s.' % (name, failure))
             self._standings.change(name, operation=deployed.id, is_returning=False,
                                    failure=failure or self._visible_failure(deployed))
@@ -217,17 +221,23 @@ class Supervisor:
                 if not deployed.before.is_untouched(each)]
 
     def _watch_new(self, deployed: Deployed) -> Steps[Failure | None]:
-        standing = self._standings.of(deployed.name)
+        name, policies, failure = deployed.name, deployed.policies, None
+        containers = self._lookout.containers(name)
+        again = policies.keys() & self.unproven(name)
+        judged = [each for each in containers
+                  if service_of(each) in again or not deployed.before.is_untouched(each)]
         watched: dict[str, list[str]] = {}
-        for each in self._lookout.containers(deployed.name):
-            is_unproven = standing.is_unproven and not standing.good.has(each)
-            if service_of(each) in deployed.policies and (
-                    is_unproven or not deployed.before.is_untouched(each)):
+        for each in judged:
+            if service_of(each) in policies:
                 watched.setdefault(service_of(each), []).append(each['Id'])
-        if not watched:
-            return None
-        self._close(deployed, is_unproven=True)
-        return (yield from self._lookout.watch(watched, deployed.before, deployed.policies))
+        self._standings.expect(name, {each: policies[each].to_dict() for each in watched})
+        self._close(deployed, unread='')
+        if watched:
+            failure = yield from self._lookout.watch(watched, deployed.before, policies)
+        if failure is None or deployed.tolerates(failure):
+            self._standings.settle(name, containers, set(map(service_of, judged)),
+                                   [failure.service] if failure else [])
+        return failure
 
     def _visible_failure(self, deployed: Deployed) -> Failure | None:
         """What has made Compose give up, if a new container shows it."""
@@ -257,7 +267,10 @@ class Supervisor:
         up = {name_of(each) for each in containers if each['State']['Status'] != 'exited'}
         is_judged = deployed.end is ComposeEnd.SUCCEEDED and not deployed.twin_failure
         if not is_judged and not changed and up.issuperset(before.running):
-            return self._unchanged(deployed)
+            if deployed.end is ComposeEnd.FAILED and not standing.failure:
+                # Compose has refused the command, which concerns only the person who gave it.
+                return Ending(self._report(deployed, self._unchanged(deployed)), FAILED)
+            return self._failed(deployed, self._unchanged(deployed))
         if deployed.end is ComposeEnd.INTERRUPTED:
             return (yield from self._make_whole(deployed))
         if not self._wants_back(deployed):
@@ -284,7 +297,7 @@ class Supervisor:
 
     def _wants_back(self, deployed: Deployed) -> bool:
         failure, services = self._standings.of(deployed.name).failure, list(deployed.policies)
-        if failure and failure.service in services:
+        if failure and failure.service in services and not deployed.tolerates(failure):
             services = [failure.service]
         return any(deployed.policies[each].failure_action == actions.ROLLBACK for each in services)
 
@@ -322,13 +335,13 @@ class Supervisor:
             raise HistoryError(texts.SAME_VERSION)
         if not differing:
             yield from way_back.start(name, target)
-            return self._unchanged(deployed)
+            return self._failed(deployed, self._unchanged(deployed))
         if not target.spec_hash:
             raise HistoryError(texts.NO_FORMER_VERSION)
         self._standings.change(name, is_returning=True)
         ending = yield from way_back.replace_containers(
-            deployed.id, name, target, differing, deployed.stopping, with_files=with_files,
-            keeps_tags=keeps_tags)
+            deployed.id, name, target.with_started(containers, deployed.before), differing,
+            deployed.stopping, with_files=with_files, keeps_tags=keeps_tags)
         if ending.outcome != DONE:
             raise HistoryError(ending.result['failure'])
         return self._returned(deployed, ending)
@@ -343,58 +356,63 @@ class Supervisor:
         name, containers = deployed.name, self._lookout.containers(deployed.name)
         recreated = containers if deployed.version else self._recreated(deployed)
         self._way_back.record(name)
-        good = self._standings.of(name).good
+        standing, kept = self._standings.of(name), ending.result.get('kept', ())
         lines = [texts.runs_again(
-            name, recreated, self._way_back.has_data(name, good, containers),
+            name, recreated, self._way_back.has_data(name, standing.good, containers),
             any(LABEL_STANDBY in labels_of(each) for each in containers))]
-        if ending.result.get('kept'):
-            lines.append('The replaced files are kept as %s.' % ', '.join(ending.result['kept']))
-        is_pinned = deployed.may_repeat and any(
-            image_name(each) != each['Config']['Image'] for each in recreated)
-        if is_pinned:
+        if kept:
+            lines.append('The replaced files are kept as %s.' % ', '.join(kept))
+        pinned = pinned_in(recreated) if deployed.may_repeat else []
+        if pinned:
             lines.append(texts.TAG_KEPT)
-        if all(map(good.has, containers)):
-            self._standings.change(name, is_unproven=False)
+        self._standings.change(name, pinned=(*standing.pinned, *pinned),
+                               taken_back={**standing.taken_back, **self._way_back.digests(kept)})
+        self._standings.settle(name, containers,
+                               [service_of(each) for each in containers if standing.good.has(each)])
+        self._standings.end_watch(name, deployed.policies)
         if not deployed.version:
             self.note_seen(name)
-        return self._failed(deployed, '\n'.join(lines), lasts=is_pinned)
+        return self._failed(deployed, '\n'.join(lines))
 
-    def _unchanged(self, deployed: Deployed) -> Ending:
+    def _unchanged(self, deployed: Deployed) -> str:
         name, containers = deployed.name, self._lookout.containers(deployed.name)
         text = 'No service has changed. %s' % texts.what_runs(containers, deployed.before)
         if deployed.twin_failure and self._way_back.has_data(name, deployed.before, containers):
             text += '\n' + texts.TWIN_HAS_RUN % name
-        return self._failed(deployed, text, lasts=self._standings.of(name).is_unproven)
+        return text
 
     def _leave(self, deployed: Deployed, obstacle: str = '') -> Steps[Ending]:
         name = deployed.name
         if not deployed.version:
             with contextlib.suppress(HistoryError):
                 yield from self._way_back.keep_down(name)
-        containers = self._lookout.containers(name)
+        containers, standing = self._lookout.containers(name), self._standings.of(name)
+        changed = set(map(service_of, self._changed(deployed)))
+        failed = {service_of(each) for each in containers
+                  if service_of(each) in changed or name_of(each) in deployed.before.running
+                  if not self._lookout.works(each, deployed.before)}
+        if standing.failure:
+            failed.add(standing.failure.service)
+        self._standings.settle(name, containers, changed, failed or changed)
+        former = standing.good if standing.good.starts else deployed.before
+        is_other = bool(former.starts) and not all(map(former.has, containers))
         lines = ['It was not taken back: %s.' % obstacle.rstrip('.')] if obstacle else []
-        is_other = bool(deployed.before.starts) and not all(map(deployed.before.has, containers))
-        lines += [texts.what_runs(containers, deployed.before), texts.remedy(name, is_other)]
-        self._standings.change(name, is_unproven=True)
-        return self._failed(deployed, '\n'.join(lines), lasts=True)
+        lines += [texts.what_runs(containers, former), texts.remedy(name, is_other)]
+        ending = self._failed(deployed, '\n'.join(lines))
+        self._way_back.judge_again(name)
+        return ending
 
-    def _failed(self, deployed: Deployed, text: str, lasts: bool = False) -> Ending:
-        cause = texts.cause(deployed.end, self._standings.of(deployed.name).failure)
-        report = '%s\n%s' % (cause, text)
-        self._close(deployed, report=report,
-                    reported_until=0 if lasts else self._clock.wall() + _REPORTED_MS)
+    def _report(self, deployed: Deployed, text: str) -> str:
+        failure = self._standings.of(deployed.name).failure
+        return '%s\n%s' % (texts.cause(deployed.end, failure), text)
+
+    def _failed(self, deployed: Deployed, text: str) -> Ending:
+        report = self._report(deployed, text)
+        self._close(deployed, report=report, reported_until=self._clock.wall() + _REPORTED_MS)
         return Ending(report, FAILED)
 
     def _close(self, deployed: Deployed, **fields: Any) -> None:
         # Watchtower may have replaced further containers, which get a supervision of their own.
-        if deployed.may_repeat or deployed.version:
-            self._standings.change(deployed.name, **fields)
-        else:
-            self.note_seen(deployed.name, **fields)
-
-
-def is_well(container: Inspected) -> bool:
-    """Whether a container runs and passes its health check, or has done its work."""
-    health = health_of(container)
-    return has_finished(container) or health.status in ('running', 'paused') and (
-        health.check not in (STARTING, UNHEALTHY))
+        if not deployed.may_repeat:
+            self.note_seen(deployed.name)
+        self._standings.change(deployed.name, **fields)

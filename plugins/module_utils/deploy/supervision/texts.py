@@ -48,11 +48,21 @@ def remedy(name: str, can_go_back: bool) -> str:
         'Deploy again.')
 
 
+def still_pinned(services: Sequence[str]) -> str:
+    """When the report of that failure has ended."""
+    return 'The fleet has taken %s back.\n%s' % (listed(services), TAG_KEPT)
+
+
 def runs_again(name: str, recreated: Sequence[Inspected], has_data: bool, has_copies: bool) -> str:
     """After the fleet has gone back."""
+    idle = [each for each in recreated if each['State']['Status'] == 'created']
     images = sorted(set(map(image_name, recreated)))
-    text = '%s %s again' % (listed(images) if images else 'The former version',
-                            'run' if len(images) > 1 else 'runs')
+    if idle:
+        text = 'The former version is back (%s stopped as before)' % listed(
+            sorted(set(map(service_of, idle))))
+    else:
+        text = '%s %s again' % (listed(images) if images else 'The former version',
+                                'run' if len(images) > 1 else 'runs')
     if not has_data:
         return text + '.'
     text += ', with the present data.'

@@ -27,7 +27,8 @@ from ...runner.restore.restorer import Restorer
 from ...runner.stops import Stops
 from ...store.interface import Store
 from ...workloads.data import VOLUME, data_in
-from ...workloads.file_versions import is_below
+from ...workloads.file_versions import is_below, unhidden
+from ...workloads.host_files import HostFiles
 from ...workloads.workloads import KEEPS_TAGS, Workloads
 from .baseline import Baseline, service_of
 from .lookout import Lookout
@@ -43,7 +44,8 @@ class WayBack:
     def __init__(self, *, engine: Engine, host: str, key: bytes, lookout: Lookout,
                  reader: VersionReader, reconciler: Reconciler, recorder: VersionRecorder,
                  restorer: Restorer, rollback: Rollback, first_start: FirstStart, stops: Stops,
-                 store: Store, waiting: Waiting, workloads: Workloads) -> None:
+                 store: Store, waiting: Waiting, workloads: Workloads, files: HostFiles) -> None:
+        self._files = files
         self._engine = engine
         self._host = host
         self._key = key
@@ -179,6 +181,16 @@ class WayBack:
             row = self._store.read(WorkloadRow, name)
             if row is not None and row.owner == self._host:
                 self._record(row)
+
+    def judge_again(self, name: str) -> None:
+        """Let the history know that the present version has failed."""
+        self.record(name)
+        self._recorder.judge_again(name)
+
+    def digests(self, kept_files: Collection[str]) -> dict[str, list[str]]:
+        """Standing.taken_back, from the hidden names of the replaced files."""
+        return {unhidden(each): [self._files.digest(each), self._files.digest(unhidden(each))]
+                for each in kept_files}
 
     def resume(self, ident: str, name: str) -> Steps[Ending | None]:
         """Go on with ``replace_containers`` after a restart. None if nothing is under way."""

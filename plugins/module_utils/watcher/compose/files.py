@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import base64
 import posixpath
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import asdict, replace
 from fnmatch import fnmatchcase
 from typing import Any
@@ -34,10 +34,12 @@ _LARGEST = 100 << 20
 
 
 class ProjectFiles:
-    """The project folders of this host."""
+    """The project folders of this host. :param taken_back: Standing.taken_back of a project."""
 
     def __init__(self, *, host: str, new_id: Callable[[], str], records: HostFiles,
-                 settings: Settings, transfer: SshTransfer, workloads: Workloads) -> None:
+                 settings: Settings, transfer: SshTransfer, workloads: Workloads,
+                 taken_back: Callable[[str], Mapping[str, Sequence[str]]]) -> None:
+        self._taken_back = taken_back
         self._host = host
         self._new_id = new_id
         self._settings = settings
@@ -77,6 +79,10 @@ class ProjectFiles:
         there = self._ask(row, name, asked)
         data = [path for path in asked if is_below(path, there['data'])]
         changed = [path for path in data if path in here and here[path] != common.get(path)]
+        for path, (bad, former) in there.get('taken_back', {}).items():
+            # An automatic rollback is nobody's edit, so the next deployment may undo it.
+            if (common.get(path), there['digests'].get(path)) == (bad, former):
+                common[path] = former
         found = merge(
             {path: digest for path, digest in here.items() if path not in data},
             {path: digest for path, digest in common.items() if path not in data},
@@ -188,6 +194,7 @@ class ProjectFiles:
         return {
             'digests': {path: digest for path, digest in found.items() if digest},
             'data': data,
+            'taken_back': dict(self._taken_back(name)),
             'compose_from': list(self._settings.compose_from),
         }
 

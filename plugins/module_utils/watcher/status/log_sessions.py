@@ -66,11 +66,12 @@ class LogSessions:
         self._lock = threading.Lock()
 
     def read(self, name: str, ident: str, positions: dict[str, int],
-             lines: int) -> list[dict[str, Any]]:
+             lines: int, began_ns: int) -> list[dict[str, Any]]:
         """The containers of a workload on this host, each with its new lines.
 
         :param positions: by id and by name of a container, as earlier answers gave them.
         :param lines: begin with so many last lines; 0 to go on from ``positions``.
+        :param began_ns: the start of the command. All later lines follow in the next answers.
         """
         with self._lock:
             session = self._idle.pop(ident, None)
@@ -78,7 +79,7 @@ class LogSessions:
             self._check(name)
             session = _LogSession()
         try:
-            return self._read(session.containers, application_of(name), positions, lines)
+            return self._read(session.containers, application_of(name), positions, lines, began_ns)
         finally:
             session.used = self._clock.monotonic()
             with self._lock:
@@ -95,7 +96,7 @@ class LogSessions:
                     self._idle.pop(ident).close()
 
     def _read(self, followed: dict[str, _Followed], application: str, positions: dict[str, int],
-              lines: int) -> list[dict[str, Any]]:
+              lines: int, began_ns: int) -> list[dict[str, Any]]:
         listed = {each.id: each for each in self._containers(application)}
         for ident, container in listed.items():
             followed.setdefault(ident, _Followed(container_of(container.name, ident)))
@@ -105,7 +106,7 @@ class LogSessions:
             new = []
             try:
                 if ident in listed and not each.is_open:
-                    new = self._open(listed[ident], each, positions, lines)
+                    new = self._open(listed[ident], each, positions, lines, began_ns)
                 if each.stream is not None and not lines:
                     new = each.stream.read(size)
             except (NoSuchContainer, ContainerLocked):
@@ -124,14 +125,14 @@ class LogSessions:
 
     def _containers(self, application: str) -> list[Summary]:
         """Without those that have never run: their names and logs may be incomplete."""
-        own = [each for each in self._engine.containers() if not is_one_off(each.labels) and
-               workload_of(container_of(each.name, each.id), each.labels) == application]
+        own = [each for each in self._engine.containers() if not is_one_off(each.labels)
+               if workload_of(container_of(each.name, each.id), each.labels) == application]
         twins = [each for each in self._engine.helpers()
                  if each.labels.get(LABEL_TWIN_FOR) == application]
         return [each for each in own + twins if each.state != 'created']
 
     def _open(self, container: Summary, followed: _Followed, positions: dict[str, int],
-              lines: int) -> list[tuple[int, str]]:
+              lines: int, began_ns: int) -> list[tuple[int, str]]:
         """Open the log if it can have new lines. Returns its last ``lines``."""
         started = self._engine.inspect(container.id)['State']['StartedAt']
         is_running = container.state == 'running'
@@ -142,6 +143,8 @@ class LogSessions:
         if lines:
             last = self._engine.log_lines(container.id, 0, lines)
             since = max((at for at, _text in last), default=0)
+            if since > began_ns:
+                last, since = [line for line in last if line[0] <= began_ns], began_ns
         elif not since:
             # After a move, the log begins with the lines of the former container of this name.
             since = positions.get(followed.name, 0)

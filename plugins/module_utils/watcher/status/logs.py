@@ -54,15 +54,15 @@ class Logs:
         return {host: row.name for row in rows for host in (row.owner, row.move_to) if host}
 
     @method('logs.follow')
-    def follow(self, name: str, host: str, session: str, positions: dict, lines: int):
+    def follow(self, name: str, host: str, session: str, positions: dict, lines: int, began_ns: int):
         """As LogSessions.read, on any host. :raises EngineError: the host does not answer, or cannot do this."""
         if host == self._host:
-            return self.sessions.read(name, session, positions, min(lines, MOST_LINES))
+            return self.sessions.read(name, session, positions, min(lines, MOST_LINES), began_ns)
         row = next((each for each in self._members.hosts() if each.host == host and each.state in MEMBERS), None)
         if row is None:
             raise EngineError('Host %s is down' % host)
         try:
-            return self._transfer.call(row, 'logs.follow', name=name, host=host, session=session, positions=positions, lines=lines)
+            return self._transfer.call(row, 'logs.follow', name=name, host=host, session=session, positions=positions, lines=lines, began_ns=began_ns)
         except ProtocolError as exc:
             if exc.code != METHOD_NOT_FOUND:
                 raise
