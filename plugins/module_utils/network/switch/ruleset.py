@@ -31,9 +31,11 @@ table inet ringfleet_switch {
   set renewed { type inet_proto; flags timeout; elements = { tcp timeout %(seconds)ds } }
   set twins { type ipv4_addr; %(twins)s }
   chain hold {
+    meta l4proto != @renewed accept
     %(hold)s
   }
   chain direct {
+    meta l4proto != @renewed accept
     %(direct)s
   }
   chain hold_incoming { type filter hook prerouting priority -305; %(new)s jump hold; }
@@ -55,7 +57,7 @@ table inet ringfleet_switch {
   }
 }
 '''
-_NEW = 'meta l4proto @renewed tcp flags & (syn | ack) == syn'
+_NEW = 'tcp flags & (syn | ack) == syn'
 
 
 class Flow(NamedTuple):
