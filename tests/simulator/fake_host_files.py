@@ -212,6 +212,9 @@ class FakeHostFiles:
     def contents(archive):
         return {path: Content(text.encode()) for files in json.loads(zlib.decompress(archive)).values() for path, text in files.items()}
 
+    def packed_digests(self, archive):
+        return {path: each.data.decode() for path, each in self.contents(archive).items()}
+
     def copy_permissions(self, path, other):
         """Files in memory have no owner."""
 

@@ -77,8 +77,18 @@ class Rollback:
         """Whether a rollback has brought a version. Taking that back would begin a loop."""
         return _IS_ROLLBACK in kept(self._store, self._key, name, version).request
 
-    def take_back(self, name: str, spec: Spec, bad: str) -> Steps[Ending]:
-        """Replace a version that has failed. Several hosts may do this at once, and repeat it."""
+    def taken_back(self, name: str) -> dict[str, list[str]]:
+        """The argument ``files`` of ``take_back``, if that has brought the present version."""
+        spec = self.present(name)
+        return dict(spec.request.get('taken_back', {})) if spec else {}
+
+    def take_back(self, name: str, spec: Spec, bad: str,
+                  files: dict[str, list[str]]) -> Steps[Ending]:
+        """Replace a version that has failed. Several hosts may do this at once, and repeat it.
+
+        :param files: {file that goes back: its digests before and after}.
+        """
+        spec = new_spec(self._key, {**spec.request, 'taken_back': files}, spec.images)
         try:
             return (yield from self.roll_out(name, spec, lambda _digest: None, bad))
         except Cancelled:

@@ -1056,7 +1056,9 @@ class Watcher:
 
     def _build_commands(self) -> None:
         self.project_files = ProjectFiles(
-            taken_back=lambda name: self.standings.of(name).taken_back,
+            taken_back=lambda name: (self.rollback.taken_back(name)
+                                     if name in self.sets.known
+                                     else self.standings.of(name).taken_back),
             host=self.host, new_id=self.new_id, records=self.records, settings=self.settings,
             transfer=self.transfer, workloads=self.workloads)
         self.renewed = RenewedFiles(

@@ -40,12 +40,6 @@ def hidden(path: str, suffix: str) -> str:
     return posixpath.join(parent, '.%s%s%s' % (name, ASIDE, suffix))
 
 
-def unhidden(path: str) -> str:
-    """The path that ``hidden`` was given."""
-    parent, name = posixpath.split(path)
-    return posixpath.join(parent, name[1:].rpartition(ASIDE)[0])
-
-
 def counted(differ: Collection[str], roots: Iterable[str],
             needed: Collection[str] | None) -> dict[str, int]:
     """The result of HostFiles.conflicts for the files that differ."""

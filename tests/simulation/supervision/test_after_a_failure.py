@@ -81,3 +81,22 @@ def test_another_host_may_replace_files_that_went_back_but_no_edit():
     there.edit(COMPOSE, "edited")
     with pytest.raises(FilesError):
         send("web:4", "mended")
+
+
+def test_a_host_without_a_replica_may_replace_files_that_went_back():
+    shop = Shop(labels={"ringfleet.replicas": "2"})
+    [idle] = [each for each in shop.fleet.hosts.values() if not states(each)]
+    there = shop.host.host_files
+    good = there.content[COMPOSE]
+
+    def send(image):
+        idle.host_files.edit(COMPOSE, good.replace("web:1", image))
+        idle.call("compose.send", name="shop", host="h1", folder=FOLDER, named=[COMPOSE], used=[])
+        assert image in there.content[COMPOSE]
+
+    send("web:1")
+    for _again in range(2):
+        send("broken:2")
+        shop.up("broken:2")
+        assert "web:1 run again" in shop.result().message and there.content[COMPOSE] == good
+    send("web:3")

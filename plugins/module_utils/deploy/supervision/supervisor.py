@@ -338,7 +338,8 @@ class Supervisor:
             return self._failed(deployed, self._unchanged(deployed))
         if not target.spec_hash:
             raise HistoryError(texts.NO_FORMER_VERSION)
-        self._standings.change(name, is_returning=True)
+        files = way_back.differing_files(name, target) if with_files else {}
+        self._standings.change(name, is_returning=True, taken_back={**standing.taken_back, **files})
         ending = yield from way_back.replace_containers(
             deployed.id, name, target.with_started(containers, deployed.before), differing,
             deployed.stopping, with_files=with_files, keeps_tags=keeps_tags)
@@ -365,8 +366,7 @@ class Supervisor:
         pinned = pinned_in(recreated) if deployed.may_repeat else []
         if pinned:
             lines.append(texts.TAG_KEPT)
-        self._standings.change(name, pinned=(*standing.pinned, *pinned),
-                               taken_back={**standing.taken_back, **self._way_back.digests(kept)})
+        self._standings.change(name, pinned=(*standing.pinned, *pinned))
         self._standings.settle(name, containers,
                                [service_of(each) for each in containers if standing.good.has(each)])
         self._standings.end_watch(name, deployed.policies)

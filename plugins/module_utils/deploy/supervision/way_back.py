@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import base64
 import contextlib
 from collections.abc import Callable, Collection, Sequence
 from functools import partial
@@ -27,7 +28,7 @@ from ...runner.restore.restorer import Restorer
 from ...runner.stops import Stops
 from ...store.interface import Store
 from ...workloads.data import VOLUME, data_in
-from ...workloads.file_versions import is_below, unhidden
+from ...workloads.file_versions import is_below
 from ...workloads.host_files import HostFiles
 from ...workloads.workloads import KEEPS_TAGS, Workloads
 from .baseline import Baseline, service_of
@@ -187,10 +188,10 @@ class WayBack:
         self.record(name)
         self._recorder.judge_again(name)
 
-    def digests(self, kept_files: Collection[str]) -> dict[str, list[str]]:
-        """Standing.taken_back, from the hidden names of the replaced files."""
-        return {unhidden(each): [self._files.digest(each), self._files.digest(unhidden(each))]
-                for each in kept_files}
+    def differing_files(self, name: str, target: Baseline) -> dict[str, list[str]]:
+        """{file that a version has otherwise: its digests now, and in that version}."""
+        return {path: [now, digest] for path, digest in self._packed(name, target.spec_hash).items()
+                if (now := self._files.digest(path)) != digest}
 
     def resume(self, ident: str, name: str) -> Steps[Ending | None]:
         """Go on with ``replace_containers`` after a restart. None if nothing is under way."""
@@ -205,4 +206,14 @@ class WayBack:
         yield Progress('replacing its replicas one after the other')
         self._recorder.record(name)
         self._recorder.reject(name, target.spec_hash, bad)
-        return (yield from self._rollback.take_back(name, spec, bad))
+        failed, former = self._packed(name, bad), self._packed(name, target.spec_hash)
+        files = {path: [failed[path], digest] for path, digest in former.items()
+                 if failed.get(path, digest) != digest}
+        return (yield from self._rollback.take_back(name, spec, bad, files))
+
+    def _packed(self, name: str, spec_hash: str) -> dict[str, str]:
+        """{path: digest} of the files of a version."""
+        spec = kept_if_any(self._store, self._key, name, spec_hash)
+        if spec is None or not spec.request['files']:
+            return {}
+        return self._files.packed_digests(base64.b64decode(spec.request['files']))

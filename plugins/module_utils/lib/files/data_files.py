@@ -30,6 +30,7 @@ class DataFiles:
 
     changed_here_since = staticmethod(changed_here_since)
     contents = staticmethod(archives.contents)
+    packed_digests = staticmethod(archives.digests)
     created_ns = staticmethod(created_ns)
     delete = staticmethod(delete)
     exists = staticmethod(os.path.lexists)
