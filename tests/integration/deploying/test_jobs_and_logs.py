@@ -37,7 +37,7 @@ def test_a_job_runs_on_one_host_and_never_beside_its_remains(fleet, name, deploy
 
     fleet.each(lambda host: deployments.write(host, name, files(1)))
     # The process in the container outlives the job, as after a lost connection.
-    found = fleet.each(lambda host: once(host, "--window 10m -- sh -c 'ringfleet compose exec -d web tail -f /dev/null && exit 7'"))
+    found = fleet.each(lambda host: once(host, "--window 10m -- sh -c 'ringfleet compose exec -d web sleep 9999 && exit 7'"))
     assert sorted(found) == ["exit 0"] * (len(found) - 1) + ["exit 7"]
     problems = json.loads(fleet[3].sh("ringfleet", "status", "--json", check=False))["problem_details"]
     assert [each["code"] for each in problems if each["subject"] == name] == ["job-failed"]

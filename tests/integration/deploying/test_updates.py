@@ -107,6 +107,8 @@ def test_one_whole_version_runs_after_a_kill(fleet, shop, victim, step):
     fleet.until(lambda: updates.is_idle(host, shop) and not twins(host), "the end of the deployment", 300)
     runs = fleet.until(lambda: get(hosts.address(1), PORT), "an answer", 300)
     ending = [each for each in host.call("operation.own", name=shop) if each["kind"] == "deployment"][-1]
-    print(f"{victim} at {step}: exit status {process.returncode}, {runs} runs. {ending['message']}\n{host.sh('ringfleet', 'status', check=False)}")
+    print(f"{victim} at {step}: exit status {process.returncode}, {runs} runs. {ending['message']}")
     assert runs in ((version,) if process.returncode == 0 or ending["outcome"] == "done" else (former, version)), output
     fleet.until(lambda: versions(owner(fleet, shop), shop) == dict.fromkeys(("web", "worker"), (runs, "running")), f"all of {runs} to run")
+    if ending["outcome"] == "failed" and owner(fleet, shop) is host:
+        fleet.until(lambda: all(line.rstrip(".") in host.sh("ringfleet", "status", check=False) for line in ending["message"].splitlines()), "the report")

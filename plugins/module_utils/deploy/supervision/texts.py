@@ -56,13 +56,12 @@ def still_pinned(services: Sequence[str]) -> str:
 def runs_again(name: str, recreated: Sequence[Inspected], has_data: bool, has_copies: bool) -> str:
     """After the fleet has gone back."""
     idle = [each for each in recreated if each['State']['Status'] == 'created']
-    images = sorted(set(map(image_name, recreated)))
+    images = sorted({image_name(each) for each in recreated if each not in idle})
+    text = 'The former version is back'
+    if images:
+        text = '%s %s again' % (listed(images), 'run' if len(images) > 1 else 'runs')
     if idle:
-        text = 'The former version is back (%s stopped as before)' % listed(
-            sorted(set(map(service_of, idle))))
-    else:
-        text = '%s %s again' % (listed(images) if images else 'The former version',
-                                'run' if len(images) > 1 else 'runs')
+        text += ' (%s stopped as before)' % listed(sorted(set(map(service_of, idle))))
     if not has_data:
         return text + '.'
     text += ', with the present data.'
