@@ -133,6 +133,8 @@ class Deployment:
 
     def _begin(self) -> Steps[bool]:
         """Take the copy, and wait for the end of a pause. Returns whether the command lives."""
+        # Proxies need some seconds to notice this, which pass during the next steps.
+        yield from self._try(partial(self.handover.prepare, self._plan.stopping), 0.0)
         with contextlib.closing(self._copy_with_note()) as copying:
             for step in copying:
                 if self._has_ended():
@@ -171,8 +173,6 @@ class Deployment:
             if self._has_ended():
                 return None
             yield Wait()
-        # Proxies need some seconds to notice this, which pass while the twins start.
-        yield from self._try(partial(self.handover.prepare, self._plan.stopping), 0.0)
         twins = {name: [each.id for each in found]
                  for name, found in self._containers.twins(self._ident).items()}
         # The real container is monitored in any case.
