@@ -30,7 +30,8 @@ class _Handler(socketserver.StreamRequestHandler):
         _pid, user, _group = struct.unpack('3i', self.connection.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, struct.calcsize('3i')))
         if user == os.getuid():
             self._serve(self.server.registry, envelope.MAX_BYTES)
-        elif self.server.readers.acquire(blocking=False):
+        elif self.server.readers.acquire(timeout=_IDLE_S if self.server.allowed else 0):
+            # Deployers wait for a slot, because cron starts many jobs at once.
             try:
                 self._serve(self.server.registry.queries(self.server.allowed), _READER_BYTES)
             finally:

@@ -54,3 +54,13 @@ def test_neither_a_command_nor_a_deployment_begins_in_a_pause():
         shop.fleet.run(5)
         assert (command.call("admit", name="shop"), command.call("follow", ident=command.begun["id"])["turn"]) == (False, "wait")
     assert command.call("admit", name="shop") and command.wait_for_compose()
+
+
+def test_no_copy_pauses_a_version_that_is_watched_after_plain_compose():
+    shop = Shop(labels={"ringfleet.standby": "10s"})
+    shop.up("web:2")
+    shop.fleet.run_until(lambda: any(each.is_open for each in shop.host.watcher.operations.all()))
+    before = shop.host.watcher.standby.taken.all()
+    shop.host.host_files.write(ROWS, "newest")
+    shop.fleet.run(17)
+    assert shop.host.watcher.standby.taken.all() == before

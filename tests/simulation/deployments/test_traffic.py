@@ -110,3 +110,13 @@ def test_the_watcher_is_killed_at_each_step(monkeypatch, update_config, kind):
         shop.result()
         assert (outcome, running(shop.host)[WEB]) == (("done", f"web:{number}") if kind == "web" else ("failed", "web:1")), step
         assert (directed(shop), twins(shop)) == ({}, []), step
+
+
+def test_connections_wait_if_the_twin_has_another_port():
+    shop = Shop(START_FIRST)
+    command = Command(shop, "web:2")
+    command.wait_for("start-twins")
+    command.start_twin()
+    shop.host.namespaces.listening[shop.engine.inspect(twins(shop)[0])["State"]["Pid"]] = frozenset({3000})
+    assert command.wait_for("run-compose", "twins-started")
+    assert {each.targets for each in shop.host.watcher.traffic_switch._switched["shop"].plan.for_host()} == {()}

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 
 from ...lib.clock import Clock
 from ...operations.runner import OperationRunner
-from ...rpc.operation_record import DEPLOYMENT
+from ...rpc.operation_record import DEPLOYMENT, SUPERVISION
 
 # From the answer of ``admit`` until Compose has started its command.
 _START_S = 3.0
@@ -33,7 +33,7 @@ class PauseGate:
     def is_deployed(self, name: str) -> bool:
         """Whether a deployment is under way, so that no pause may begin."""
         oldest = self._clock.wall() - _LONGEST_DEPLOYMENT_MS
-        return any(each.is_open and (each.kind, each.subject) == (DEPLOYMENT, name)
+        return any(each.is_open and each.kind in (DEPLOYMENT, SUPERVISION) and each.subject == name
                    for each in self._operations.all() if each.began_at > oldest)
 
     def is_open(self, name: str) -> bool:

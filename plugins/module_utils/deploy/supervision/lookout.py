@@ -140,6 +140,9 @@ class Lookout:
         is_job = service in jobs or not before.ports.get(service)
         has_restarted = health.restarts or health.status == 'restarting' or (
             health.status == 'running' and self._stops.has_crashed(ident))
+        if before.is_untouched(container) and health.status == 'running':
+            # It has recovered from any crash before this deployment.
+            has_restarted = False
         return Sighting(container, self.is_ready(service, container, before), self.age_s(container),
                         stopper, has_ended or bool(has_restarted),
                         has_ended and is_job and has_finished(container), is_pending)

@@ -78,8 +78,8 @@ class TrafficSwitch:
             plan, wanted = switched.plan, {name: tuple(each) for name, each in targets.items()}
             if wanted != plan.targets:
                 switched.drains.clear()
+            plan.twins.update({each: self.ports(each) for ids in wanted.values() for each in ids})
             plan.targets = wanted
-            plan.twins.update(*wanted.values())
             self._apply_with_ambassadors(plan)
 
     def drain(self, application: str, containers: Collection[str]) -> bool:

@@ -14,7 +14,7 @@ import re
 from collections.abc import Container, Sequence
 
 from ..kernel.commands import Commands
-from ..kernel.nftables import elements, removal
+from ..kernel.nftables import elements
 from ..kernel.sockets import (
     ESTABLISHED,
     FIN_WAIT1,
@@ -25,24 +25,27 @@ from ..kernel.sockets import (
 )
 
 _PROGRAMS = Commands('nftables')
-# After this silence, an answer counts as complete. The second is for clients that keep asking.
+# After this silence, the container may stop. The second is for clients that keep asking.
 _IDLE_MS, _GAP_MS = 2000, 20
 # A silent client may be within a transaction, so only the server ends these connections: SQL
 # Server, Oracle, Firebird, MySQL, PostgreSQL, AMQP, Redis, PgBouncer, Neo4j, CockroachDB, MongoDB.
 _DATABASES = frozenset({1433, 1521, 3050, 3306, 5432, 5672, 6379, 6432, 7687, 26257, 27017})
 _TABLE = 'ringfleet_drain'
 # The data begins with "GET /", after a TCP header without or with timestamps. The set "answered"
-# shows who has sent last, even if request and answer have the same tick of the kernel's clock.
-_RESET = '''table ip %(table)s { set used { type ipv4_addr . inet_service; timeout 5s; }; }
+# has the connections on which "HTTP/1." and a final status have followed the last request. The
+# rules outlast the drain, because a container may ignore its stop signal for ten seconds.
+_RESET = '''table ip %(table)s { set used { type ipv4_addr . inet_service; timeout 30s; }; }
 flush table ip %(table)s
 flush set ip %(table)s used
 table ip %(table)s {
-  set used { type ipv4_addr . inet_service; timeout 5s; %(used)s }
+  set used { type ipv4_addr . inet_service; timeout 30s; %(used)s }
   set ended { type ipv4_addr . inet_service; flags dynamic; timeout 5s; }
   set answered { type ipv4_addr . inet_service; flags dynamic; timeout 5s; }
+  chain answer { ip daddr . tcp dport @used add @answered { ip daddr . tcp dport }; }
   chain answers {
     type filter hook output priority 0;
-    ip daddr . tcp dport @used tcp flags & psh == psh add @answered { ip daddr . tcp dport };
+    tcp doff 5 @th,160,56 0x485454502f312e @th,232,8 != 0x31 goto answer;
+    tcp doff 8 @th,256,56 0x485454502f312e @th,328,8 != 0x31 goto answer;
   }
   chain end { add @ended { ip saddr . tcp sport } reject with tcp reset; }
   chain requests {
@@ -77,8 +80,6 @@ def end_idle(own: Container[str], waited_s: float) -> bool:
     answered = _clients_in('answered')
     busy = [each for each in found
             if not _finish(each, _client(each) in ended, _client(each) in answered, waited_s)]
-    if not busy:
-        _PROGRAMS.execute('nft', '-f', '-', text=removal(_TABLE, ('ip',)))
     return not busy
 
 
@@ -105,7 +106,7 @@ def _clients_in(name: str) -> set[str]:
 
 
 def _finish(connection: TcpSocket, is_reset: bool, is_answered: bool, waited_s: float) -> bool:
-    """End a connection if it is idle. Returns whether it allows the container to stop."""
+    """End a connection if that is safe. Returns whether it allows the container to stop."""
     if is_reset:
         return end_if_unchanged(connection)
     if connection.queued or connection.received and (
@@ -116,4 +117,8 @@ def _finish(connection: TcpSocket, is_reset: bool, is_answered: bool, waited_s: 
         return is_idle
     keeps_asking = waited_s * 1000 - connection.received_ms >= _IDLE_MS
     is_in_gap = keeps_asking and is_answered and connection.sent_ms >= _GAP_MS
-    return (is_idle or is_in_gap) and end_if_unchanged(connection)
+    if is_in_gap or is_idle and not connection.sent:
+        return end_if_unchanged(connection)
+    # Silence proves nothing: with TLS or HTTP/2, a server sends data before it answers. Only the
+    # server ends such a connection.
+    return is_idle

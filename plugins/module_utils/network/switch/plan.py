@@ -60,7 +60,7 @@ class SwitchPlan:
 
     ``networks``: {name: as the engine inspects it}. ``bindings``, ``ports``: what each service
     published and listened at in the beginning. ``targets``: as for TrafficSwitch.direct. ``twins``:
-    all targets so far. ``running``: the containers and helpers of the host.
+    {each target so far: its ports}. ``running``: the containers and helpers of the host.
     """
 
     application: str
@@ -68,7 +68,7 @@ class SwitchPlan:
     bindings: dict[str, set[PortBinding]] = field(default_factory=dict)
     ports: dict[str, frozenset[int]] = field(default_factory=dict)
     targets: dict[str, tuple[str, ...]] = field(default_factory=dict)
-    twins: set[str] = field(default_factory=set)
+    twins: dict[str, frozenset[int]] = field(default_factory=dict)
     running: Sequence[Summary] = ()
     _addressees: dict[str, Addressee] = field(default_factory=dict)
     # {(address that Docker has given to another container, port, port of the client or 0, the
@@ -188,7 +188,9 @@ class SwitchPlan:
             twins = sorted(each.addresses[min(names)] for each in self._twins_of(service)
                            if (names := bridges.keys() & each.addresses))
             for address, port, inner in sorted(self.bindings[service]):
-                if ':' in address:
+                # The new version may publish another port of its container.
+                is_closed = any(inner not in self.twins[each] for each in self.targets[service])
+                if ':' in address or is_closed:
                     yield Diversion((address,), (), port)
                     continue
                 if own:

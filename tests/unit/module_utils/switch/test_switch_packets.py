@@ -155,7 +155,7 @@ def test_a_client_that_only_posts_is_disconnected_after_an_answer(scene, monkeyp
     until(lambda: scene.drain(waited_s=NEVER_MS))
 
 
-def test_an_open_request_is_answered_and_then_its_connection_ends(scene, monkeypatch):
+def test_an_open_request_is_awaited(scene, monkeypatch):
     monkeypatch.setattr(keep_alive, "_IDLE_MS", 0)
     listener = scene.listen("server")
     client, server = scene.dial(SERVER), scene.accept(listener)
@@ -164,8 +164,21 @@ def test_an_open_request_is_answered_and_then_its_connection_ends(scene, monkeyp
     assert scene.drain(own={CLIENT})
     send(server, ANSWER, client)
     until(scene.drain)
+    client.sendall(GET)
     with pytest.raises(ConnectionResetError):
         client.recv(1)
+
+
+@pytest.mark.parametrize("no_answer", [b"a session ticket", b"HTTP/1.1 100 Continue\r\n\r\n"])
+def test_a_silent_connection_may_still_get_its_answer(scene, monkeypatch, no_answer):
+    monkeypatch.setattr(keep_alive, "_IDLE_MS", 0)
+    monkeypatch.setattr(keep_alive, "_GAP_MS", 0)
+    client, server = scene.used_connection()
+    scene.drain()
+    send(client, POST, server)
+    send(server, no_answer, client)
+    until(lambda: scene.drain(waited_s=NEVER_MS))
+    send(server, ANSWER, client)
 
 
 def test_an_idle_connection_to_a_database_stays(scene, monkeypatch):
