@@ -534,6 +534,41 @@ releases:
         name: problem_info
         namespace: ''
     release_date: '2027-01-01'
+  1.14.0:
+    changes:
+      bugfixes:
+        - Connections that wait at a published port are no longer delayed by several
+          seconds when the watcher renews the rules of the tunnel.
+        - No standby copy pauses an application during ``ringfleet compose up -d``,
+          and ``ringfleet compose exec`` waits for the end of a pause.
+        - The fleet no longer starts the containers of a deployment that Compose has
+          given up, neither on their host nor in a failover.
+      minor_changes:
+        - The command ``ringfleet logs -f`` merges all services and replicas, and
+          follows an application through deployments, moves and failovers.
+        - The command ``ringfleet once`` runs a job from the crontab of all hosts
+          on one of them. Failed, interrupted and overdue jobs are problems. ``ringfleet
+          jobs`` lists, clears and forgets jobs.
+        - The examples for Caddy set ``dial_timeout``, so that requests with a body
+          also wait for a move or a deployment.
+        - 'With ``deploy.update_config.failure_action: rollback``, a bad version takes
+          itself back, also after Watchtower or plain Compose, and for replicas. A
+          project with data also needs the label ``ringfleet.auto_rollback``.'
+        - compose - the module deploys as the command does, and has the option ``copy``.
+        - ringfleet compose - ``up -d`` and ``restart`` pull and build first, and
+          let new connections wait for the new containers.
+        - ringfleet compose - an application with standby copies gets a fresh one
+          before a deployment. ``--copy`` forces it, ``--no-copy`` skips it.
+        - 'ringfleet compose - with ``deploy.update_config.order: start-first``, a
+          twin of the new version serves while the container is replaced.'
+      release_summary: Deployments fail no request and take bad versions back. Jobs
+        run once in the fleet, and logs follow their application.
+    fragments:
+      - auto-rollback.yml
+      - deployments.yml
+      - held-connections.yml
+      - jobs-and-logs.yml
+    release_date: '2027-01-02'
   1.2.0:
     changes:
       breaking_changes:
