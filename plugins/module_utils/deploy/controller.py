@@ -76,6 +76,15 @@ class Deployments:
             return bool(active and active.ending and not replaces)
         return True
 
+    def check_restore(self, name: str) -> None:
+        """:raises OperationRefused: Compose would overwrite a restore or rollback."""
+        for ident in self._operations.claims((DEPLOYMENT,)):
+            active = self._active.get(ident)
+            if self._operations.get(ident).subject == name and (
+                    not active or active.may_run_compose()):
+                raise OperationRefused('Application %s is being deployed' % name,
+                                       'Wait until Compose has ended, or interrupt that command.')
+
     def begin(self, name: str, services: Mapping[str, Service], copy: str) -> Answer:
         """The answer of compose.begin."""
         unproven = self._supervisor.unproven(name)

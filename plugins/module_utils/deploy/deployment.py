@@ -94,6 +94,10 @@ class Deployment:
         if report and self._report not in protocol.ENDS:
             self._report = report
 
+    def may_run_compose(self) -> bool:
+        """Whether the command may still change containers."""
+        return self._ended_at is None and self._report != protocol.SUCCEEDED
+
     def gives_way(self) -> bool:
         """Whether the next deployment may cancel this one."""
         if self._ended_at is None:
@@ -119,10 +123,11 @@ class Deployment:
         self._ended_at = self._clock.monotonic()
         handover.expect_no_stop()
         end = ComposeEnd.FAILED if failure else ComposeEnd(self._report)
+        unreached = () if self.record.turn == protocol.RUN_COMPOSE else self._plan.twins
         try:
             ending = yield from self._supervisor.conclude(
                 self._ident, self._name, record.before, self._policies, end, failure,
-                self._take_traffic)
+                self._take_traffic, unreached)
         except Cancelled:
             if not self.has_successor:
                 self._supervisor.end_watch(self._name)

@@ -528,7 +528,7 @@ class Watcher:
             host_versions=self.host_versions, records=self.records, store=self.store)
         self.standings = Standings(self.records, self.clock, self.new_lock())
         self.recorder = VersionRecorder(
-            has_failed=self.standings.has_failed,
+            is_unproven=self.standings.is_unproven,
             replicated=lambda name: self.rollback.deployed(self.host, name), lock=self.new_lock(),
             reader=self.version_reader, clock=self.clock, engine=self.engine, host=self.host,
             key=self.key, last_pass=self.last_pass, settings=self.settings, store=self.store,
@@ -1002,9 +1002,13 @@ class Watcher:
             journal=self.journal, key=self.key, ledger=self.ledger, recorder=self.recorder,
             last_pass=self.last_pass, store=self.store, timelines=self.timelines,
             of_replica=partial(rollback.version_on, self.host), workloads=self.workloads)
+
+        def check_restore(name: str) -> None:
+            self.deployments.check_restore(name)
+
         self.history = HistoryApi(
             self.new_pool('history of the page', 1), of_replicas=rollback.present,
-            best_host=self.arrivals.best_host,
+            best_host=self.arrivals.best_host, check_restore=check_restore,
             backups=Backups(
                 catalogue=self.catalogue, clock=self.clock, host=self.host, hurry=self.hurry,
                 last_pass=self.last_pass, ledger=self.ledger, new_id=self.new_id,

@@ -154,3 +154,12 @@ def test_a_retry_fails_again_without_a_copy_and_interrupts_no_migration():
     retry = Command(shop, "web:2", services=UNCHANGED)
     assert retry.wait_for_compose()
     assert (retry.end(), retry.notes, running(shop.host)[WEB]) == ("failed", [], "web:2")
+
+
+def test_a_bad_version_goes_back_although_watchtower_has_replaced_another_service():
+    shop = Shop()
+    shop.up("broken:2")
+    shop.fleet.run(10)
+    watchtower(shop)
+    shop.fleet.run(120)
+    assert "web:1 runs again" in shop.problems()["deployment-failed"]

@@ -28,6 +28,12 @@ class Probation:
     _ended: set[str] = field(default_factory=set)
     _starts: tuple[str, ...] = ()
     _steady_since: float = 0.0
+    _is_unproven: bool = False
+
+    def set_unproven(self, is_unproven: bool) -> None:
+        """Note whether the deployment of the version is still being watched, or has failed."""
+        if is_unproven != self._is_unproven:
+            self._is_unproven, self._checked = is_unproven, None
 
     def event(self, event: Event) -> None:
         """Note a container that ends although nobody has stopped it."""
@@ -56,6 +62,8 @@ class Probation:
         found = {ident: each for ident, each in found.items()
                  if each.status != 'exited' or each.exit_code} or found
         are_up = all(each.status in ('running', 'paused') for each in found.values())
+        if self._is_unproven:
+            return NEVER_HEALTHY
         if self._ended & found.keys() and not (are_up and steady_s >= LENGTH_S):
             return NEVER_HEALTHY
         if known == HEALTHY or not found:

@@ -62,15 +62,15 @@ class VersionRecorder:
 
     :param replicated: returns {application: (the hash of its specification, Point.health)} for the
         replicas on this host that have the last deployment. With a name, it reads that set first.
-    :param has_failed: as deploy.supervision.standings.Standings.has_failed.
+    :param is_unproven: as deploy.supervision.standings.Standings.is_unproven.
     """
 
     def __init__(self, *, clock: Clock, engine: Engine, host: str, key: bytes, last_pass: LastPass,
                  lock: Lock, reader: VersionReader,
                  replicated: Callable[[str], Mapping[str, tuple[str, str]]], settings: Settings,
                  store: Store, timelines: Timelines,
-                 has_failed: Callable[[str, str], bool]) -> None:
-        self._has_failed = has_failed
+                 is_unproven: Callable[[str, str], bool]) -> None:
+        self._is_unproven = is_unproven
         self._clock = clock
         self._engine = engine
         self._host = host
@@ -267,6 +267,7 @@ class VersionRecorder:
         if probation is None or line is None or view.statuses.get(name) != OURS:
             return
         is_over, known = now >= probation.began + LENGTH_S, line.point.health
+        probation.set_unproven(self._is_unproven(name, line.deployed))
         if view.rows[name].move or not probation.is_due(now, (
                 _CHECK_S if is_over or known == HEALTHY else 0.0)):
             return
@@ -276,8 +277,6 @@ class VersionRecorder:
                           for each in self._last.get(name).containers]
             health = probation.judge(containers, view.rows[name].stopped, known, now,
                                      self._settings.settle_s)
-            if self._has_failed(name, line.deployed):
-                health = NEVER_HEALTHY
             if health != known:
                 self._set_health(line, health)
             if is_over and health == HEALTHY:

@@ -32,6 +32,8 @@ class Baseline(FromDict):
     # By running service: the TCP ports at which it listened, and those that it exposed.
     ports: Mapping[str, Sequence[int]] = field(default_factory=dict)
     exposed: Mapping[str, Sequence[int]] = field(default_factory=dict)
+    # The services that are part of it although they had not passed.
+    unproven: tuple[str, ...] = ()
 
     def is_untouched(self, container: Inspected) -> bool:
         """Whether a container was neither created nor started since."""
@@ -40,6 +42,10 @@ class Baseline(FromDict):
     def has(self, container: Inspected) -> bool:
         """Whether a container has the image and the options of this version."""
         return self.fingerprints.get(name_of(container)) == fingerprint_of(container)
+
+    def proves(self, container: Inspected) -> bool:
+        """Whether a container is that of this version, and had passed in it."""
+        return self.has(container) and service_of(container) not in self.unproven
 
     def with_started(self, containers: Sequence[Inspected], before: Baseline) -> Baseline:
         """This version, in which the services run that a deployment has started since."""
@@ -59,6 +65,11 @@ def fingerprint_of(container: Inspected) -> str:
     """Equal for containers that Compose has created from the same service and image."""
     return '%s %s' % (labels_of(container).get(LABEL_CONFIG_HASH, container['Id']),
                       container['Image'])
+
+
+def fingerprints_of(containers: Sequence[Inspected]) -> dict[str, str]:
+    """{name of a container: its fingerprint_of}."""
+    return {name_of(each): fingerprint_of(each) for each in containers}
 
 
 def service_of(container: Inspected) -> str:

@@ -6,18 +6,19 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
 
 from ...cluster.last_pass import LastPass
 from ...cluster.versions import HostVersions
 from ...cluster.workload_status import OURS
 from ...engine.create_request import name_of
+from ...engine.interface import Inspected
 from ...errors import EngineError, FilesError
 from ...lib.clock import Clock
 from ...lib.workers import Lock
 from ...model import WorkloadRow
-from ...names import LABEL_MOVE, LABEL_PROJECT, application_of, is_replica, replica_name
+from ...names import LABEL_MOVE, LABEL_PROJECT, UP, application_of, is_replica, replica_name
 from ...operations.runner import OperationRunner, State
 from ...operations.steps import Ending, Steps
 from ...replicas.local.containers import ids_of
@@ -25,9 +26,11 @@ from ...replicas.replica_set import HEALTHY, STARTING, UNHEALTHY, ReplicaSet
 from ...replicas.rollback import Rollback
 from ...replicas.sets import Sets
 from ...rpc.operation_record import CANCELLED, SUPERVISION, Operation
+from ...workloads.start_order import jobs_of
 from ...workloads.workload import Workload
 from ..policy import UpdatePolicy
-from .baseline import Baseline, service_of
+from . import texts
+from .baseline import Baseline, fingerprints_of, service_of
 from .compose_config import PolicyReader
 from .lookout import Lookout
 from .shared import SharedStandings
@@ -124,9 +127,9 @@ class Supervisions:
                 return
         if not set(seen) <= set(standing.seen):
             self._notice(name, workload, row, seen, version)
-        elif standing.pending:
+        elif standing.due:
             self._watch(name, version)
-        elif standing.report and not standing.unproven and (
+        elif standing.report and standing.unproven == standing.stopped and (
                 standing.reported_until <= self._clock.wall()):
             self._standings.change(name, report='')
         elif workload.name not in self._last_pass.view.uninspected:
@@ -139,9 +142,10 @@ class Supervisions:
         if [each['Id'] for each in containers] != [each.id for each in workload.containers]:
             return
         moves = {each.id: each.labels.get(LABEL_MOVE, '') for each in workload.containers}
-        noted = {'seen': seen, 'moves': tuple(sorted(set(moves.values()))), 'unread': ''}
-        if all(moves.values()) and not standing.seen and not version:
-            self._shared.inherit(row, containers)
+        noted = {'seen': seen, 'moves': tuple(sorted(set(moves.values()))), 'unread': '',
+                 'fingerprints': fingerprints_of(containers)}
+        if not standing.seen and not version:
+            self._shared.inherit(row, containers, all(moves.values()))
             self._standings.change(name, **noted)
             return
         if version and self._rollback.is_rollback(name, version):
@@ -152,30 +156,54 @@ class Supervisions:
                            if ident not in standing.seen and ident not in standing.good.starts)
         new = [each for each in containers if version or each['Id'] not in standing.seen]
         policies = {}
-        if standing.good.spec_hash and (version or is_by_person) and (
-                not self._host_versions.has_older(SINCE)):
-            try:
-                policies = self._policies.of(name, new)
-            except FilesError as exc:
-                noted['unread'] = exc.message
+        if standing.good.spec_hash and (version or is_by_person):
+            policies, noted['unread'] = self._policies_of(name, new)
         if name in self._supervisor.deploying():
             return
-        replaced = set(map(service_of, new))
-        self._standings.expect(name, {service: each.to_dict() for service, each in policies.items()
-                                      if service in replaced or service in standing.unproven})
-        self._standings.settle(name, containers, replaced - policies.keys())
+        if version or is_by_person:
+            self._note_deployment(name, containers, new, policies)
+        else:
+            # A restore proves nothing about a version that it leaves as it is.
+            proven = set(map(service_of, standing.changed(new)))
+            if proven:
+                proven.update(standing.outdated)
+            self._standings.settle(name, containers, proven | standing.proven_by_return(containers))
         self._standings.change(name, **noted)
-        if self._standings.of(name).pending:
+        if self._standings.of(name).due:
             self._watch(name, version)
+
+    def _policies_of(self, name: str,
+                     new: Sequence[Inspected]) -> tuple[dict[str, UpdatePolicy], str]:
+        """The policies to follow, or why that is not possible."""
+        try:
+            policies = self._policies.of(name, new)
+        except FilesError as exc:
+            return {}, texts.UNREADABLE % exc.message
+        if not self._host_versions.has_older(SINCE):
+            return policies, ''
+        return {}, texts.OLDER_HOST % SINCE if policies.keys() & map(service_of, new) else ''
+
+    def _note_deployment(self, name: str, containers: Sequence[Inspected],
+                         new: Sequence[Inspected], policies: dict[str, UpdatePolicy]) -> None:
+        self._supervisor.protect_kept(name)
+        standing, replaced = self._standings.of(name), set(map(service_of, new))
+        # Compose and Watchtower replace the containers of one deployment one after the other.
+        gap_s = (self._clock.wall() - standing.seen_at) / 1e3 - max(map(self._lookout.age_s, new))
+        is_separate = not standing.is_proven and (not standing.due or gap_s >= READY_S)
+        if is_separate and replaced.isdisjoint({*policies, *standing.unproven}):
+            self._standings.accept(name, standing.changed(new))
+        self._standings.expect(name, {service: each.to_dict() for service, each in policies.items()
+                                      if service in replaced})
+        self._standings.settle(name, containers, replaced - policies.keys())
 
     def _watch(self, name: str, version: str) -> None:
         """Begin a watch, or go on with one that a command or a move has ended."""
         standing = self._standings.of(name)
         starts = {each['Id']: each['State']['StartedAt'] for each in self._lookout.containers(name)
-                  if service_of(each) not in standing.pending
+                  if service_of(each) not in standing.due
                   if service_of(each) in standing.unproven or standing.good.has(each)}
         state = {'before': replace(standing.good, starts=starts).to_dict(), 'version': version,
-                 'policies': dict(standing.pending)}
+                 'policies': standing.due}
         operation = Operation(self._new_id(), SUPERVISION, name)
         self._operations.start(operation, self._steps(operation, state), _CLAIM % name, **state)
 
@@ -209,9 +237,10 @@ class Supervisions:
         """Remember the present version for the next deployment, as soon as it works."""
         standing, now = self._standings.of(name), self._clock.monotonic()
         spec_hash = version or self._supervisor.deployed_spec(row)
-        found = (seen, spec_hash, row.stopped, standing.unproven)
+        found = (seen, spec_hash, row.stopped, standing.unproven, standing.excused)
+        is_whole = bool(spec_hash) and seen == standing.seen
         last, due = self._looks.get(name, (None, 0.0))
-        if not spec_hash or seen != standing.seen or found == last and now < due:
+        if found == last and now < due or not (standing.unproven or is_whole):
             return
         self._looks[name] = found, now + _AGAIN_S
         containers = self._lookout.containers(name)
@@ -219,18 +248,40 @@ class Supervisions:
             return
         age_s = min(map(self._lookout.age_s, containers))
         if standing.unproven:
-            if all(self._lookout.works(each, standing.good, READY_S) for each in containers
-                   if service_of(each) in standing.unproven
-                   if not (standing.good.has(each) and name_of(each) in row.stopped)):
-                self._standings.settle(name, containers, standing.unproven)
-            return
-        if not self._supervisor.is_good(name, row.stopped):
+            self._review(name, row, containers)
+        # The history needs a moment to follow a review.
+        if self._standings.of(name) != standing or not is_whole or (
+                not self._supervisor.is_good(name, row.stopped)):
             return
         good = self._lookout.baseline(name, spec_hash, row.stopped)
         if list(good.starts) == [each['Id'] for each in containers]:
-            self._standings.change(name, good=good)
-            # A young container may open more ports.
-            self._looks[name] = found, now + READY_S if age_s < READY_S else float('inf')
+            self._standings.note_good(name, good)
+            if not standing.unproven:
+                # A young container may open more ports.
+                self._looks[name] = found, now + READY_S if age_s < READY_S else float('inf')
+
+    def _review(self, name: str, row: WorkloadRow, containers: Sequence[Inspected]) -> None:
+        """Note the failed services that have recovered, and the stopped ones that run again."""
+        standing, jobs = self._standings.of(name), jobs_of(containers)
+
+        def has_recovered(container: Inspected) -> bool:
+            if standing.good.proves(container) and name_of(container) in row.stopped:
+                return True
+            # A service that a person stops may also end with 0.
+            return (container['State']['Status'] in UP or service_of(container) in jobs) and (
+                self._lookout.works(container, standing.good, READY_S))
+
+        failed = set(standing.unproven).difference(standing.pending, standing.outdated)
+        ill = {service_of(each) for each in containers
+               if service_of(each) in failed and not has_recovered(each)}
+        if recovered := failed.intersection(map(service_of, containers)) - ill:
+            self._standings.settle(name, containers, recovered)
+        down = {service_of(each) for each in containers if each['State']['Status'] not in UP}
+        up = set(map(service_of, containers)) - down
+        if self._supervisor.is_kept(name):
+            self._standings.change(name, excused=(*standing.excused, *standing.stopped))
+        self._standings.expect(
+            name, {each: standing.pending[each] for each in standing.stopped if each in up})
 
 
 def _hold_nothing(_services: Collection[str]) -> Steps[None]:

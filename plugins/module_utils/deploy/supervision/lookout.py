@@ -24,7 +24,7 @@ from ...workloads.start_order import jobs_of
 from ...workloads.workload import group
 from ..policy import CONTINUE, UpdatePolicy
 from . import verdict
-from .baseline import Baseline, fingerprint_of, service_of
+from .baseline import Baseline, fingerprints_of, service_of
 from .failure import SUPERSEDED, Failure
 from .verdict import Candidate, Sighting
 
@@ -57,7 +57,7 @@ class Lookout:
         ports = {service_of(each): sorted(self._ports(each['Id'])) for each in running}
         return Baseline(
             spec_hash, {each['Id']: each['State']['StartedAt'] for each in containers},
-            {name_of(each): fingerprint_of(each) for each in containers},
+            fingerprints_of(containers),
             {name_of(each): image_name(each) for each in containers},
             tuple(map(name_of, running)), tuple(idle), ports,
             {service_of(each): sorted(verdict.exposed_by(each)) for each in running

@@ -15,7 +15,7 @@ from ...from_dict import FromDict
 from ...model import WorkloadRow
 from ...store.interface import Store
 from ...store.values import change_value, value_at
-from .baseline import Baseline, service_of
+from .baseline import Baseline, fingerprints_of, service_of
 from .standings import Standings
 
 _KEY = 'deployment:'
@@ -31,6 +31,11 @@ class SharedStanding(FromDict):
     pending: dict[str, dict[str, Any]] = field(default_factory=dict)
     good: dict[str, Any] = field(default_factory=dict)
     report: str = ''
+    stopped: tuple[str, ...] = ()
+    outdated: tuple[str, ...] = ()
+    excused: tuple[str, ...] = ()
+    passed: dict[str, str] = field(default_factory=dict)
+    fingerprints: dict[str, str] = field(default_factory=dict)
 
 
 class SharedStandings:
@@ -47,8 +52,10 @@ class SharedStandings:
         is_open = bool(known.unproven or known.pinned)
         value = SharedStanding(row.epoch, pinned=known.pinned)
         if known.unproven:
-            value = SharedStanding(row.epoch, known.unproven, known.pinned, dict(known.pending),
-                                   known.good.to_dict(), known.report)
+            value = SharedStanding(
+                row.epoch, known.unproven, known.pinned, dict(known.pending), known.good.to_dict(),
+                known.report, known.stopped, known.outdated, known.excused, dict(known.passed),
+                dict(known.fingerprints))
         if (is_open or known.is_shared) and self._written.get(name) != value:
             # A write that fails may still be applied.
             self._written.pop(name, None)
@@ -58,15 +65,18 @@ class SharedStandings:
             self._written[name] = value
             self._standings.change(name, is_shared=is_open)
 
-    def inherit(self, row: WorkloadRow, containers: Sequence[Inspected]) -> None:
-        """Go on where the previous host of an application has stopped."""
+    def inherit(self, row: WorkloadRow, containers: Sequence[Inspected], has_moved: bool) -> None:
+        """Go on where the previous host has stopped, or this one before it lost its record."""
         found = value_at(self._store, _KEY + row.name, SharedStanding)
-        if found.epoch + 1 != row.epoch:
+        is_own = found.epoch == row.epoch and found.fingerprints == fingerprints_of(containers)
+        if not (is_own or has_moved and found.epoch + 1 == row.epoch):
             return
-        good = Baseline.from_dict(found.good)
-        self._standings.change(row.name, good=good, unproven=found.unproven, pinned=found.pinned,
-                               pending=found.pending, report=found.report)
-        # A failover may have started the former version.
-        self._standings.settle(row.name, containers, [
-            service_of(each) for each in containers
-            if good.has(each) and name_of(each) not in row.stopped])
+        self._standings.change(
+            row.name, good=Baseline.from_dict(found.good), unproven=found.unproven,
+            pinned=found.pinned, pending=found.pending, report=found.report, stopped=found.stopped,
+            outdated=found.outdated, excused=found.excused, passed=found.passed)
+        if not is_own:
+            # A failover may have started the former version.
+            idle = {service_of(each) for each in containers if name_of(each) in row.stopped}
+            proven = self._standings.of(row.name).proven_by_return(containers)
+            self._standings.settle(row.name, containers, proven - idle)

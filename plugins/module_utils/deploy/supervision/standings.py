@@ -1,7 +1,16 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What this host remembers about the last deployment of each of its projects."""
+"""What this host remembers about the last deployment of each of its projects.
+
+The only place that says what is pending, failed or good. docs/contributing/deployments.md explains:
+
+- A service is pending until its watch has a result, and failed from a bad result until it recovers
+  or gets another version. Both are unproven. A stop, a move or a restore is no result.
+- A version is good only if it has no unproven service, apart from those that are excused.
+- A deployment that passes excuses the failed and stopped services that it leaves as they are.
+- What has passed never goes back by itself.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +19,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ...engine.create_request import image_name
+from ...engine.create_request import image_name, name_of
 from ...engine.interface import Inspected
 from ...errors import FilesError
 from ...from_dict import FromDict
@@ -20,7 +29,7 @@ from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
 from ...lib.workers import Lock
 from . import texts
-from .baseline import Baseline, service_of
+from .baseline import Baseline, fingerprint_of, fingerprints_of, service_of
 from .failure import Failure
 
 _RECORD = 'deployments'
@@ -35,12 +44,21 @@ class Standing(FromDict):
     # What needs no further supervision: the ids of containers, or the version of a replica.
     seen: tuple[str, ...] = ()
     seen_at: int = 0
-    # The labels ringfleet.move of those containers. Watchtower copies them to their successors.
+    # The fingerprints_of those containers, and of those that have passed since ``good``.
+    fingerprints: Mapping[str, str] = field(default_factory=dict)
+    passed: Mapping[str, str] = field(default_factory=dict)
+    # The labels ringfleet.move of the seen containers. Watchtower copies them to their successors.
     moves: tuple[str, ...] = ()
     # The services that have failed, or were not watched to the end.
     unproven: tuple[str, ...] = ()
     # {one of those whose watch is not over: UpdatePolicy.to_dict()}
     pending: Mapping[str, dict[str, Any]] = field(default_factory=dict)
+    # Pending services that a person has stopped. Their watch goes on when they run.
+    stopped: tuple[str, ...] = ()
+    # Failed services whose old containers run beside parts of a new version. They cannot recover.
+    outdated: tuple[str, ...] = ()
+    # Unproven services that do not count against the present version.
+    excused: tuple[str, ...] = ()
     # The services that have not followed their tags since they went back.
     pinned: tuple[str, ...] = ()
     # {file that went back: its digests before and after}
@@ -52,7 +70,7 @@ class Standing(FromDict):
     # What "ringfleet status" shows, and when that ends if no service is unproven.
     report: str = ''
     reported_until: int = 0
-    # Why the key update_config could not be read.
+    # Why the last deployment was not watched.
     unread: str = ''
     # The ring has a SharedStanding.
     is_shared: bool = False
@@ -61,6 +79,31 @@ class Standing(FromDict):
     def from_dict(cls, data: dict[str, Any]) -> Standing:
         failure = data['failure'] and Failure.from_dict(data['failure'])
         return super().from_dict(dict(data, good=Baseline.from_dict(data['good']), failure=failure))
+
+    @property
+    def is_proven(self) -> bool:
+        """Whether the present version may count as good."""
+        return set(self.unproven) <= set(self.excused)
+
+    @property
+    def due(self) -> dict[str, dict[str, Any]]:
+        """The part of ``pending`` that can be watched now."""
+        return {name: each for name, each in self.pending.items() if name not in self.stopped}
+
+    def changed(self, containers: Sequence[Inspected]) -> list[Inspected]:
+        """Those with another image or other options than the seen ones."""
+        return [each for each in containers
+                if self.fingerprints.get(name_of(each)) != fingerprint_of(each)]
+
+    def protected(self, containers: Sequence[Inspected]) -> list[str]:
+        """The services that have passed, and that going back to ``good`` would change."""
+        return sorted({service_of(each) for each in containers if not self.good.has(each)
+                       if self.passed.get(name_of(each)) == fingerprint_of(each)})
+
+    def proven_by_return(self, containers: Sequence[Inspected]) -> set[str]:
+        """The services that have their good version, after the fleet has created containers."""
+        found = {service_of(each) for each in containers if self.good.proves(each)}
+        return found if all(map(self.good.has, containers)) else found.difference(self.outdated)
 
 
 class Standings:
@@ -82,13 +125,43 @@ class Standings:
         with self._lock:
             if 'seen' in fields and fields['seen'] != self.of(name).seen:
                 fields['seen_at'] = self._clock.wall()
-            self._save({**self.known, name: replace(self.of(name), **fields)})
+            new = replace(self.of(name), **fields)
+            self._save({**self.known, name: replace(
+                new, stopped=_among(new.stopped, new.pending),
+                outdated=_among(new.outdated, new.unproven),
+                excused=_among(new.excused, new.unproven))})
 
     def expect(self, name: str, pending: Mapping[str, dict[str, Any]]) -> None:
         """Services have to be watched, by whichever operation and on whichever host."""
         known = self.of(name)
         self.change(name, unproven=tuple(sorted({*known.unproven, *pending})),
-                    pending={**known.pending, **pending})
+                    pending={**known.pending, **pending}, stopped=set(known.stopped) - set(pending),
+                    excused=set(known.excused) - set(pending))
+
+    def protect(self, name: str, containers: Sequence[Inspected]) -> None:
+        """Containers have passed, except for those of unproven services."""
+        known = self.of(name)
+        passed = [each for each in containers if service_of(each) not in known.unproven]
+        self.change(name, passed={**known.passed, **fingerprints_of(passed)})
+
+    def accept(self, name: str, changed: Sequence[Inspected]) -> None:
+        """A deployment has passed. One that has changed no container excuses nothing."""
+        if changed:
+            self.protect(name, changed)
+            known = self.of(name)
+            self.change(name, excused=set(known.unproven) - set(known.due))
+
+    def note_good(self, name: str, found: Baseline) -> None:
+        """The version to go back to. An unproven service does not show where it should listen."""
+        known = self.of(name)
+
+        def merged(new: Mapping[str, Any], old: Mapping[str, Any]) -> dict[str, Any]:
+            return {**{key: each for key, each in new.items() if key not in known.unproven},
+                    **{key: each for key, each in old.items() if key in known.unproven}}
+
+        self.change(name, passed={}, good=replace(
+            found, unproven=known.unproven, ports=merged(found.ports, known.good.ports),
+            exposed=merged(found.exposed, known.good.exposed)))
 
     def end_watch(self, name: str, services: Collection[str]) -> None:
         """Services stay unproven until they recover, or are deployed again."""
@@ -104,15 +177,16 @@ class Standings:
         known = self.of(name)
         left = set(map(service_of, containers)).intersection(known.unproven) - {*proven, *failed}
         self.change(
-            name, unproven=tuple(sorted({*left, *failed})), report=known.report if left else '',
+            name, unproven=tuple(sorted({*left, *failed})), excused=_among(known.excused, left),
+            report=known.report if left.difference(known.stopped) else '',
+            outdated=_among(known.outdated, left),
             pending={service: each for service, each in known.pending.items() if service in left},
             pinned=tuple(each for each in pinned_in(containers) if each in known.pinned))
 
-    def has_failed(self, name: str, spec_hash: str) -> bool:
-        """Whether the version that runs has failed its deployment, and has not recovered."""
+    def is_unproven(self, name: str, spec_hash: str) -> bool:
+        """Whether the history must not count the version that runs as healthy."""
         known = self.of(name)
-        return bool(known.report) and known.good.spec_hash not in ('', spec_hash) and any(
-            each not in known.pending for each in known.unproven)
+        return not known.is_proven and known.good.spec_hash not in ('', spec_hash)
 
     def retain(self, names: Collection[str]) -> None:
         """Forget all other projects."""
@@ -137,10 +211,13 @@ class Standings:
                 text = 'the deployment of %s has failed: %s' % (name, report)
                 found.append(Problem(kinds.DEPLOYMENT_FAILED, text, application=name))
             if each.unread:
-                text = 'the deployment of %s was not watched, because its update_config cannot ' \
-                    'be read: %s' % (name, each.unread)
+                text = 'the deployment of %s was not watched, because %s' % (name, each.unread)
                 found.append(Problem(kinds.DEPLOYMENT_UNWATCHED, text, application=name))
         return found
+
+
+def _among(services: Collection[str], others: Collection[str]) -> tuple[str, ...]:
+    return tuple(sorted(set(services).intersection(others)))
 
 
 def pinned_in(containers: Sequence[Inspected]) -> list[str]:

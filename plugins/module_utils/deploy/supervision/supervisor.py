@@ -29,7 +29,7 @@ from ...lib.texts import listed
 from ...model import WorkloadRow
 from ...names import LABEL_AUTO_ROLLBACK, LABEL_MOVE, LABEL_STANDBY
 from ...operations.runner import OperationRunner
-from ...operations.steps import Cancelled, Ending, Progress, Steps, Wait
+from ...operations.steps import Ending, Progress, Steps, Wait
 from ...rpc.operation_record import CANCELLED, DEPLOYMENT, DONE, FAILED, RESTORE, ROLLBACK
 from ...runner.restore.journal import Journal
 from ...runner.restore.present import Present
@@ -37,10 +37,11 @@ from ...store.interface import Store
 from .. import policy as actions
 from ..policy import UpdatePolicy
 from . import texts
-from .baseline import Baseline, service_of
+from .baseline import Baseline, fingerprints_of, service_of
 from .failure import SUPERSEDED, ComposeEnd, Failure
 from .lookout import Lookout, is_well
 from .standings import Standings, pinned_in
+from .verdict import READY_S
 from .way_back import Stopping, WayBack
 
 # Without the ring or Docker, for example after a boot.
@@ -67,6 +68,8 @@ class Deployed:
     may_repeat: bool = False
     # Only for a replica: ReplicaSet.version.
     version: str = ''
+    # The services with twins, if the deployment has ended before Compose could replace them.
+    unreached: Sequence[str] = ()
 
     def tolerates(self, failure: Failure) -> bool:
         """Whether the service that has failed has ``failure_action: continue``."""
@@ -120,11 +123,13 @@ class Supervisor:
         if row is None or row.owner != self._host:
             return self._lookout.baseline(name, '', ()).to_dict()
         self._present.record(row)
+        self.protect_kept(name)
         self.note_seen(name)
         found = self._lookout.baseline(name, self.deployed_spec(row), row.stopped)
         standing = self._standings.of(name)
-        if not standing.unproven and self.is_good(name, row.stopped):
-            self._standings.change(name, good=found)
+        if self.is_good(name, row.stopped):
+            self._standings.note_good(name, found)
+            found = self._standings.of(name).good
         elif standing.good.spec_hash:
             found = replace(found, ports=standing.good.ports, exposed=standing.good.exposed)
         return found.to_dict()
@@ -140,9 +145,26 @@ class Supervisor:
         is_edited = line.is_edit and self._clock.wall() < line.began_at + EDITS_MS
         return line.former if is_edited else line.deployed
 
+    def is_kept(self, name: str) -> bool:
+        """Whether people have left the seen containers as they are for a long time."""
+        return bool(self._clock.wall() >= self._standings.of(name).seen_at + _ACCEPTED_MS)
+
+    def protect_kept(self, name: str) -> None:
+        """A deployment begins. What has worked so far has passed, even in a version that is not
+        good, unless it is part of an unproven deployment directly before.
+        """
+        standing = self._standings.of(name)
+        if standing.good.spec_hash and (standing.is_proven or self.is_kept(name)):
+            self._standings.protect(name, [
+                each for each in self._lookout.containers(name)
+                if each['Id'] in standing.seen and not standing.good.has(each)
+                if each['State']['Status'] == 'running' and self._lookout.age_s(each) >= READY_S])
+
     def is_good(self, name: str, idle: Sequence[str]) -> bool:
         """Whether the present version is one to go back to."""
-        if self._clock.wall() >= self._standings.of(name).seen_at + _ACCEPTED_MS:
+        if not self._standings.of(name).is_proven:
+            return False
+        if self.is_kept(name):
             return True
         line = self._timelines.known.get(name)
         if line is not None:
@@ -155,7 +177,7 @@ class Supervisor:
         containers = self._lookout.containers(name)
         moves = {labels_of(each).get(LABEL_MOVE, '') for each in containers}
         self._standings.change(name, seen=tuple(each['Id'] for each in containers),
-                               moves=tuple(sorted(moves)))
+                               moves=tuple(sorted(moves)), fingerprints=fingerprints_of(containers))
 
     def is_ready(self, service: str, ident: str, before: Mapping[str, Any],
                  policy: UpdatePolicy | None) -> bool:
@@ -178,10 +200,10 @@ class Supervisor:
 
     def conclude(self, ident: str, name: str, before: Mapping[str, Any],
                  policies: Mapping[str, UpdatePolicy], end: ComposeEnd, failure: Failure | None,
-                 stopping: Stopping) -> Steps[Ending]:
+                 stopping: Stopping, unreached: Sequence[str] = ()) -> Steps[Ending]:
         """``supervise`` for the command. :param failure: that of a twin."""
         return self.supervise(Deployed(ident, name, Baseline.from_dict(dict(before)), policies,
-                                       stopping, end, failure))
+                                       stopping, end, failure, unreached=unreached))
 
     def supervise(self, deployed: Deployed) -> Steps[Ending]:
         """Watch the new containers, and take a bad version back if that is allowed. Can be
@@ -203,7 +225,8 @@ class Supervisor:
                     return Ending('%s is deployed.' % name)
                 if failure.kind == SUPERSEDED:
                     if not (self._store.read(WorkloadRow, name) or WorkloadRow(name)).move:
-                        self._standings.end_watch(name, [failure.service])
+                        self._standings.change(
+                            name, stopped=(*self._standings.of(name).stopped, failure.service))
                     return Ending('%s.' % failure, CANCELLED)
                 if deployed.tolerates(failure):
                     return Ending('%s is deployed, but %s.' % (name, failure))
@@ -234,9 +257,12 @@ class Supervisor:
         self._close(deployed, unread='')
         if watched:
             failure = yield from self._lookout.watch(watched, deployed.before, policies)
-        if failure is None or deployed.tolerates(failure):
+        if failure is None or deployed.tolerates(failure) and failure.kind != SUPERSEDED:
             self._standings.settle(name, containers, set(map(service_of, judged)),
                                    [failure.service] if failure else [])
+            self._standings.accept(name, [each for each in judged if not deployed.before.has(each)])
+            if watched:
+                self._way_back.record(name)
         return failure
 
     def _visible_failure(self, deployed: Deployed) -> Failure | None:
@@ -289,9 +315,14 @@ class Supervisor:
         if self._wants_back(deployed) and not (yield from self._obstacle(deployed)):
             return (yield from self._go_back(deployed, self._standings.of(name).good))
         # Compose creates all containers before it starts the first one.
-        if not has_started or set(before.running).difference(map(name_of, containers)):
+        missing = set(before.running).difference(map(name_of, containers))
+        if not has_started or missing or deployed.unreached:
             return (yield from self._leave(deployed))
         yield from self._way_back.start(name, before)
+        changed = set(map(service_of, self._changed(deployed)))
+        self._standings.expect(name, {
+            service: each.to_dict() for service, each in deployed.policies.items()
+            if service in changed})
         return self._failed(deployed, 'The fleet has completed the deployment. %s' % (
             texts.what_runs(self._lookout.containers(name), before)))
 
@@ -307,6 +338,8 @@ class Supervisor:
         if not good.spec_hash:
             return texts.NO_FORMER_VERSION
         containers = self._lookout.containers(name)
+        if protected := self._standings.of(name).protected(containers):
+            return texts.HAS_PASSED % listed(protected)
         has_data = self._way_back.has_data(name, good, containers)
         if has_data and not any(is_true(labels_of(each).get(LABEL_AUTO_ROLLBACK, ''))
                                 for each in containers):
@@ -327,7 +360,8 @@ class Supervisor:
         is_judged = deployed.end is ComposeEnd.SUCCEEDED
         if self.is_restoring(name) or is_judged and any(
                 each['Id'] not in standing.seen for each in containers):
-            raise Cancelled('It was deployed or restored again meanwhile.')
+            # Its services stay pending.
+            return Ending('It was deployed or restored again meanwhile.', CANCELLED)
         # A person who has pressed Ctrl-C wants to keep the edits.
         with_files = deployed.end is not ComposeEnd.INTERRUPTED
         differing = way_back.differing(name, target, deployed.before, with_files)
@@ -367,8 +401,9 @@ class Supervisor:
         if pinned:
             lines.append(texts.TAG_KEPT)
         self._standings.change(name, pinned=(*standing.pinned, *pinned))
-        self._standings.settle(name, containers,
-                               [service_of(each) for each in containers if standing.good.has(each)])
+        self._standings.settle(name, containers, standing.proven_by_return(containers))
+        if all(map(standing.good.has, containers)):
+            self._standings.change(name, excused=standing.good.unproven)
         self._standings.end_watch(name, deployed.policies)
         if not deployed.version:
             self.note_seen(name)
@@ -393,11 +428,17 @@ class Supervisor:
                   if not self._lookout.works(each, deployed.before)}
         if standing.failure:
             failed.add(standing.failure.service)
+        failed.update(deployed.unreached)
         self._standings.settle(name, containers, changed, failed or changed)
         former = standing.good if standing.good.starts else deployed.before
         is_other = bool(former.starts) and not all(map(former.has, containers))
         lines = ['It was not taken back: %s.' % obstacle.rstrip('.')] if obstacle else []
-        lines += [texts.what_runs(containers, former), texts.remedy(name, is_other)]
+        lines.append(texts.what_runs(containers, former))
+        if deployed.unreached and is_other:
+            self._standings.change(name, outdated=(*standing.outdated, *deployed.unreached))
+        if deployed.unreached and self._way_back.has_data(name, former, containers):
+            lines.append(texts.TWIN_HAS_RUN % name)
+        lines.append(texts.remedy(name, is_other))
         ending = self._failed(deployed, '\n'.join(lines))
         self._way_back.judge_again(name)
         return ending

@@ -86,7 +86,7 @@ REPLACEMENT_BLOCKED = _kind('replacement-blocked', WARNING)
 REPLACEMENT_UNDER_WAY = _kind('replacement-under-way', INFO)
 DEPLOYMENT_FAILED = _kind('deployment-failed', WARNING)
 DEPLOYMENT_UNWATCHED = _kind('deployment-unwatched', WARNING,
-                             'Mend that on {host}, and deploy again.')
+                             'Mend that, and deploy again on {host}.')
 IMAGE_REBUILT = _kind('image-rebuilt', WARNING)
 FILES_NOT_SENT = _kind('files-not-sent', WARNING)
 REPLICA_FAILED = _kind('replica-failed', WARNING)

@@ -69,6 +69,7 @@ class HistoryApi:
 
     :param of_replicas: returns the Spec of an application with replicas, otherwise None.
     :param best_host: as Arrivals.best_host.
+    :param check_restore: as Deployments.check_restore.
     """
 
     def __init__(self, jobs: Workers, *, access: Access, catalogue: Catalogue, clock: Clock,
@@ -77,7 +78,9 @@ class HistoryApi:
                  of_replicas: Callable[[str], Spec | None], operations: OperationRunner,
                  restorer: Restorer, settings: Settings, backups: Backups, store: Store,
                  transfer: SshTransfer, trials: Trials, present: Present,
-                 best_host: Callable[[str], str], for_each: ForEach) -> None:
+                 best_host: Callable[[str], str], for_each: ForEach,
+                 check_restore: Callable[[str], None]) -> None:
+        self._check_restore = check_restore
         self._jobs = jobs
         self._best_host = best_host
         self._access = access
@@ -391,6 +394,7 @@ class HistoryApi:
         elif is_trial:
             kind, claim, steps = record.TRIAL, copy_name(name), self._trials.try_point(name, point)
         else:
+            self._check_restore(name)
             restorer.resume()
             kind, claim = record.ROLLBACK if rollback else record.RESTORE, name
             steps = self._recorded(name, restorer.in_place(ident, name, point, version))
