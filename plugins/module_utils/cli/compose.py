@@ -102,7 +102,7 @@ def _become(
         _report(sent, place['host'], project.folder, words.is_dry_run, arguments.say)
     environment = _environment(_connect(client, place, lock))
     if words.command in ('up', 'restart'):
-        _deploy(client, arguments, project, place, environment)
+        _deploy(client, arguments, project, place, environment, lock.by)
     if words.command == 'exec' and place.get('is_exclusive') and place.get('is_watched'):
         # Only exclusive applications have copies. Without an answer, the command may still work.
         with contextlib.suppress(RingfleetError):
@@ -115,7 +115,7 @@ def _become(
 
 
 def _deploy(client: Client, arguments: Namespace, project: Project, place: dict[str, Any],
-            environment: Mapping[str, str]) -> NoReturn:
+            environment: Mapping[str, str], locked_by: str) -> NoReturn:
     """Run "up" or "restart", together with the watcher of the project's host if it can help."""
     words = split(arguments.words)
     parsed, docker = parse(words.arguments), Docker(words, project.folder, environment)
@@ -125,7 +125,7 @@ def _deploy(client: Client, arguments: Namespace, project: Project, place: dict[
         if selected is not None:
             raise SystemExit(DeployCommand(
                 words.command, parsed, project.config, selected, docker=docker,
-                client=Client(client.path, _SEND_S), host=place['host'],
+                client=Client(client.path, _SEND_S), host=place['host'], locked_by=locked_by,
                 progress=arguments.progress).run(arguments.output == 'json'))
     if parsed.copy == ALWAYS and place.get('is_exclusive') and not words.is_dry_run:
         raise StateRefused(
@@ -161,7 +161,7 @@ class _Lock:
         self._client = client
         self._name = name
         self._reason = 'ringfleet compose %s' % command
-        self._by = '%s on %s, process %d' % (person(), os.uname().nodename, os.getpid())
+        self.by = '%s on %s, process %d' % (person(), os.uname().nodename, os.getpid())
         self.is_wanted = False
 
     def take(self) -> None:
@@ -169,7 +169,7 @@ class _Lock:
         self.is_wanted = True
         try:
             self._client.call(
-                'lock.take', name=self._name, by=self._by, reason=self._reason, for_s=_LOCK_S
+                'lock.take', name=self._name, by=self.by, reason=self._reason, for_s=_LOCK_S
             )
         except (LockRefused, UnknownWorkload):
             # Another lock, a move, or a project that no host has. The caller looks.
@@ -189,7 +189,7 @@ class _Lock:
         """End it."""
         if self.is_wanted:
             try:
-                self._client.call('lock.release', name=self._name, by=self._by)
+                self._client.call('lock.release', name=self._name, by=self.by)
             except RingfleetError:
                 # It ends by itself.
                 return

@@ -35,15 +35,17 @@ class DeploymentApi:
 
     @method('compose.begin')
     def begin(self, host: str, name: str, services: dict,  # type: ignore[type-arg]
-              copy: str = AUTO) -> object:
+              copy: str = AUTO, locked_by: str = '') -> object:
         """Begin a deployment. Returns ``is_busy``, or its ``id`` with ``twins`` and
         ``prerequisites`` as in Plan, or {} if there is nothing to change or to watch again.
 
+        :param locked_by: the name under which the command locks the application.
         :raises OperationRefused: the application is being restored.
         """
-        return self._on(host, 'compose.begin',
-                        lambda: self._deployments.begin(name, services_of(services), copy),
-                        name=name, services=services, copy=copy)
+        return self._on(
+            host, 'compose.begin',
+            lambda: self._deployments.begin(name, services_of(services), copy, locked_by),
+            name=name, services=services, copy=copy, locked_by=locked_by)
 
     @method('compose.follow')
     def follow(self, host: str, ident: str, report: str = '') -> object:

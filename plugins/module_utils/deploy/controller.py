@@ -85,7 +85,14 @@ class Deployments:
                 raise OperationRefused('Application %s is being deployed' % name,
                                        'Wait until Compose has ended, or interrupt that command.')
 
-    def begin(self, name: str, services: Mapping[str, Service], copy: str) -> Answer:
+    def is_watching(self, locked_by: str) -> bool:
+        """Whether a lock is that of a command that only watches. A restore may take it over."""
+        return any(self._operations.get(ident).can_cancel and not each.may_run_compose()
+                   for ident, each in self._active.all().items()
+                   if each.record.locked_by == locked_by)
+
+    def begin(self, name: str, services: Mapping[str, Service], copy: str,
+              locked_by: str) -> Answer:
         """The answer of compose.begin."""
         unproven = self._supervisor.unproven(name)
         update_configs = {service: each.update_config for service, each in services.items()
@@ -108,7 +115,7 @@ class Deployments:
         record = Record(
             planned.to_dict(), before, update_configs, copy,
             sorted(awaited.difference(planned.stopping)) if any(
-                LABEL_STANDBY in each for each in labels) else ())
+                LABEL_STANDBY in each for each in labels) else (), locked_by)
         ident = self._new_id()
         deployment = self._new(ident, name, record)
         deployment.notes.extend(texts.announcement(name, services, running, planned, refused))

@@ -50,6 +50,8 @@ class Record(FromDict):
     copy: str = protocol.NEVER
     # The services for whose health Compose waits.
     awaited: Sequence[str] = ()
+    # The name under which the command locks the application.
+    locked_by: str = ''
     # The last turn that the command was given, and its last report.
     turn: str = protocol.WAIT
     report: str = ''

@@ -973,6 +973,7 @@ class Watcher:
         self.restorer = Restorer(
             announce=self._announce_restore,
             switch=Switch(
+                is_watching=self._is_watching,
                 accepted=self._restored, folder_of=lambda ident: self.restorer.point_folder(ident),
                 first_start=first_start, places=places, clock=self.clock, engine=self.engine,
                 host=self.host, journal=self.journal, key=self.key, last_pass=self.last_pass,
@@ -1002,13 +1003,10 @@ class Watcher:
             journal=self.journal, key=self.key, ledger=self.ledger, recorder=self.recorder,
             last_pass=self.last_pass, store=self.store, timelines=self.timelines,
             of_replica=partial(rollback.version_on, self.host), workloads=self.workloads)
-
-        def check_restore(name: str) -> None:
-            self.deployments.check_restore(name)
-
         self.history = HistoryApi(
             self.new_pool('history of the page', 1), of_replicas=rollback.present,
-            best_host=self.arrivals.best_host, check_restore=check_restore,
+            best_host=self.arrivals.best_host, check_restore=self._check_restore,
+            is_watching=self._is_watching,
             backups=Backups(
                 catalogue=self.catalogue, clock=self.clock, host=self.host, hurry=self.hurry,
                 last_pass=self.last_pass, ledger=self.ledger, new_id=self.new_id,
@@ -1057,6 +1055,12 @@ class Watcher:
             clock=self.clock, engine=self.engine, for_each=self.for_each, hurry=self.hurry,
             new_id=self.new_id, new_lock=self.new_lock, operations=self.operations,
             supervisor=self.supervisor, switch=self.traffic_switch)
+
+    def _check_restore(self, name: str) -> None:
+        self.deployments.check_restore(name)
+
+    def _is_watching(self, locked_by: str) -> bool:
+        return self.deployments.is_watching(locked_by)
 
     def _build_commands(self) -> None:
         self.project_files = ProjectFiles(

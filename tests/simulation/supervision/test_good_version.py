@@ -162,7 +162,7 @@ def test_a_rollback_skips_a_version_that_was_replaced_during_its_watch(labels):
 
 @pytest.mark.parametrize("config", [BACK, variant(START_FIRST)], ids=["stop-first", "start-first"])
 def test_a_rollback_is_refused_until_compose_has_ended(config):
-    shop = Shop(config, labels=ALLOWED)
+    shop = Shop({**config, "monitor": "60s"}, labels=ALLOWED)
     assert Command(shop, "web:2").run() == "done"
     shop.fleet.run(70)
     command = Command(shop, "web:3")
@@ -172,6 +172,12 @@ def test_a_rollback_is_refused_until_compose_has_ended(config):
     shop.up("web:3")
     command.call("follow", ident=command.begun["id"], report="succeeded")
     shop.fleet.run(3)
+    shop.fleet.run_until(lambda: not any(shop.host.call("history.awaited", name="shop").values()))
+    shop.host.call("lock.take", name="shop", by="ada", reason="work", for_s=90)
+    with pytest.raises(RingfleetError, match="locked by ada"):
+        rolled_back(shop)
+    shop.host.call("lock.release", name="shop", by="ada")
+    shop.host.call("lock.take", name="shop", by="command", reason="up", for_s=90)
     assert rolled_back(shop) == ("web:2", "first")
     command.end()
     assert (shop.problems(), image(shop)) == ({}, "web:2")

@@ -35,7 +35,9 @@ class DeployCommand:
     """:param whole: the Config of the project. :param selected: as changes.selected."""
 
     def __init__(self, command: str, arguments: Arguments, whole: Config, selected: Config, *,
-                 client: Client, docker: Docker, host: str, progress: ProgressDisplay) -> None:
+                 client: Client, docker: Docker, host: str, locked_by: str,
+                 progress: ProgressDisplay) -> None:
+        self._locked_by = locked_by
         self._command = command
         self._arguments = arguments
         self._selected = selected
@@ -81,8 +83,9 @@ class DeployCommand:
                 if not changes_any and all(each.update_config is None
                                            for each in services.values()):
                     return {}
-                begun: dict[str, Any] = self._client.call('compose.begin', copy=copy, services={
-                    name: each._asdict() for name, each in services.items()}, **about)
+                begun: dict[str, Any] = self._client.call(
+                    'compose.begin', copy=copy, locked_by=self._locked_by,
+                    services={name: each._asdict() for name, each in services.items()}, **about)
                 if not begun.get('is_busy'):
                     return begun
             self._progress.say('Waiting for the end of another deployment of %(name)s.' % about)

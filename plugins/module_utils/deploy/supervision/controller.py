@@ -155,7 +155,7 @@ class Supervisions:
         is_by_person = any(move in ('', *standing.moves) for ident, move in moves.items()
                            if ident not in standing.seen and ident not in standing.good.starts)
         new = [each for each in containers if version or each['Id'] not in standing.seen]
-        policies = {}
+        policies: dict[str, UpdatePolicy] = {}
         if standing.good.spec_hash and (version or is_by_person):
             policies, noted['unread'] = self._policies_of(name, new)
         if name in self._supervisor.deploying():

@@ -69,7 +69,7 @@ class HistoryApi:
 
     :param of_replicas: returns the Spec of an application with replicas, otherwise None.
     :param best_host: as Arrivals.best_host.
-    :param check_restore: as Deployments.check_restore.
+    :param check_restore, is_watching: as in Deployments.
     """
 
     def __init__(self, jobs: Workers, *, access: Access, catalogue: Catalogue, clock: Clock,
@@ -79,7 +79,8 @@ class HistoryApi:
                  restorer: Restorer, settings: Settings, backups: Backups, store: Store,
                  transfer: SshTransfer, trials: Trials, present: Present,
                  best_host: Callable[[str], str], for_each: ForEach,
-                 check_restore: Callable[[str], None]) -> None:
+                 check_restore: Callable[[str], None], is_watching: Callable[[str], bool]) -> None:
+        self._is_watching = is_watching
         self._check_restore = check_restore
         self._jobs = jobs
         self._best_host = best_host
@@ -343,7 +344,7 @@ class HistoryApi:
         """The host of a restore in place. :raises HistoryError: there can be none now."""
         name, lock = row.name, lock_of(row, self._clock.wall())
         self._check_versions()
-        if row.move or lock is not None:
+        if row.move or lock is not None and not self._may_take_lock(row):
             raise HistoryError('Application %s is %s' % (name, lock or 'moving'), 'Try again.')
         states = {each.host: each.state for each in self._catalogue.keepers()}
         host = row.owner or self._ledger.holder(name)
@@ -360,6 +361,20 @@ class HistoryApi:
         if not found:
             raise HistoryError('No host can run application %s' % name)
         return str(found)
+
+    def _may_take_lock(self, row: WorkloadRow) -> bool:
+        if row.owner == self._host:
+            return self._is_watching(row.locked_by)
+        # Older hosts lack the method.
+        with contextlib.suppress(RingfleetError):
+            answer = self._ask(row.owner, 'history.watching', locked_by=row.locked_by)
+            return bool(answer['is_watching'])
+        return False
+
+    @query('history.watching')
+    def watching(self, locked_by: str) -> Answer:
+        """``is_watching``: a lock is that of a deployment of this host that only watches."""
+        return {'is_watching': self._is_watching(locked_by)}
 
     def _check_versions(self) -> None:
         if self._host_versions.has_older(SINCE):

@@ -72,6 +72,7 @@ class Switch:
     """
 
     def __init__(self, *, accepted: Callable[[Restore], None], clock: Clock, engine: Engine,
+                 is_watching: Callable[[str], bool],
                  first_start: FirstStart, folder_of: Callable[[str], str], host: str,
                  journal: Journal, key: bytes, last_pass: LastPass, ledger: Ledger, log: Logger,
                  places: Places, records: HostFiles, starter: Starter, stops: Stops, store: Store,
@@ -81,6 +82,7 @@ class Switch:
         self._stuck = Notes()
         self._accepted = accepted
         self._clock = clock
+        self._is_watching = is_watching
         self._engine = engine
         self._first_start = first_start
         self._folder_of = folder_of
@@ -205,8 +207,9 @@ class Switch:
                                % self._host, 'Remove them, or wait until they are adopted.')
         # The command that has deployed the failed version still has its lock.
         if row.owner and not (entry.is_partial and lock_of(row, now)):
-            self._store.swap(row, taken(row, Lock(_BY, 'a restore', now + _LOCK_S * 1000, _LOCK_S),
-                                        now))
+            free = released(row) if self._is_watching(row.locked_by) else row
+            lock = Lock(_BY, 'a restore', now + _LOCK_S * 1000, _LOCK_S)
+            self._store.swap(row, taken(free, lock, now))
         old = self._workloads.inspect(row.instance) if here else []
         if any(each['HostConfig'].get('AutoRemove') for each in old):
             raise HistoryError('it was started with --rm, so Docker would delete it at its stop',
