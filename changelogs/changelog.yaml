@@ -537,6 +537,8 @@ releases:
   1.14.0:
     changes:
       bugfixes:
+        - A crashing container of an exclusive application could be started again
+          just as a restore or rollback replaced it.
         - Connections that wait at a published port are no longer delayed by several
           seconds when the watcher renews the rules of the tunnel.
         - No standby copy pauses an application during ``ringfleet compose up -d``,
@@ -565,6 +567,7 @@ releases:
         run once in the fleet, and logs follow their application.
     fragments:
       - auto-rollback.yml
+      - crash-loop.yml
       - deployments.yml
       - held-connections.yml
       - jobs-and-logs.yml

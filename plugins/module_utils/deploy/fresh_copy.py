@@ -19,11 +19,13 @@ from ..model import WorkloadRow
 from ..operations.steps import Progress, Steps
 from ..operations.waiting import Waiting
 from ..rpc.deployment import ALWAYS, AUTO
+from ..runner.restore.present import Present
 from ..settings import Settings
 from ..store.interface import Store
 
 # Slower copies are only made on request.
 _QUICK_S = 10.0
+_ROW_S = 3.0
 # The longest wait without a request, and with one.
 _WAIT_S, _FORCED_S = 20.0, 3000.0
 
@@ -32,11 +34,12 @@ class FreshCopy:
     """Asks the copier of this host."""
 
     def __init__(self, *, hurry: Hurry, last_pass: LastPass, pause_gate: PauseGate,
-                 settings: Settings, standby: StandbyCopier, store: Store,
+                 present: Present, settings: Settings, standby: StandbyCopier, store: Store,
                  waiting: Waiting) -> None:
         self._hurry = hurry
         self._last_pass = last_pass
         self._pause_gate = pause_gate
+        self._present = present
         self._settings = settings
         self._standby = standby
         self._store = store
@@ -83,6 +86,10 @@ class FreshCopy:
         took_s = self._standby.took_s.get(row.name, 0.0)
         if took_s >= _QUICK_S and not is_forced:
             return 'the last one took %d s. The option --copy waits for one' % took_s
+        if self._present.is_stale(row):
+            # The row is about to get the edited files, and a copy would then begin again.
+            self._last_pass.look_again()
+            yield from self._waiting.until(lambda: not self._present.is_stale(row), bool, _ROW_S)
         limit_s = _FORCED_S if is_forced else _WAIT_S
         with self._standby.refreshing(row) as refresh:
             def errors() -> dict[str, Exception | None]:

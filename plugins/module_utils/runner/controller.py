@@ -45,12 +45,17 @@ class Runner:
     :param record_stop: writes to its row that a container, by name, stays stopped.
     :param is_member: whether this host has registered with the fleet.
     :param deploying: returns the applications that "ringfleet compose" is deploying.
+    :param switching: returns those whose containers a restore is replacing.
     """
 
     def __init__(self, host: str, last_pass: LastPass, workloads: Workloads, starter: Starter,
                  stops: Stops, record_stop: Callable[[Workload, str], None],
                  is_member: Callable[[], bool], clock: Clock, jobs: Workers, log: Logger,
-                 deploying: Callable[[], Collection[str]] = tuple) -> None:
+                 deploying: Callable[[], Collection[str]] = tuple,
+                 switching: Callable[[], Collection[str]] = tuple) -> None:
+        self._switching = switching
+        # {id of a workload whose job is running: its name}
+        self._starting = Notes()
         self._deploying = deploying
         # {id of a container: since when nothing has kept Compose from starting it}
         self._unstarted = Notes()
@@ -100,6 +105,10 @@ class Runner:
     def explained(self) -> set[str]:
         """Names of the containers for which "docker start" would be bad advice."""
         return self.dependents().union(self._refused.all())
+
+    def is_starting(self, name: str) -> bool:
+        """Whether a job may be about to start containers of an application."""
+        return name in self._starting.all().values()
 
     def note_running(self) -> None:
         """Record which containers run, by a view that has all events. Raises like Stops.save."""
@@ -161,8 +170,10 @@ class Runner:
         return self._is_member() and (is_waiting or self._tries.ready(workload.id))
 
     def _try(self, workload: Workload, row: WorkloadRow) -> None:
+        # In this order, either the job sees the restore, or the restore waits for the job.
+        self._starting.put(workload.id, workload.name)
         try:
-            due = self._decide(workload, row)
+            due = {} if workload.name in self._switching() else self._decide(workload, row)
             if due:
                 self._start(workload, row, due)
         except RingfleetError as exc:
@@ -171,6 +182,8 @@ class Runner:
                 for each in workload.containers:
                     if each.id in self._down and (row.exclusive or self._stops.ran(each.id)):
                         self._reasons.put(each.name, str(exc))
+        finally:
+            self._starting.drop(workload.id)
 
     def _decide(self, workload: Workload, row: WorkloadRow) -> dict[str, Down]:
         """The containers to start now, by id. Records the end of those that stay stopped."""

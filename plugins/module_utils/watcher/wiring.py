@@ -754,7 +754,8 @@ class Watcher:
         self.runner = Runner(
             self.host, self.last_pass, self.workloads, self.starter, self.stops,
             self.reconciler.record_stop, lambda: self.members.registered, self.clock,
-            self.new_pool('starts', 8), self.log, lambda: self.supervisor.deploying())
+            self.new_pool('starts', 8), self.log, lambda: self.supervisor.deploying(),
+            self.journal.switching)
         self.leases = LeaseController(
             self.fencing, clock=self.clock, engine=self.engine, hooks=self.hooks, host=self.host,
             last_pass=self.last_pass, lease=self.lease, runner=self.runner,
@@ -973,6 +974,7 @@ class Watcher:
         self.restorer = Restorer(
             announce=self._announce_restore,
             switch=Switch(
+                is_starting=self.runner.is_starting,
                 is_watching=self._is_watching,
                 accepted=self._restored, folder_of=lambda ident: self.restorer.point_folder(ident),
                 first_start=first_start, places=places, clock=self.clock, engine=self.engine,
@@ -1051,7 +1053,8 @@ class Watcher:
                 waiting=Waiting(
                     clock=self.clock, hurry=self.hurry, new_id=self.new_id, store=self.store),
                 hurry=self.hurry, last_pass=self.last_pass, pause_gate=self.pause_gate,
-                settings=self.settings, standby=self.standby, store=self.store),
+                present=self.present, settings=self.settings, standby=self.standby,
+                store=self.store),
             clock=self.clock, engine=self.engine, for_each=self.for_each, hurry=self.hurry,
             new_id=self.new_id, new_lock=self.new_lock, operations=self.operations,
             supervisor=self.supervisor, switch=self.traffic_switch)

@@ -72,7 +72,7 @@ class Switch:
     """
 
     def __init__(self, *, accepted: Callable[[Restore], None], clock: Clock, engine: Engine,
-                 is_watching: Callable[[str], bool],
+                 is_starting: Callable[[str], bool], is_watching: Callable[[str], bool],
                  first_start: FirstStart, folder_of: Callable[[str], str], host: str,
                  journal: Journal, key: bytes, last_pass: LastPass, ledger: Ledger, log: Logger,
                  places: Places, records: HostFiles, starter: Starter, stops: Stops, store: Store,
@@ -82,6 +82,7 @@ class Switch:
         self._stuck = Notes()
         self._accepted = accepted
         self._clock = clock
+        self._is_starting = is_starting
         self._is_watching = is_watching
         self._engine = engine
         self._first_start = first_start
@@ -231,7 +232,10 @@ class Switch:
         if row.move or not is_named and (row.owner, row.epoch, row.instance) != (
                 before.owner, before.epoch, before.instance):
             raise HistoryError('another host has taken it over')
-        if entry.stage == STOPPING:
+        if entry.stage == STOPPING and self._is_starting(entry.name):
+            # Otherwise a crashed container could run again beside its successor.
+            yield Wait('a start that is under way')
+        elif entry.stage == STOPPING:
             yield Progress('replacing its containers')
             self._create(entry, spec)
         elif entry.stage == PLACING:
