@@ -16,6 +16,7 @@ from ..cluster.workload_status import OURS
 from ..engine.create_request import labels_of, name_of
 from ..engine.health import STARTING, failed_start, health_of
 from ..engine.interface import Inspected
+from ..engine.layer import ns_of
 from ..errors import NoSuchContainer, RingfleetError, StoreError
 from ..lib.backoff import Backoff
 from ..lib.clock import Clock
@@ -25,8 +26,16 @@ from ..lib.problems import kinds
 from ..lib.problems.problem import Problem
 from ..lib.workers import Workers
 from ..model import RELEASED, WorkloadRow
-from ..names import LABEL_MOVE, LABEL_PROJECT, LABEL_REPLACE, LABEL_SERVICE, UP, is_replica
-from ..workloads.start_order import jobs_of
+from ..names import (
+    LABEL_MOVE,
+    LABEL_PROJECT,
+    LABEL_REPLACE,
+    LABEL_SERVICE,
+    UP,
+    is_compose_successor,
+    is_replica,
+)
+from ..workloads.start_order import are_conditions_met, jobs_of
 from ..workloads.workload import Workload
 from ..workloads.workloads import Workloads
 from .decision import Action, Down, Stopper, decide, is_wanted
@@ -191,7 +200,7 @@ class Runner:
         may_be_stopping = any(self._stops.may_be_stopping(each['Id']) for each in containers)
         for each in containers:
             down = self._down_of(each, len(containers) > 1)
-            if self._awaits_compose(workload, each):
+            if self._awaits_compose(workload, each, containers):
                 down = replace(down, awaits_compose=True,
                                is_given_up=self._is_given_up(workload, each['Id'], containers))
             action = decide(row, self._host, down)
@@ -208,11 +217,19 @@ class Runner:
                 self._waiting.drop(down.name)
         return due
 
-    def _awaits_compose(self, workload: Workload, container: Inspected) -> bool:
+    def _awaits_compose(self, workload: Workload, container: Inspected,
+                        containers: Sequence[Inspected]) -> bool:
         labels = labels_of(container)
         if container['State']['Status'] != 'created' or LABEL_PROJECT not in labels or (
                 LABEL_MOVE in labels):
             return False
+        if workload.name not in self._deploying() and not is_compose_successor(
+                name_of(container), labels, 'created'):
+            # Compose has tried to start it, or would have but for a reboot.
+            has_rebooted = ns_of(container['Created']) // 10**6 < self._stops.booted_at()
+            if container['State'].get('Error') or has_rebooted and are_conditions_met(
+                    container, containers):
+                return False
         if LABEL_REPLACE in labels:
             return True
         # The guard interrupts Compose for a project that replaces the one on another host.

@@ -1034,7 +1034,8 @@ class Watcher:
         self.supervisor = Supervisor(
             clock=self.clock, engine=self.engine, host=self.host, journal=self.journal,
             lookout=lookout, operations=self.operations, present=self.present,
-            standings=self.standings, store=self.store, timelines=self.timelines, way_back=way_back)
+            standings=self.standings, store=self.store, timelines=self.timelines, way_back=way_back,
+            pause_gate=self.pause_gate)
         self.supervisions = Supervisions(
             clock=self.clock, host=self.host, host_versions=self.host_versions,
             last_pass=self.last_pass, lock=self.new_lock(), lookout=lookout, new_id=self.new_id,

@@ -11,7 +11,7 @@ from __future__ import annotations
 from graphlib import CycleError, TopologicalSorter
 
 from ..engine.create_request import labels_of, name_of
-from ..engine.health import STARTING, health_of
+from ..engine.health import STARTING, UNHEALTHY, health_of
 from ..names import LABEL_DEPENDS_ON, LABEL_SERVICE, UP
 
 _HEALTHY, _COMPLETED = 'service_healthy', 'service_completed_successfully'
@@ -71,6 +71,20 @@ def waits_for(inspected, containers):
         if wanted[service] == _COMPLETED and health.status in UP:
             return 'container %s to end' % name
     return ''
+
+
+def are_conditions_met(inspected, containers):
+    """Whether Compose would start a container now. :param containers: all inspected containers of the project."""
+    wanted = conditions(inspected)
+
+    def is_met(condition, health):
+        if condition == _COMPLETED:
+            return health.status == 'exited' and not health.exit_code
+        if condition == _HEALTHY:
+            return health.status in ('running', 'paused') and health.check not in (STARTING, UNHEALTHY)
+        return condition is None or health.status != 'created'
+
+    return all(is_met(wanted.get(labels_of(each).get(LABEL_SERVICE)), health_of(each)) for each in containers)
 
 
 def in_turn(containers, inspect, idents, crashed=()):

@@ -10,6 +10,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.errors import Ringf
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc import deployment as protocol
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc.deployment import Service
 from simulator.fixtures.deploying import START_FIRST, Command
+from simulator.fixtures.exclusive import power_off
 from simulator.fixtures.history import ROWS, backup, points, restore, skip
 from simulator.fixtures.project import states
 from simulator.fixtures.supervision import ALLOWED, BACK, COPIES, DB, WEB, Shop
@@ -223,7 +224,20 @@ def lose_the_record(shop):
     shop.host.boot()
 
 
-@pytest.mark.parametrize("event", [restore_the_same, lose_the_record])
+def start_db(shop, version):
+    shop.engine.start(shop._create(DB, "db", version, {"ringfleet.managed": "true", **COPIES}, Binds=["shop_db:/var/lib/db"]))
+
+
+def down_and_up(shop):
+    shop.engine.remove_running(WEB)
+    shop.engine.remove_running(DB)
+    shop.fleet.run(60)
+    start_db(shop, "db:1")
+    shop.up("web:2")
+    deafen(shop)
+
+
+@pytest.mark.parametrize("event", [restore_the_same, lose_the_record, down_and_up])
 def test_a_failed_version_stays_a_problem(event):
     shop = Shop(labels=COPIES, has_check=False)
     assert started(shop, "web:2", True).end() == "failed"
@@ -238,3 +252,66 @@ def test_an_older_host_that_prevents_the_watch_is_a_problem(monkeypatch):
     monkeypatch.setattr(shop.host.watcher.host_versions, "has_older", lambda since: since == "1.14.0")
     shop.up("web:2")
     assert "before 1.14.0" in shop.problems()["deployment-unwatched"]
+
+
+def test_going_back_does_not_run_the_former_migration():
+    shop = Migrating()
+    migrate(shop, "mig:2")
+    shop.up("crashing:2")
+    assert "web:1 runs again" in shop.result().message
+    assert (image(shop, "shop-mig-1"), states(shop.host)["shop-mig-1"]) == ("web:1", "created")
+
+
+@pytest.mark.parametrize("side", ["mig", "worker"])
+def test_without_update_config_a_finished_or_stopped_service_spoils_no_version(side):
+    shop = Shop(None, labels=COPIES)
+    command = Command(shop, "web:2", services={"db": Service(True), "web": Service(True, True), side: Service(True, True)})
+    assert command.wait_for_compose()
+    shop.up("web:2")
+    if side == "mig":
+        migrate(shop, "init:1")
+    else:
+        shop.engine.start(shop._create(WORKER, side, "broken:1", {}))
+    shop.fleet.run(15)
+    command.end("failed")
+    if side == "worker":
+        shop.engine.stop(WORKER, 1)
+    shop.host.host_files.write(ROWS, "orders")
+    shop.fleet.run(90)
+    assert ("deployment-failed" in shop.problems()) == (side == "worker")
+    shop.up("broken:3")
+    shop.fleet.run(20)
+    assert rolled_back(shop) == ("web:2", "orders")
+
+
+@pytest.mark.parametrize("deploy", [started, variant(Shop.up)])
+def test_copies_go_on_during_a_long_watch(deploy):
+    shop = Shop({**BACK, "monitor": "30m"}, labels=COPIES)
+    deploy(shop, "web:2")
+    shop.host.host_files.write(ROWS, "orders")
+    shop.fleet.run(150)
+    power_off(shop.host)
+    shop.fleet.run_until(lambda: shop.fleet.row("shop").owner != "h1" and not shop.fleet.row("shop").move, 200)
+    assert (image(shop), shop.fleet[shop.fleet.row("shop").owner].host_files.content[ROWS]) == ("web:2", "orders")
+
+
+def test_a_restart_of_old_code_beside_a_new_migration_is_no_recovery():
+    shop = Migrating(START_FIRST, labels=COPIES)
+    assert not begin_with_migration(shop, "broken:2").wait_for(protocol.RUN_COMPOSE, protocol.TWINS_STARTED)
+    wait_for_turn(shop)
+    command = Command(shop, "", services={"db": Service(), "web": Service(True, True, {}, BACK)})
+    assert command.wait_for_compose()
+    shop.engine.restart(WEB, 1)
+    command.end()
+    assert "deployment-failed" in shop.problems()
+
+
+def test_watchtower_excuses_no_failed_service_that_runs():
+    shop = Shop(labels=COPIES, has_check=False)
+    assert started(shop, "web:2", True).end() == "failed"
+    shop.host.host_files.write(ROWS, "ruined")
+    shop.engine.remove_running(DB)
+    start_db(shop, "db:2")
+    shop.fleet.run(90)
+    started(shop, "crashing:3").end()
+    assert rolled_back(shop) == ("web:1", "first")

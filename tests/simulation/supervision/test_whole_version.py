@@ -9,6 +9,8 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.deploy.supervision.failure import (
     ComposeEnd,
 )
+from simulator.fake_engine import LABEL_LIFE
+from simulator.fake_images import image_of
 from simulator.fixtures.exclusive import power_off, power_on
 from simulator.fixtures.history import running
 from simulator.fixtures.kills import kill_at_each_step
@@ -36,6 +38,50 @@ def test_no_host_starts_what_plain_compose_has_given_up(labels):
     assert states(shop.host) == GIVEN_UP
     assert "never started" in shop.problems()["container-down"]
     assert states(fail_over(shop)) == GIVEN_UP
+    assert "has not started web" in shop.problems()["deployment-failed"]
+
+
+def test_an_exclusive_service_starts_after_a_reboot_during_plain_compose():
+    shop = Shop(None, COPIES)
+    shop.up("web:2", steps=4)
+    # The fake's fixed date of creation is later than any boot.
+    shop.engine.boxes[shop.engine.inspect(WEB)["Id"]]["Created"] = shop.engine.inspect(DB)["State"]["StartedAt"]
+    shop.fleet.run(5)
+    power_off(shop.host)
+    power_on(shop.host)
+    shop.fleet.run(90)
+    assert states(shop.host)[WEB] == "running"
+
+
+def test_an_interruption_leaves_the_tag_with_the_new_image():
+    shop = Shop(None)
+    shop.engine.tag("web:1", "web:latest")
+    shop.up("web:latest")
+    shop.fleet.run(70)
+    shop.engine.add_image(image_of("web:2"))
+    shop.engine.tag("web:2", "web:latest")
+    shop.deploy("web:latest", ComposeEnd.INTERRUPTED, steps=4)
+    assert shop.engine.inspect(WEB)["Image"] == shop.engine.image("web:1")["Id"]
+    assert shop.engine.image("web:latest")["Id"] == shop.engine.image("web:2")["Id"]
+
+
+@both
+@pytest.mark.parametrize("fails", [True, False])
+def test_after_an_interruption_the_new_code_starts_only_if_its_migration_succeeds(labels, fails):
+    shop = Shop(None, labels, has_check=False)
+    shop.begin()
+    ident = shop._create("shop-mig-1", "mig", "mig:2", {LABEL_LIFE: "15"})
+    shop.engine.set_restart(ident, {"Name": "no", "MaximumRetryCount": 0})
+    shop.engine.remove_running(WEB)
+    shop._create(WEB, "web", "web:2", {"com.docker.compose.depends_on": "mig:service_completed_successfully:false"})
+    shop.engine.start(ident)
+    shop.end = ComposeEnd.INTERRUPTED
+    shop.fleet.run(8)
+    if not fails:
+        shop.engine.boxes[ident]["State"].update(Status="exited", Pid=0, ExitCode=0)
+        shop.engine._emit("die", shop.engine.boxes[ident])
+    assert ("mig has crashed with exit code 1" if fails else "has completed") in shop.result().message
+    assert states(shop.host)[WEB] == ("created" if fails else "running")
 
 
 def test_what_the_command_has_given_up_stays_until_a_person_starts_it():

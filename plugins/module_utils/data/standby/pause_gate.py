@@ -29,12 +29,22 @@ class PauseGate:
         self._closed: set[str] = set()
         # {name: the monotonic second until which a command may be starting}
         self._admitted: dict[str, float] = {}
+        # The ids of the deployments that allow pauses.
+        self._allowing: set[str] = set()
+
+    def allow_during(self, ident: str, is_allowed: bool) -> None:
+        """Say whether pauses may begin although an operation is open."""
+        if is_allowed:
+            self._allowing.add(ident)
+        else:
+            self._allowing.discard(ident)
 
     def is_deployed(self, name: str) -> bool:
         """Whether a deployment is under way, so that no pause may begin."""
         oldest = self._clock.wall() - _LONGEST_DEPLOYMENT_MS
         return any(each.is_open and each.kind in (DEPLOYMENT, SUPERVISION) and each.subject == name
-                   for each in self._operations.all() if each.began_at > oldest)
+                   for each in self._operations.all()
+                   if each.began_at > oldest and each.id not in self._allowing)
 
     def is_open(self, name: str) -> bool:
         """Whether it is neither paused nor about to be."""

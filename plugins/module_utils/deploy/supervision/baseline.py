@@ -48,11 +48,16 @@ class Baseline(FromDict):
         return self.has(container) and service_of(container) not in self.unproven
 
     def with_started(self, containers: Sequence[Inspected], before: Baseline) -> Baseline:
-        """This version, in which the services run that a deployment has started since."""
+        """This version, in which the services run that a deployment has started since. Its jobs
+        do not run after their successors: an old migration could damage the new schema.
+        """
         jobs = jobs_of(containers)
         started = {name_of(each) for each in containers if service_of(each) not in jobs
                    if each['State']['Status'] != 'created' and not before.is_untouched(each)}
-        return replace(self, idle=tuple(each for each in self.idle if each not in started))
+        overtaken = {name_of(each) for each in containers if service_of(each) in jobs
+                     if each['State']['Status'] != 'created' and not self.has(each)}
+        idle = set(self.idle).difference(started) | overtaken.intersection(self.images)
+        return replace(self, idle=tuple(sorted(idle)))
 
     def has_other_build(self, container: Inspected) -> bool:
         """Whether a container has another image under the same name, and the same options."""

@@ -12,7 +12,7 @@ from dataclasses import replace
 from ...cluster.last_pass import LastPass
 from ...cluster.versions import HostVersions
 from ...cluster.workload_status import OURS
-from ...engine.create_request import name_of
+from ...engine.create_request import labels_of, name_of
 from ...engine.interface import Inspected
 from ...errors import EngineError, FilesError
 from ...lib.clock import Clock
@@ -191,7 +191,9 @@ class Supervisions:
         gap_s = (self._clock.wall() - standing.seen_at) / 1e3 - max(map(self._lookout.age_s, new))
         is_separate = not standing.is_proven and (not standing.due or gap_s >= READY_S)
         if is_separate and replaced.isdisjoint({*policies, *standing.unproven}):
-            self._standings.accept(name, standing.changed(new))
+            # This may be Watchtower, so nobody has accepted a failed service that still runs.
+            self._standings.accept(name, standing.changed(new), but=[
+                service_of(each) for each in containers if each['State']['Status'] in UP])
         self._standings.expect(name, {service: each.to_dict() for service, each in policies.items()
                                       if service in replaced})
         self._standings.settle(name, containers, replaced - policies.keys())
@@ -249,6 +251,7 @@ class Supervisions:
         age_s = min(map(self._lookout.age_s, containers))
         if standing.unproven:
             self._review(name, row, containers)
+        self._note_given_up(name, row, containers)
         # The history needs a moment to follow a review.
         if self._standings.of(name) != standing or not is_whole or (
                 not self._supervisor.is_good(name, row.stopped)):
@@ -260,6 +263,17 @@ class Supervisions:
                 # A young container may open more ports.
                 self._looks[name] = found, now + READY_S if age_s < READY_S else float('inf')
 
+    def _note_given_up(self, name: str, row: WorkloadRow, containers: Sequence[Inspected]) -> None:
+        """After a move, what plain Compose has not started would look like a person's stop."""
+        standing = self._standings.of(name)
+        unstarted = {service_of(each) for each in containers
+                     if each['State']['Status'] == 'created' and name_of(each) in row.stopped
+                     if LABEL_MOVE not in labels_of(each) and not standing.good.proves(each)}
+        if failed := sorted(unstarted.difference(standing.unproven)):
+            self._standings.settle(name, containers, (), failed)
+            self._standings.change(name, report=self._standings.of(name).report or (
+                texts.given_up(failed)))
+
     def _review(self, name: str, row: WorkloadRow, containers: Sequence[Inspected]) -> None:
         """Note the failed services that have recovered, and the stopped ones that run again."""
         standing, jobs = self._standings.of(name), jobs_of(containers)
@@ -268,13 +282,17 @@ class Supervisions:
             if standing.good.proves(container) and name_of(container) in row.stopped:
                 return True
             # A service that a person stops may also end with 0.
-            return (container['State']['Status'] in UP or service_of(container) in jobs) and (
+            is_job = service_of(container) in jobs or self._lookout.has_ended_by_itself(container)
+            return (container['State']['Status'] in UP or is_job) and (
                 self._lookout.works(container, standing.good, READY_S))
 
         failed = set(standing.unproven).difference(standing.pending, standing.outdated)
         ill = {service_of(each) for each in containers
                if service_of(each) in failed and not has_recovered(each)}
-        if recovered := failed.intersection(map(service_of, containers)) - ill:
+        # The removal of a service ends its problem, but must not make its version a good one.
+        removed = set(standing.unproven).difference(map(service_of, containers))
+        recovered = failed - removed - ill
+        if recovered or removed and removed.issubset(standing.excused):
             self._standings.settle(name, containers, recovered)
         down = {service_of(each) for each in containers if each['State']['Status'] not in UP}
         up = set(map(service_of, containers)) - down

@@ -31,6 +31,7 @@ from .verdict import Candidate, Sighting
 _LOG_LINES, _LINE_LENGTH = 20, 500
 # For containers that are still starting when their version has failed.
 _PATIENCE_S = 600.0
+_STEADY_S = 60.0
 
 
 class Lookout:
@@ -84,10 +85,18 @@ class Lookout:
         return (for_s is None or self.age_s(container) >= for_s) and self.is_ready(
             service_of(container), container, before)
 
+    def has_ended_by_itself(self, container: Inspected) -> bool:
+        """Whether a container is known to have ended without a signal."""
+        return self._stops.stopper(container) is Stopper.ITSELF and (
+            not self._stops.is_signalled(container['Id']))
+
     def watch(self, containers: Mapping[str, Sequence[str]], before: Baseline,
-              policies: Mapping[str, UpdatePolicy]) -> Steps[Failure | None]:
+              policies: Mapping[str, UpdatePolicy],
+              note_steady: Callable[[bool], None] | None = None) -> Steps[Failure | None]:
         """Wait until containers are ready, and their ``monitor_s`` is over. The failure of a
         service with ``continue`` is returned only after all others have passed.
+
+        :param note_steady: learns whether all have been ready for a minute.
         """
         tolerant = [name for name, each in policies.items() if each.failure_action == CONTINUE]
         tolerated = None
@@ -109,6 +118,10 @@ class Lookout:
                           if not failure or each.service != failure.service}
             if not candidates:
                 return tolerated
+            if note_steady:
+                since = self._clock.monotonic() - _STEADY_S
+                note_steady(all(each.ready_at is not None and each.ready_at <= since
+                                for each in candidates.values()))
             unready = {each.service for each in candidates.values() if each.ready_at is None}
             yield Wait(listed(sorted(unready)) if unready else 'the end of "monitor"')
 

@@ -68,7 +68,9 @@ class SharedStandings:
     def inherit(self, row: WorkloadRow, containers: Sequence[Inspected], has_moved: bool) -> None:
         """Go on where the previous host has stopped, or this one before it lost its record."""
         found = value_at(self._store, _KEY + row.name, SharedStanding)
-        is_own = found.epoch == row.epoch and found.fingerprints == fingerprints_of(containers)
+        # "down" and "up" begin another epoch without a move.
+        is_here = found.epoch == row.epoch or found.epoch < row.epoch and not has_moved
+        is_own = is_here and found.fingerprints == fingerprints_of(containers)
         if not (is_own or has_moved and found.epoch + 1 == row.epoch):
             return
         self._standings.change(

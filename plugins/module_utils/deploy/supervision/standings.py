@@ -9,6 +9,7 @@ The only place that says what is pending, failed or good. docs/contributing/depl
   or gets another version. Both are unproven. A stop, a move or a restore is no result.
 - A version is good only if it has no unproven service, apart from those that are excused.
 - A deployment that passes excuses the failed and stopped services that it leaves as they are.
+- A service without update_config is excused if it has started: the history judges its health.
 - What has passed never goes back by itself.
 """
 
@@ -144,12 +145,15 @@ class Standings:
         passed = [each for each in containers if service_of(each) not in known.unproven]
         self.change(name, passed={**known.passed, **fingerprints_of(passed)})
 
-    def accept(self, name: str, changed: Sequence[Inspected]) -> None:
-        """A deployment has passed. One that has changed no container excuses nothing."""
+    def accept(self, name: str, changed: Sequence[Inspected], but: Collection[str] = ()) -> None:
+        """A deployment has passed. One that has changed no container excuses nothing.
+
+        :param but: services that it does not excuse.
+        """
         if changed:
             self.protect(name, changed)
             known = self.of(name)
-            self.change(name, excused=set(known.unproven) - set(known.due))
+            self.change(name, excused={*known.excused, *set(known.unproven) - {*known.due, *but}})
 
     def note_good(self, name: str, found: Baseline) -> None:
         """The version to go back to. An unproven service does not show where it should listen."""

@@ -8,11 +8,13 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import Any
 
 from ...data.history.points import NEVER_HEALTHY
 from ...data.history.timeline import EDITS_MS
 from ...data.history.timelines import Timelines
+from ...data.standby.pause_gate import PauseGate
 from ...engine.create_request import labels_of, name_of
 from ...engine.interface import Engine, Inspected
 from ...engine.labels import is_true
@@ -82,13 +84,14 @@ class Supervisor:
     def __init__(self, *, clock: Clock, engine: Engine, host: str, journal: Journal,
                  lookout: Lookout, operations: OperationRunner, present: Present,
                  standings: Standings, store: Store, timelines: Timelines,
-                 way_back: WayBack) -> None:
+                 way_back: WayBack, pause_gate: PauseGate) -> None:
         self._clock = clock
         self._engine = engine
         self._host = host
         self._journal = journal
         self._lookout = lookout
         self._operations = operations
+        self._pause_gate = pause_gate
         self._present = present
         self._standings = standings
         self._store = store
@@ -256,10 +259,20 @@ class Supervisor:
         self._standings.expect(name, {each: policies[each].to_dict() for each in watched})
         self._close(deployed, unread='')
         if watched:
-            failure = yield from self._lookout.watch(watched, deployed.before, policies)
+            allow_copies = partial(self._pause_gate.allow_during, deployed.id)
+            try:
+                failure = yield from self._lookout.watch(watched, deployed.before, policies,
+                                                         allow_copies)
+            finally:
+                allow_copies(False)
         if failure is None or deployed.tolerates(failure) and failure.kind != SUPERSEDED:
-            self._standings.settle(name, containers, set(map(service_of, judged)),
-                                   [failure.service] if failure else [])
+            standing, proven = self._standings.of(name), set(map(service_of, judged))
+            if all(map(deployed.before.has, containers)) and not all(
+                    map(standing.good.has, containers)):
+                # After a restart, the old code still runs beside parts of the new version.
+                proven.difference_update(standing.outdated)
+                self._standings.end_watch(name, standing.outdated)
+            self._standings.settle(name, containers, proven, [failure.service] if failure else [])
             self._standings.accept(name, [each for each in judged if not deployed.before.has(each)])
             if watched:
                 self._way_back.record(name)
@@ -269,6 +282,9 @@ class Supervisor:
         """What has made Compose give up, if a new container shows it."""
         if deployed.end is not ComposeEnd.FAILED:
             return None
+        return self._symptom(deployed)
+
+    def _symptom(self, deployed: Deployed) -> Failure | None:
         return next(filter(None, map(self._lookout.symptom, self._changed(deployed))), None)
 
     # -- after a failure --------------------------------------------------------------------------
@@ -318,7 +334,9 @@ class Supervisor:
         missing = set(before.running).difference(map(name_of, containers))
         if not has_started or missing or deployed.unreached:
             return (yield from self._leave(deployed))
-        yield from self._way_back.start(name, before)
+        if not (yield from self._way_back.complete(name, before)):
+            self._standings.change(name, failure=self._symptom(deployed))
+            return (yield from self._leave(deployed))
         changed = set(map(service_of, self._changed(deployed)))
         self._standings.expect(name, {
             service: each.to_dict() for service, each in deployed.policies.items()
@@ -362,7 +380,7 @@ class Supervisor:
                 each['Id'] not in standing.seen for each in containers):
             # Its services stay pending.
             return Ending('It was deployed or restored again meanwhile.', CANCELLED)
-        # A person who has pressed Ctrl-C wants to keep the edits.
+        # A person who has pressed Ctrl-C wants to keep the edits, and the tags of new images.
         with_files = deployed.end is not ComposeEnd.INTERRUPTED
         differing = way_back.differing(name, target, deployed.before, with_files)
         if not differing and is_judged:
@@ -374,9 +392,11 @@ class Supervisor:
             raise HistoryError(texts.NO_FORMER_VERSION)
         files = way_back.differing_files(name, target) if with_files else {}
         self._standings.change(name, is_returning=True, taken_back={**standing.taken_back, **files})
+        tags = {} if with_files else way_back.tags(target.images.values())
         ending = yield from way_back.replace_containers(
             deployed.id, name, target.with_started(containers, deployed.before), differing,
             deployed.stopping, with_files=with_files, keeps_tags=keeps_tags)
+        way_back.restore_tags(tags)
         if ending.outcome != DONE:
             raise HistoryError(ending.result['failure'])
         return self._returned(deployed, ending)
@@ -430,6 +450,11 @@ class Supervisor:
             failed.add(standing.failure.service)
         failed.update(deployed.unreached)
         self._standings.settle(name, containers, changed, failed or changed)
+        # Without update_config, the history judges the health of what has started.
+        started = {service_of(each) for each in self._changed(deployed)
+                   if each['State']['Status'] != 'created'}
+        self._standings.change(name, excused={*standing.excused, *started}.difference(
+            deployed.policies, changed - started))
         former = standing.good if standing.good.starts else deployed.before
         is_other = bool(former.starts) and not all(map(former.has, containers))
         lines = ['It was not taken back: %s.' % obstacle.rstrip('.')] if obstacle else []

@@ -51,6 +51,11 @@ def remedy(name: str, can_go_back: bool) -> str:
         'Deploy again.')
 
 
+def given_up(services: Sequence[str]) -> str:
+    """After plain Compose."""
+    return 'Compose has not started %s.\nDeploy again.' % listed(services)
+
+
 def still_pinned(services: Sequence[str]) -> str:
     """When the report of that failure has ended."""
     return 'The fleet has taken %s back.\n%s' % (listed(services), TAG_KEPT)

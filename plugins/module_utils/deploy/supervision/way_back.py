@@ -8,6 +8,7 @@ from __future__ import annotations
 import base64
 import contextlib
 from collections.abc import Callable, Collection, Sequence
+from dataclasses import replace
 from functools import partial
 
 from ...cluster.spec_store import Spec, kept, kept_if_any, new_spec
@@ -15,7 +16,7 @@ from ...data.history.recorder import VersionRecorder
 from ...data.history.version_reader import VersionReader
 from ...engine.create_request import labels_of, name_of, shared_with
 from ...engine.interface import Engine, Inspected
-from ...errors import HistoryError, RingfleetError
+from ...errors import HistoryError, NoSuchImage, RingfleetError
 from ...model import WorkloadRow
 from ...names import is_compose_successor
 from ...operations.steps import Ending, Progress, Steps
@@ -30,6 +31,7 @@ from ...store.interface import Store
 from ...workloads.data import VOLUME, data_in
 from ...workloads.file_versions import is_below
 from ...workloads.host_files import HostFiles
+from ...workloads.start_order import are_conditions_met, jobs_of, levels, waits_for
 from ...workloads.workloads import KEEPS_TAGS, Workloads
 from .baseline import Baseline, service_of
 from .lookout import Lookout
@@ -37,6 +39,7 @@ from .lookout import Lookout
 # Is called with services before their containers stop.
 Stopping = Callable[[Collection[str]], Steps[None]]
 _ADOPTION_S = 60.0
+_DEPENDENCIES_S = 600.0
 
 
 class WayBack:
@@ -125,10 +128,41 @@ class WayBack:
         yield from self._first_start.resume(name, row.instance, before.idle, row.exclusive,
                                             before.running)
 
+    def complete(self, name: str, before: Baseline) -> Steps[bool]:
+        """Like ``start``, but only as far as Compose would. Returns whether all have started."""
+        yield Progress('starting its containers')
+        containers, held = self._lookout.containers(name), set[str]()
+        idle = set(before.idle).difference(
+            name_of(each) for each in containers
+            if service_of(each) in jobs_of(containers) and not before.is_untouched(each))
+        for level in levels(containers):
+            found = yield from self._waiting.until(
+                partial(self._lookout.containers, name), partial(_has_turn, level),
+                _DEPENDENCIES_S, 'the conditions of depends_on')
+            held = {name_of(each) for each in found if each['State']['Status'] == 'created'
+                    if not are_conditions_met(each, found)}
+            yield from self.start(name, replace(before, idle=tuple(sorted(idle | held))))
+        return held <= idle
+
+    def tags(self, names: Collection[str]) -> dict[str, str]:
+        """{name of an image: its id} of those that exist."""
+        found = {}
+        for name in names:
+            with contextlib.suppress(NoSuchImage):
+                found[name] = self._engine.image(name)['Id']
+        return found
+
+    def restore_tags(self, tags: dict[str, str]) -> None:
+        """:param tags: an earlier result of ``tags``."""
+        for name, ident in self.tags(tags).items():
+            if ident != tags[name]:
+                with contextlib.suppress(NoSuchImage):
+                    self._engine.tag(tags[name], name)
+
     def keep_down(self, name: str) -> Steps[None]:
         """Let no host start the containers that Compose has only created."""
         unstarted = [name_of(each) for each in self._lookout.containers(name)
-                     if each['State']['Status'] == 'created']
+                     if each['State']['Status'] == 'created' and not each['State'].get('Error')]
         if unstarted:
             row = yield from self._adopted(name)
             for each in unstarted:
@@ -217,3 +251,8 @@ class WayBack:
         if spec is None or not spec.request['files']:
             return {}
         return self._files.packed_digests(base64.b64decode(spec.request['files']))
+
+
+def _has_turn(level: Sequence[Inspected], containers: Sequence[Inspected]) -> bool:
+    return not any(waits_for(each, containers) for each in level
+                   if each['State']['Status'] == 'created')
