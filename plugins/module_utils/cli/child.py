@@ -41,7 +41,8 @@ def run_child(become: Callable[[], object],
     try:
         become()
     except (RingfleetError, OSError) as exc:
-        print(exc, file=sys.stderr, flush=True)
+        sys.stderr.write('%s\n' % exc)
+        sys.stderr.flush()
     finally:
         os._exit(_INVALID)
 

@@ -75,10 +75,10 @@ def migrate(shop, version):
 
 
 class Migrating(Shop):
-    def _create(self, name, service, version, labels, **options):
+    def _create(self, name, service, image, labels, **options):
         if service == "web":
             if "shop-mig-1" not in states(self.host):
-                migrate(self, version)
+                migrate(self, image)
             labels = {**labels, "com.docker.compose.depends_on": "db:service_healthy:false,mig:service_completed_successfully:false"}
         return super()._create(name, service, version, labels, **options)
 

@@ -12,6 +12,7 @@ import contextlib
 import os
 import socket
 import struct
+import time
 
 from ..kernel.netlink import attribute, attributes
 
@@ -27,6 +28,9 @@ _COMMAND, _PARAMETERS, _HEADER, _VERDICT_HEADER, _MARK, _PAYLOAD = 1, 2, 1, 2, 3
 _BIND, _COPY_PACKET, _ACCEPT = 1, 2, 1
 # The verdict that passes a packet through the rules of its chain again.
 REPEAT = 4
+_DROP = 0
+# Between two connections that go on, and for all of them.
+_PAUSE_S, _RELEASE_S = 0.025, 2.0
 # The setting for the length of the queue, and its value. A client that waits repeats its packet several times.
 _LENGTH, _MOST_PACKETS = 3, 16384
 # Bytes of each packet that are read. The ports follow the header of IPv4, with up to 60 bytes, or that of IPv6 with 40.
@@ -61,14 +65,28 @@ class HeldPackets:
 
     def release(self, held):
         """Let all packets go on except those to the ports in ``held``, which are texts such as ``8080/tcp``."""
-        self.release_if(lambda port: port not in held)
-
-    def release_if(self, may_go):
-        """Let the packets go on for whose description a function returns true."""
         self.waiting()
-        for ident in [ident for ident, (described, _mark) in self._packets.items() if may_go(described)]:
-            mark = self._packets.pop(ident)[1] & ~self._mark
-            self._send(_VERDICT, attribute(_VERDICT_HEADER, struct.pack('>II', self._verdict, ident)) + attribute(_MARK, struct.pack('>I', mark)))
+        for ident in [ident for ident, (port, _mark) in self._packets.items() if port not in held]:
+            self._decide(ident, self._verdict)
+
+    def release_connections(self, may_go):
+        """Let one packet go on for each description for which a function returns true, and drop its repetitions. Takes up to two seconds.
+
+        All at once, they would overflow the server's queue of new connections, which can be as short as five.
+        """
+        chosen = {each for each in self.waiting() if may_go(each)}
+        left = set(chosen)
+        for ident, (described, _mark) in list(self._packets.items()):
+            if described in left:
+                left.remove(described)
+                self._decide(ident, self._verdict)
+                time.sleep(min(_PAUSE_S, _RELEASE_S / len(chosen)))
+            elif described in chosen:
+                self._decide(ident, _DROP)
+
+    def _decide(self, ident, verdict):
+        mark = self._packets.pop(ident)[1] & ~self._mark
+        self._send(_VERDICT, attribute(_VERDICT_HEADER, struct.pack('>II', verdict, ident)) + attribute(_MARK, struct.pack('>I', mark)))
 
     def waiting(self):
         """The descriptions of the packets in the queue."""

@@ -119,8 +119,12 @@ def steady(found: Iterable[Endpoint], before: Iterable[Endpoint],
 
     Their labels do follow, because Traefik drops a route whose containers disagree about it.
     """
-    result = {each.key: each for each in before if each.is_in(deployed)}
-    for each in found:
+    known = {each.key: each for each in before}
+    result = {key: each for key, each in known.items() if each.is_in(deployed)}
+    for new in found:
+        # Compose shuffles the variables, and any change replaces the ambassadors.
+        former = known.get(new.key, new).variables
+        each = replace(new, variables=former) if set(former) == set(new.variables) else new
         if each.key in result:
             result[each.key] = replace(each, running=each.running or result[each.key].running)
         elif not (each.is_in(deployed) and _TEMPORARY.match(each.container)):

@@ -62,7 +62,7 @@ class Diverter:
         with entered(self._pid):
             _PROGRAMS.run('nft', '-f', '-', text=table(diversions, self._pid == HOST))
             if self._queue:
-                self._queue.release_if(lambda flow: targets_of(flow, diversions) != ())
+                self._queue.release_connections(lambda flow: targets_of(flow, diversions) != ())
 
     def _feasible(self, wanted: Diversion) -> list[Diversion]:
         """Connections that this host cannot pass to a twin wait instead."""
