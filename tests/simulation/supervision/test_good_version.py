@@ -80,7 +80,7 @@ class Migrating(Shop):
             if "shop-mig-1" not in states(self.host):
                 migrate(self, image)
             labels = {**labels, "com.docker.compose.depends_on": "db:service_healthy:false,mig:service_completed_successfully:false"}
-        return super()._create(name, service, version, labels, **options)
+        return super()._create(name, service, image, labels, **options)
 
 
 def begin_with_migration(shop, version):
