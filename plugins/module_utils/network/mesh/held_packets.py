@@ -74,15 +74,15 @@ class HeldPackets:
 
         All at once, they would overflow the server's queue of new connections, which can be as short as five.
         """
-        chosen = {each for each in self.waiting() if may_go(each)}
-        left = set(chosen)
-        for ident, (described, _mark) in list(self._packets.items()):
-            if described in left:
-                left.remove(described)
-                self._decide(ident, self._verdict)
-                time.sleep(min(_PAUSE_S, _RELEASE_S / len(chosen)))
-            elif described in chosen:
-                self._decide(ident, _DROP)
+        self.waiting()
+        chosen = {ident: described for ident, (described, _mark) in self._packets.items() if may_go(described)}
+        # The kernel drops the packets in a queue without notice when a chain is removed, so the last one is the safest.
+        last = {described: ident for ident, described in chosen.items()}
+        for ident in chosen.keys() - last.values():
+            self._decide(ident, _DROP)
+        for ident in last.values():
+            self._decide(ident, self._verdict)
+            time.sleep(min(_PAUSE_S, _RELEASE_S / len(last)))
 
     def _decide(self, ident, verdict):
         mark = self._packets.pop(ident)[1] & ~self._mark

@@ -92,6 +92,20 @@ def test_a_connection_waits_for_an_address_that_nobody_has_and_goes_on_without_a
     assert "ringfleet" not in scene.network.on("client", "sh", "-c", "nft list ruleset; iptables-save")
 
 
+def test_a_connection_goes_on_although_the_kernel_has_dropped_its_first_packet(scene):
+    listener, chain = scene.listen("server"), "add table ip once { chain once { type filter hook output priority -400; %s }; }"
+    with closing(Diverter(scene.pids["client"])) as diverter:
+        diverter.load([Diversion((SERVER,), ())])
+        scene.network.on("client", "nft", chain % "")
+        scene.dial(SERVER)
+        scene.network.on("client", "nft", "delete table ip once")
+        dropped = len(diverter._queue.waiting())
+        until(lambda: len(diverter._queue.waiting()) > dropped)
+        scene.network.on("client", "nft", chain % "tcp flags == syn drop;")
+        diverter.load([])
+        assert scene.accept(listener)
+
+
 def test_a_hold_ends_after_the_watcher(scene, monkeypatch):
     monkeypatch.setattr(ruleset, "HOLD_S", 1)
     listener = scene.listen("server")
