@@ -563,7 +563,7 @@ releases:
           before a deployment. ``--copy`` forces it, ``--no-copy`` skips it.
         - 'ringfleet compose - with ``deploy.update_config.order: start-first``, a
           twin of the new version serves while the container is replaced.'
-      release_summary: Deployments fail no request and take bad versions back. Jobs
+      release_summary: Deployments let requests wait, and take bad versions back. Jobs
         run once in the fleet, and logs follow their application.
     fragments:
       - auto-rollback.yml
