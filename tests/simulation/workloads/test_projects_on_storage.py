@@ -97,7 +97,7 @@ def test_a_failover_does_not_return_to_the_volume_that_the_storage_has_replaced(
 
 def test_a_deployment_from_another_host_does_not_take_the_database_for_configuration():
     found = deployed(DATA)["h1"].watcher.peer_api.call("compose.files", name="shop", paths=[DATA + "/db"])
-    assert found == {"digests": {}, "data": [DATA], "compose_from": ["*"]}
+    assert found == {"digests": {}, "data": [DATA], "compose_from": ["*"], "taken_back": {}}
 
 
 def test_a_local_volume_of_the_same_name_does_not_stand_in_for_an_nfs_volume():

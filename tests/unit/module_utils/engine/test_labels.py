@@ -44,7 +44,7 @@ def test_an_unknown_word_in_the_label_ignore_is_reported():
 
 def test_every_label_that_ringfleet_defines_is_known():
     defined = {value for name, value in vars(names).items() if name.startswith('LABEL_') and value.startswith('ringfleet.')}
-    assert defined == {*names.USER_LABELS, names.LABEL_MOVE, names.LABEL_HELPER, names.LABEL_IMAGE_NAME, names.LABEL_HOST_NAME}
+    assert defined == {*names.USER_LABELS, names.LABEL_MOVE, names.LABEL_HELPER, names.LABEL_IMAGE_NAME, names.LABEL_HOST_NAME, names.LABEL_TWIN_FOR}
 
 
 def test_another_problem_of_the_container_is_still_reported():
