@@ -12,10 +12,7 @@ from ..engine.interface import Engine, Summary
 from ..errors import NoSuchContainer
 from ..names import LABEL_HELPER, LABEL_SERVICE, TWIN
 from ..rpc.deployment import LABEL_DEPLOYMENT, LABEL_TWIN_OF
-from ..workloads.workloads import Workloads
-
-# Docker's default.
-_STOP_S = 10
+from ..workloads.workloads import Workloads, stop_timeout_s
 
 
 class ServiceContainers:
@@ -43,8 +40,7 @@ class ServiceContainers:
         """Each gets its stop_grace_period, because it may be working on a task."""
         for each in self.all_twins().get(deployment, ()):
             with contextlib.suppress(NoSuchContainer):
-                stop_s = self._engine.inspect(each.id)['Config'].get('StopTimeout')
-                self._engine.stop(each.id, _STOP_S if stop_s is None else stop_s)
+                self._engine.stop(each.id, stop_timeout_s(self._engine.inspect(each.id)))
                 self._engine.remove(each.id)
 
 

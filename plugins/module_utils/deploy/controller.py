@@ -166,11 +166,10 @@ class Deployments:
             self._active.drop(ident)
 
     def _running(self, containers: Sequence[Summary]) -> Running:
-        idents = running_ids(containers)
-        first = self._engine.inspect(idents[0])
+        first = self._engine.inspect(running_ids(containers)[0])
         writable = [each['Destination'] for each in first.get('Mounts') or ()
                     if each.get('RW') and each['Type'] != 'tmpfs']
-        return Running(idents, image_name(first), bool(self._switch.ports(idents[0])),
+        return Running(image_name(first), bool(self._switch.ports(first['Id'])),
                        min(writable, default=''))
 
     def _resume(self, operation: Operation, state: runner.State) -> Steps[Ending]:

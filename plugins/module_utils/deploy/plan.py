@@ -29,7 +29,6 @@ class Obstacle(Enum):
 class Running:
     """A service that has running containers before the deployment."""
 
-    containers: Sequence[str]
     image: str = ''
     listens: bool = False
     # A writable mount, by its path in the container, or ''.
@@ -40,8 +39,8 @@ class Running:
 class Plan(FromDict):
     """All names are those of services."""
 
-    # {running service that stops: the ids of its containers}
-    stopping: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    # The running services that stop.
+    stopping: Sequence[str] = ()
     # {service that listens: those without which it cannot answer}
     needs: Mapping[str, Sequence[str]] = field(default_factory=dict)
     twins: Sequence[str] = ()
@@ -76,8 +75,8 @@ def plan(services: Mapping[str, Service], running: Mapping[str, Running],
             twins.append(name)
     prerequisites = [name for name in sorted(reachable(edges, twins) & services.keys())
                      if services[name].is_selected and (name not in running or name in jobs)]
-    return Plan({name: running[name].containers for name in sorted(stopping)},
-                _needs(services, running, jobs, twins), twins, prerequisites), refused
+    needs = _needs(services, running, jobs, twins)
+    return Plan(sorted(stopping), needs, twins, prerequisites), refused
 
 
 def _needs(services: Mapping[str, Service], running: Mapping[str, Running], jobs: set[str],

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from enum import Enum
 
 from ...from_dict import FromDict
+from ...rpc import deployment as protocol
 
 NOT_STARTED, NOT_LISTENING, NOT_HEALTHY = 'not started', 'not listening', 'not healthy'
 CRASHED, TURNED_UNHEALTHY = 'crashed', 'turned unhealthy'
@@ -27,11 +28,11 @@ _TEXTS = {
 class ComposeEnd(Enum):
     """How Compose has ended."""
 
-    SUCCEEDED = 'succeeded'
+    SUCCEEDED = protocol.SUCCEEDED
     # It has given up.
-    FAILED = 'failed'
+    FAILED = protocol.FAILED
     # The command or its host was killed, or a person pressed Ctrl-C.
-    INTERRUPTED = 'interrupted'
+    INTERRUPTED = protocol.INTERRUPTED
 
 
 @dataclass(frozen=True)

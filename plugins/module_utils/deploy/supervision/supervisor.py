@@ -442,7 +442,8 @@ class Supervisor:
             with contextlib.suppress(HistoryError):
                 yield from self._way_back.keep_down(name)
         containers, standing = self._lookout.containers(name), self._standings.of(name)
-        changed = set(map(service_of, self._changed(deployed)))
+        touched = self._changed(deployed)
+        changed = set(map(service_of, touched))
         failed = {service_of(each) for each in containers
                   if service_of(each) in changed or name_of(each) in deployed.before.running
                   if not self._lookout.works(each, deployed.before)}
@@ -451,8 +452,7 @@ class Supervisor:
         failed.update(deployed.unreached)
         self._standings.settle(name, containers, changed, failed or changed)
         # Without update_config, the history judges the health of what has started.
-        started = {service_of(each) for each in self._changed(deployed)
-                   if each['State']['Status'] != 'created'}
+        started = {service_of(each) for each in touched if each['State']['Status'] != 'created'}
         self._standings.change(name, excused={*standing.excused, *started}.difference(
             deployed.policies, changed - started))
         former = standing.good if standing.good.starts else deployed.before

@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.deploy.plan import Obstacle, Running, plan, targets
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc.deployment import COMPLETED, Service
 
-SERVER, PUBLIC = Running(["id"], listens=True), Service(is_public=True)
+SERVER, PUBLIC = Running(listens=True), Service(is_public=True)
 WEB = Service(True, True, {"migrate": COMPLETED}, {"order": "start-first"}, True)
 SHOP = {"db": Service(), "migrate": Service(True, True, {"db": ""}), "web": WEB}
 
@@ -20,7 +20,7 @@ def test_a_migration_runs_before_the_twin():
 
 
 @pytest.mark.parametrize("services, web, why", [
-    ({}, Running(["id"], writes_to="/uploads"), (Obstacle.WRITES, "/uploads")),
+    ({}, Running(writes_to="/uploads"), (Obstacle.WRITES, "/uploads")),
     ({"web": WEB._replace(obstacle="cause")}, SERVER, (Obstacle.NEW_VERSION, "cause")),
     ({"db": Service(changes=True)}, SERVER, (Obstacle.DEPENDENCY_STOPS, "db")),
     ({"last": Service(depends_on={"web": COMPLETED})}, SERVER, (Obstacle.IS_JOB, ""))])
