@@ -57,6 +57,8 @@ class Record(FromDict):
     report: str = ''
     # The argument of Handover.take.
     starts: Mapping[str, Starts] = field(default_factory=dict)
+    # Whether the twins have passed their checks.
+    uses_twins: bool = False
     # Failure.to_dict() of a twin, without its log.
     failure: dict[str, Any] = field(default_factory=dict)
 
@@ -113,7 +115,7 @@ class Deployment:
         if record.turn == protocol.WAIT and not (yield from self._begin()):
             return Ending('The command has ended. Nothing was deployed.', CANCELLED)
         if record.turn == protocol.RUN_COMPOSE:
-            handover.uses_twins = True
+            handover.uses_twins = record.uses_twins
             yield from self._try(partial(handover.take, record.starts), _PREPARE_S)
         elif not failure:
             failure = yield from self._before_compose()
@@ -170,7 +172,7 @@ class Deployment:
             self.handover.uses_twins = not failure
             yield from self._take_traffic(self._plan.stopping)
         if not self._has_ended():
-            self._note(turn=protocol.RUN_COMPOSE)
+            self._note(turn=protocol.RUN_COMPOSE, uses_twins=not failure)
         return None
 
     def _check_twins(self) -> Steps[Failure | None]:

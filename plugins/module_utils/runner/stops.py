@@ -39,6 +39,8 @@ _SHUTDOWN_MS = _DEPLOYMENT_MS = 600_000
 _REFRESH_MS = 60_000
 # Exit codes after SIGKILL and SIGTERM.
 _SIGNALLED = (137, 143)
+# SIGHUP, SIGUSR1 and SIGUSR2, with which programs usually reload their files.
+_RELOADS = ('1', '10', '12')
 
 
 @dataclass
@@ -50,6 +52,7 @@ class _Run:
     # Until then, a stop may be under way.
     stopping_until: float = 0.0
     is_signalled: bool = False
+    has_stop_signal: bool = False
     # Its time in the record when it ended, in case that turns out to be a shutdown.
     seen: int | None = None
     # The run before it has ended by itself.
@@ -118,6 +121,8 @@ class Stops:
         run, now = self._runs.setdefault(event.id, _Run()), self._clock.boottime()
         if event.action in _STOP_FOLLOWS_S:
             run.stopping_until = now + _STOP_FOLLOWS_S[event.action]
+        if event.action == 'kill':
+            run.has_stop_signal = event.labels.get('signal') not in _RELOADS
         if event.action == 'die':
             run.ended_at = None if event.id in self._own else now
             run.seen = self._seen.pop(event.id, None)
@@ -271,9 +276,13 @@ class Stops:
         """Whether somebody else than the fleet has sent a container a signal since its start."""
         return self._runs.get(ident, _Run()).is_signalled
 
-    def may_be_stopping(self, ident: str) -> bool:
-        """Whether Docker may still report a stop of a container."""
-        return self._clock.boottime() < self._runs.get(ident, _Run()).stopping_until
+    def may_be_stopping(self, ident: str, grace_s: float = 0.0) -> bool:
+        """Whether Docker may still report a stop of a container.
+
+        :param grace_s: its stop timeout, if it still runs.
+        """
+        run = self._runs.get(ident, _Run())
+        return self._clock.boottime() < run.stopping_until + (grace_s if run.has_stop_signal else 0)
 
     def started_at(self, ident: str) -> float | None:
         """When this watcher saw a container start, in seconds since the boot."""

@@ -1025,6 +1025,7 @@ class Watcher:
         lookout = Lookout(clock=self.clock, engine=self.engine, ports=self.traffic_switch.ports,
                           stops=self.stops)
         way_back = WayBack(
+            clock=self.clock, last_pass=self.last_pass,
             engine=self.engine, first_start=self.first_start, host=self.host, key=self.key,
             lookout=lookout, reader=self.version_reader, reconciler=self.reconciler,
             recorder=self.recorder, restorer=self.restorer, rollback=self.rollback,

@@ -55,6 +55,11 @@ def versions(host, name):
     return {service: (dict(one.split("=", 1) for one in each["Config"]["Env"])["VERSION"], each["State"]["Status"]) for service, each in found.items() if each}
 
 
+def runs_only(host, name, version):
+    assert versions(host, name) == dict.fromkeys(("web", "worker"), (version, "running"))
+    return True
+
+
 def twins(host):
     return host.engine("containers", all=True, filters={"label": "ringfleet.helper=twin"})
 
@@ -109,6 +114,6 @@ def test_one_whole_version_runs_after_a_kill(fleet, shop, victim, step):
     ending = [each for each in host.call("operation.own", name=shop) if each["kind"] == "deployment"][-1]
     print(f"{victim} at {step}: exit status {process.returncode}, {runs} runs. {ending['message']}")
     assert runs in ((version,) if process.returncode == 0 or ending["outcome"] == "done" else (former, version)), output
-    fleet.until(lambda: versions(owner(fleet, shop), shop) == dict.fromkeys(("web", "worker"), (runs, "running")), f"all of {runs} to run")
+    fleet.until(lambda: runs_only(owner(fleet, shop), shop, runs), f"all of {runs} to run")
     if ending["outcome"] == "failed" and owner(fleet, shop) is host:
         fleet.until(lambda: all(line.rstrip(".") in host.sh("ringfleet", "status", check=False) for line in ending["message"].splitlines()), "the report")

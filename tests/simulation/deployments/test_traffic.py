@@ -80,6 +80,14 @@ def test_a_bad_twin_gets_no_connection(image, monkeypatch):
     assert SECRET not in str(shop.result()) and len(shop.problems()) == 1
 
 
+def test_a_tolerated_bad_twin_gets_none_from_a_restarted_watcher():
+    shop = Shop({**START_FIRST, "failure_action": "continue"})
+    assert Command(shop, "broken:2").wait_for_compose()
+    shop.host.boot()
+    shop.fleet.run(10)
+    assert (directed(shop), len(twins(shop))) == ({"web": []}, 1)
+
+
 def test_an_exclusive_application_never_runs_twice():
     command = Command(Shop(START_FIRST, {"ringfleet.exclusive": "true"}), "web:2")
     assert (command.begun["twins"], command.run()) == ([], "done")

@@ -120,6 +120,36 @@ def test_compose_is_interrupted_after_each_step(labels, reboots):
         assert image in shop.problems()["deployment-failed"]
 
 
+@both
+@pytest.mark.parametrize("stop_s", [12, 100])
+def test_docker_completes_a_stop_after_compose_was_killed(labels, stop_s):
+    shop = Shop(None, labels)
+    old = shop.engine.boxes[shop.engine.inspect(WEB)["Id"]]
+    old["Config"]["StopTimeout"] = stop_s + 5
+    shop.begin()
+    shop.up("web:2", steps=1)
+    shop.fleet.run(3)
+    # On a busy host, the loop takes Docker's events long after the command has reported the end.
+    shop.host.watcher.passes._slow = True
+    shop.fleet.run(1.5)
+    shop.engine._emit("kill", old)
+    shop.end = ComposeEnd.INTERRUPTED
+    shop.fleet.run(stop_s)
+    shop.engine.stop(WEB, 1)
+    shop.result()
+    assert (running(shop.host), shop.fleet.row("shop").stopped) == (FORMER, ())
+
+
+def test_a_reload_of_the_database_does_not_count_as_a_long_stop():
+    shop = Shop(None)
+    database = shop.engine.boxes[shop.engine.inspect(DB)["Id"]]
+    database["Config"]["StopTimeout"] = 3600
+    shop.engine._emit("kill", database)
+    shop.engine.queue[-1].labels["signal"] = "1"
+    shop.deploy("web:2", ComposeEnd.INTERRUPTED, steps=4)
+    assert running(shop.host) == FORMER
+
+
 @pytest.mark.parametrize(("labels", "steps"), [({}, 2), ({}, 4), (COPIES, 4)])
 def test_a_failover_during_compose_starts_the_former_version(labels, steps):
     shop = Shop(None, labels)

@@ -11,14 +11,16 @@ from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
 from functools import partial
 
+from ...cluster.last_pass import LastPass
 from ...cluster.spec_store import Spec, kept, kept_if_any, new_spec
 from ...data.history.recorder import VersionRecorder
 from ...data.history.version_reader import VersionReader
 from ...engine.create_request import labels_of, name_of, shared_with
 from ...engine.interface import Engine, Inspected
 from ...errors import HistoryError, NoSuchImage, RingfleetError
+from ...lib.clock import Clock
 from ...model import WorkloadRow
-from ...names import is_compose_successor
+from ...names import UP, is_compose_successor
 from ...operations.steps import Ending, Progress, Steps
 from ...operations.waiting import Waiting
 from ...replicas.rollback import Rollback
@@ -32,7 +34,7 @@ from ...workloads.data import VOLUME, data_in
 from ...workloads.file_versions import is_below
 from ...workloads.host_files import HostFiles
 from ...workloads.start_order import are_conditions_met, jobs_of, levels, waits_for
-from ...workloads.workloads import KEEPS_TAGS, Workloads
+from ...workloads.workloads import KEEPS_TAGS, Workloads, stop_timeout_s
 from .baseline import Baseline, service_of
 from .lookout import Lookout
 
@@ -40,6 +42,8 @@ from .lookout import Lookout
 Stopping = Callable[[Collection[str]], Steps[None]]
 _ADOPTION_S = 60.0
 _DEPENDENCIES_S = 600.0
+# For Docker to begin the last request of a Compose that has ended.
+_LAST_REQUEST_S = 1.0
 
 
 class WayBack:
@@ -48,7 +52,10 @@ class WayBack:
     def __init__(self, *, engine: Engine, host: str, key: bytes, lookout: Lookout,
                  reader: VersionReader, reconciler: Reconciler, recorder: VersionRecorder,
                  restorer: Restorer, rollback: Rollback, first_start: FirstStart, stops: Stops,
-                 store: Store, waiting: Waiting, workloads: Workloads, files: HostFiles) -> None:
+                 store: Store, waiting: Waiting, workloads: Workloads, files: HostFiles,
+                 clock: Clock, last_pass: LastPass) -> None:
+        self._clock = clock
+        self._last_pass = last_pass
         self._files = files
         self._engine = engine
         self._host = host
@@ -67,11 +74,7 @@ class WayBack:
 
     def tidy(self, name: str) -> Steps[None]:
         """Leave one container for each name, if Compose has ended while it replaced one."""
-        # Docker completes a stop although its client is gone.
-        yield from self._waiting.until(
-            partial(self._lookout.containers, name),
-            lambda found: not any(self._stops.may_be_stopping(each['Id']) for each in found),
-            _ADOPTION_S, 'containers to stop')
+        yield from self._let_docker_finish(name)
         containers = {name_of(each): each for each in self._lookout.containers(name)}
         for temporary, each in containers.items():
             if is_compose_successor(temporary, labels_of(each), each['State']['Status']):
@@ -80,6 +83,23 @@ class WayBack:
                     self._engine.remove(each['Id'])
                 else:
                     self._engine.rename(each['Id'], final)
+
+    def _let_docker_finish(self, name: str) -> Steps[None]:
+        """Docker completes a stop or a removal although its client is gone."""
+        def is_leaving(container: Inspected) -> bool:
+            return container['State']['Status'] == 'removing' or self._stops.may_be_stopping(
+                container['Id'], _grace_s(container))
+
+        # Only an event shows a stop that is under way, and events are read before each pass.
+        yield from self._waiting.pause(_LAST_REQUEST_S)
+        began = self._clock.monotonic()
+        self._last_pass.look_again()
+        yield from self._waiting.until(lambda: (self._last_pass.last_run_at or 0.0) >= began, bool,
+                                       _ADOPTION_S, 'Docker')
+        yield from self._waiting.until(
+            partial(self._lookout.containers, name), lambda found: not any(map(is_leaving, found)),
+            _ADOPTION_S + max(map(_grace_s, self._lookout.containers(name)), default=0.0),
+            'containers to stop')
 
     def _adopted(self, name: str) -> Steps[WorkloadRow]:
         """The row, as soon as it names the present containers."""
@@ -251,6 +271,10 @@ class WayBack:
         if spec is None or not spec.request['files']:
             return {}
         return self._files.packed_digests(base64.b64decode(spec.request['files']))
+
+
+def _grace_s(container: Inspected) -> float:
+    return max(0.0, float(stop_timeout_s(container))) if container['State']['Status'] in UP else 0.0
 
 
 def _has_turn(level: Sequence[Inspected], containers: Sequence[Inspected]) -> bool:
