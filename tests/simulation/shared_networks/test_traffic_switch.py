@@ -5,7 +5,10 @@
 
 from __future__ import annotations
 
+from unittest.mock import Mock
+
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
 from ansible_collections.ringfleet.core.plugins.module_utils.network.switch.ruleset import Flow, targets_of
 from simulator.fixtures.shared_networks import MANAGED, fleet_with_proxies, helpers, leads_to, move, network_of, run
 
@@ -133,3 +136,65 @@ def test_the_application_is_still_found_after_a_later_move(fleet):
     fleet.run(10)
     move(fleet, "shop", "h2")
     assert leads_to(fleet, "h1", f"ringfleet.{API}.proxy") == ("h2", API)
+
+
+def after_each_removal(fleet, monkeypatch, question):
+    """The answers that another thread gets whenever h1 has just removed a container."""
+    answers, original = [], fleet["h1"].engine.remove
+
+    def remove_and_ask(ident):
+        original(ident)
+        answers.append(question())
+
+    monkeypatch.setattr(fleet["h1"].engine, "remove", remove_and_ask)
+    return answers
+
+
+def ambassadors(fleet):
+    return [each for each in helpers(fleet, "h1") if each.startswith(f"ringfleet.{WEB}")]
+
+
+def test_a_deployment_does_not_rely_on_the_ambassador_that_the_last_one_is_removing(fleet, monkeypatch):
+    switch = hold(fleet, "web")
+    prepared = after_each_removal(fleet, monkeypatch, lambda: switch.prepare("shop", ["web"]))
+    switch.release("shop")
+    fleet.run_until(lambda: prepared)
+    assert not any(prepared)
+    hold(fleet, "web")
+    assert ambassadors(fleet) == [AMBASSADOR]
+
+
+def test_a_deployment_waits_for_an_ambassador_that_docker_has_failed_to_create(fleet, monkeypatch):
+    switch = fleet["h1"].watcher.traffic_switch
+    with monkeypatch.context() as patch:
+        patch.setattr(fleet["h1"].engine, "create", Mock(side_effect=EngineError("busy")))
+        switch.prepare("shop", ["web"])
+        fleet.run(3)
+        assert not switch.prepare("shop", ["web"])
+    hold(fleet, "web")
+    assert ambassadors(fleet) == [AMBASSADOR]
+
+
+def test_the_proxy_has_a_route_while_the_ambassador_gets_new_labels(fleet, monkeypatch):
+    switch, before = hold(fleet, "web"), address(fleet, AMBASSADOR)
+    labels = {**fleet["h1"].engine.inspect(WEB)["Config"]["Labels"], "traefik.new": "1"}
+    remove(fleet, WEB)
+    address(fleet, run(fleet, "h1", WEB, ["web"], labels))
+
+    def fates():
+        switch.run()
+        return [fate(fleet, address(fleet, each)) for each in ambassadors(fleet)]
+
+    seen = after_each_removal(fleet, monkeypatch, fates)
+    fleet.run(10)
+    assert seen == [[WAITS]] * 2
+    assert (ambassadors(fleet), address(fleet, AMBASSADOR)) == ([AMBASSADOR], before)
+    assert "traefik.new" in fleet["h1"].engine.inspect(AMBASSADOR)["Config"]["Labels"]
+
+
+def test_the_container_that_a_rollback_sets_aside_gets_no_ambassador(fleet):
+    hold(fleet, "web")
+    fleet["h1"].engine.stop(WEB, 0)
+    fleet["h1"].engine.rename(WEB, f"{WEB}.leftover-0123456789ab")
+    fleet.run(10)
+    assert ambassadors(fleet) == [AMBASSADOR]

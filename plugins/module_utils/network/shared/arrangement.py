@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import io
-from collections.abc import Callable, Collection, Container, Iterable
+from collections.abc import Callable, Collection, Container, Iterable, Iterator, Mapping
 from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass, replace
 from ipaddress import IPv4Address
@@ -24,6 +24,8 @@ _NO_RESTART = {'Name': 'no', 'MaximumRetryCount': 0}
 _MOST_GAPS = 8
 # Helpers that one change creates. Each takes half a second, in which moves wait.
 _MOST_NEW = 12
+# Ends the name of a spare. No filler has it, and helpers.stands_for accepts it.
+_SPARE = '.00'
 
 
 @dataclass(frozen=True)
@@ -31,7 +33,7 @@ class Helper:
     """A gateway, an ambassador or a keeper. ``rules``: (its address on the network) to its Rules.
 
     ``address``: the only one that it may have, '' if any will do. ``is_postponed``: it stays if it
-    exists, but is not created now.
+    exists, but is not created now. ``needs_spare``: a second one runs while it is replaced.
     """
 
     request: dict[str, Any]
@@ -39,10 +41,25 @@ class Helper:
     rules: Callable[[str], Rules]
     address: str = ''
     is_postponed: bool = False
+    needs_spare: bool = False
+
+    def matches(self, found: Summary) -> bool:
+        """Whether a container was created from this request."""
+        return bool(found.labels[LABEL_HELPER] == self.request['config']['Labels'][LABEL_HELPER])
 
     def may_have(self, address: str, reserved: Container[str]) -> bool:
         """Whether it may have this address."""
         return address == self.address if self.address else address not in reserved
+
+
+def _with_spares(helpers: Iterable[Helper], there: Mapping[str, Summary]) -> Iterator[Helper]:
+    """A proxy drops a route that has no container. The successor itself cannot start first,
+    because it should get the address that clients remember."""
+    for each in helpers:
+        found = there.get(each.request['name'])
+        if each.needs_spare and found and not each.matches(found):
+            yield replace(each, request=dict(each.request, name=found.name + _SPARE))
+        yield each
 
 
 class Arrangement:
@@ -64,7 +81,7 @@ class Arrangement:
         # Addresses that other containers have got before a keeper could take them.
         self._taken: set[str] = set()
 
-    def change(self, helpers: Iterable[Helper], receivers: Iterable[tuple[Any, Rules]],
+    def change(self, helpers: Collection[Helper], receivers: Iterable[tuple[Any, Rules]],
                reserved: Collection[str]) -> bool:
         """Create missing helpers, remove others, and apply what has changed. Gateways come first.
         Returns whether some helpers may be left for the next call.
@@ -74,7 +91,7 @@ class Arrangement:
         """
         there = {each.name: each for each in self._engine.helpers()
                  if each.labels[LABEL_HELPER] not in (REHEARSAL, TWIN)}
-        wanted = {each.request['name']: each for each in helpers}
+        wanted = {each.request['name']: each for each in _with_spares(helpers, there)}
         self._taken &= {each.address for each in wanted.values()}
         # Clients need their rules before they meet a new helper.
         present = {self._update(each, own) for each, own in receivers}
@@ -92,7 +109,7 @@ class Arrangement:
         for each in there.values():
             self.remove(each.id)
         self._applied = {key: own for key, own in self._applied.items() if key in present}
-        return created >= _MOST_NEW
+        return created >= _MOST_NEW or len(wanted) > len(helpers)
 
     def _update(self, container: Any, rules: Rules) -> tuple[str, int]:
         """Apply rules unless the container has them. Returns its id and its process."""
@@ -115,8 +132,7 @@ class Arrangement:
     def _kept(self, found: Summary, helper: Helper, reserved: Container[str]) -> Any:
         """Returns the container of a helper, inspected. Removes it if it is out of date."""
         inspected = self._engine.inspect(found.id)
-        label = helper.request['config']['Labels'][LABEL_HELPER]
-        if found.state in UP and found.labels[LABEL_HELPER] == label and helper.may_have(
+        if found.state in UP and helper.matches(found) and helper.may_have(
                 address_of(inspected, helper.network), reserved):
             return inspected
         self.remove(found.id)

@@ -98,7 +98,7 @@ class SharedNetworks:
         self._memory = Memory(records)
         self.traffic: Mapping[str, Traffic] = {}
         self.deployed: Mapping[str, frozenset[str]] = {}
-        # The value of ``deployed`` that the helpers reflect.
+        # The value of ``deployed`` that the helpers reflect. No services while that is uncertain.
         self._arranged: Mapping[str, frozenset[str]] = {}
         # {container that is about to stop: until when it takes no new connections}
         self._closed: dict[str, float] = {}
@@ -139,6 +139,9 @@ class SharedNetworks:
     def stand_in(self, application: str, services: Collection[str]) -> None:
         """Let ambassadors keep the names and labels of these services while Compose replaces their
         containers, until it is called without services. Only one thread at a time may call it."""
+        if frozenset(services) != self.deployed.get(application, frozenset()):
+            # The last call may be half done, so a return to the former services also takes time.
+            self._arranged = {**self._arranged, application: frozenset()}
         wanted = {**self.deployed, application: frozenset(services)}
         self.deployed = {name: each for name, each in wanted.items() if each}
         if not self.is_arranged(application):
@@ -309,7 +312,8 @@ class SharedNetworks:
         except (EngineError, NetworkError) as exc:
             self._problem = 'containers of other hosts cannot be reached by name: %s' % exc
             is_cut = True
-        self._arranged = deployed
+        if not is_cut:
+            self._arranged = deployed
         return is_cut or bool(self._closed) or any(
             each.endpoint.application in moving for each in found)
 
@@ -318,7 +322,7 @@ class SharedNetworks:
         addresses, so keepers take these next."""
         for each in (self._books.mine or Book()).endpoints:
             known = self._memory.known.get(each.key, Known())
-            if known.ambassadors or each.is_in(deployed) or not each.is_in(self._arranged):
+            if known.ambassadors or each.is_in(deployed) or each.application not in self._arranged:
                 continue
             for helper in self._engine.helpers():
                 if helper.name == ambassador_name(each):

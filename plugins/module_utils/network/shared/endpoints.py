@@ -28,8 +28,8 @@ _PROXY_ITSELF = 'com.github.nginx-proxy.nginx-proxy.nginx'
 _VARIABLES = ('VIRTUAL_', 'LETSENCRYPT_', 'ACME_', 'HTTPS_METHOD=', 'CERT_NAME=',
               'NETWORK_ACCESS=', 'HSTS=', 'SSL_POLICY=', 'SERVER_TOKENS=', 'EXTERNAL_HTTP_PORT=',
               'EXTERNAL_HTTPS_PORT=', 'ENABLE_HTTP_ON_MISSING_CERT=')
-# Compose gives a new container such a name until the old one is removed.
-_TEMPORARY = re.compile(r'[0-9a-f]{12}_')
+# Until the old container is removed, Compose renames the new one, and a rollback the old one.
+_TEMPORARY = re.compile(r'[0-9a-f]{12}_|.+\.leftover-[0-9a-f]{12}$')
 
 
 @dataclass(frozen=True)

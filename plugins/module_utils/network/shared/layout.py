@@ -82,7 +82,8 @@ class Layout:
         for number in range(count):
             fixed = wanted.fixed if wanted.fixed not in self._used and not number else ''
             yield Helper(helpers.ambassador(wanted, number), endpoint.network,
-                         partial(rules, others[number::count] or targets, fixed))
+                         partial(rules, others[number::count] or targets, fixed),
+                         needs_spare=endpoint.is_in(self.deployed))
         for number, address in enumerate(known.addresses):
             if address not in self._used and address not in self.reserved:
                 # In a deployment, the new container usually gets the address of the old one.
