@@ -18,7 +18,7 @@ from ipaddress import IPv4Address, IPv6Address
 
 from .netlink import attributes
 
-ESTABLISHED, FIN_WAIT1, LISTEN = 1, 4, 10
+ESTABLISHED, SYN_RECV, FIN_WAIT1, LISTEN = 1, 3, 4, 10
 _NETLINK_SOCK_DIAG, _INET_DIAG_INFO = 4, 2
 _ERROR, _DONE, _BY_FAMILY, _DESTROY = 2, 3, 20, 21
 _REQUEST, _ACKNOWLEDGE, _DUMP = 1, 4, 0x300

@@ -29,12 +29,17 @@ def segment(source: str, port: int, client: str, client_port: int) -> bytes:
     return header + struct.pack('!HH', checksum, 0)
 
 
+def send(source: str, port: int, client: str, client_port: int) -> None:
+    """Tickle one client over IPv4. :raises OSError: the packet cannot be sent."""
+    with socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_TCP) as raw:
+        raw.bind((source, 0))
+        raw.sendto(segment(source, port, client, client_port), (client, 0))
+
+
 def main() -> None:
     """Tickle the client of each connection on the standard input."""
     for client, source, client_port, port in _ORIGINAL.findall(sys.stdin.read()):
-        with socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_TCP) as raw:
-            raw.bind((source, 0))
-            raw.sendto(segment(source, int(port), client, int(client_port)), (client, 0))
+        send(source, int(port), client, int(client_port))
 
 
 if __name__ == '__main__':

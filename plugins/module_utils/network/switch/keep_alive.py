@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Container, Sequence
+from contextlib import suppress
 
 from ..kernel.commands import Commands
 from ..kernel.nftables import elements
@@ -19,10 +20,12 @@ from ..kernel.sockets import (
     ESTABLISHED,
     FIN_WAIT1,
     LISTEN,
+    SYN_RECV,
     TcpSocket,
     end_if_unchanged,
     tcp_sockets,
 )
+from ..shared import tickle
 
 _PROGRAMS = Commands('nftables')
 # After this silence, the container may stop. The second is for clients that keep asking.
@@ -85,7 +88,7 @@ def end_idle(own: Container[str], waited_s: float) -> bool:
 
 def _from_outside(own: Container[str]) -> list[TcpSocket]:
     ports = listening_ports()
-    return [each for each in tcp_sockets(ESTABLISHED, FIN_WAIT1)
+    return [each for each in tcp_sockets(SYN_RECV, ESTABLISHED, FIN_WAIT1)
             if each.port in ports and each.peer not in own and not each.address.is_loopback]
 
 
@@ -105,8 +108,26 @@ def _clients_in(name: str) -> set[str]:
     return set(re.findall(r'[\d.]+ \. \d+', listed))
 
 
+def _end_unaccepted(connection: TcpSocket) -> bool:
+    """With TCP_DEFER_ACCEPT, as in Apache, a connection stays half open until its first request.
+
+    The kernel ends it without a packet, also when the server stops. A proxy would keep it in its
+    pool, and later send a request to an address that no container has.
+    """
+    if not end_if_unchanged(connection):
+        return False
+    if connection.address.version == 4:
+        # A client without a route must not end the drain of the others.
+        with suppress(OSError):
+            tickle.send(str(connection.address), connection.port,
+                        connection.peer, connection.peer_port)
+    return True
+
+
 def _finish(connection: TcpSocket, is_reset: bool, is_answered: bool, waited_s: float) -> bool:
     """End a connection if that is safe. Returns whether it allows the container to stop."""
+    if connection.state == SYN_RECV:
+        return waited_s * 1000 >= _IDLE_MS and _end_unaccepted(connection)
     if is_reset:
         return end_if_unchanged(connection)
     if connection.queued or connection.received and (

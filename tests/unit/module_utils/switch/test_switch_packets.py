@@ -200,3 +200,19 @@ def test_an_idle_connection_to_a_database_stays(scene, monkeypatch):
     client, server = scene.used_connection(5432)
     until(scene.drain)
     send(client, b"COMMIT", server)
+
+
+def test_a_client_learns_of_the_end_of_a_connection_that_the_server_has_not_accepted_yet(scene):
+    listener = scene.listen("server")
+    listener.setsockopt(socket.IPPROTO_TCP, socket.TCP_DEFER_ACCEPT, 600)
+    with closing(Diverter(scene.pids["client"])) as diverter:
+        diverter.load([Diversion((NOBODY,), (SERVER,))])
+        pooled, late = scene.dial(NOBODY), scene.dial(NOBODY)
+        until(lambda: len(select.select([], [pooled, late], [], 0)[1]) == 2)
+        assert not scene.drain()
+        late.sendall(POST)
+        server = scene.accept(listener)
+        assert not scene.drain(waited_s=NEVER_MS)
+        send(server, ANSWER, late)
+        with pytest.raises(ConnectionResetError):
+            pooled.recv(1)
