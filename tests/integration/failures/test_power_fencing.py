@@ -26,15 +26,23 @@ def test_a_frozen_host_is_switched_off_and_on(fleet, name, volume):
     def state(field):
         return sh("docker", "inspect", "-f", f"{{{{.State.{field}}}}}", frozen.name).strip()
 
+    def has_failed_over():
+        row = fleet.row(name)
+        assert row["owner"] != frozen.name and not row["move"], fleet[1].sh("ringfleet", "status", check=False)
+        return True
+
     frozen.run(name, "-v", f"{volume}:/data", "--label", "ringfleet.standby=1m", command=("sh", "-c", "echo started >> /data/log; sleep 9999"))
     wait_for_copies(fleet, name)
     started_at = state("StartedAt")
+    # A host of the lab boots within seconds. If it is back before the commit, it rightly keeps the application.
+    frozen.sh("systemctl", "disable", "ringfleet-watcher")
     sh("docker", "pause", frozen.name)
     try:
         fleet.until(lambda: state("StartedAt") != started_at, "the host to be switched on again")
+        fleet.until(has_failed_over, "the failover")
     finally:
         sh("docker", "unpause", frozen.name, check=False)
-    fleet.until(lambda: fleet.row(name)["owner"] != frozen.name and not fleet.row(name)["move"], "the failover")
+        fleet.until(lambda: frozen.sh("systemctl", "enable", "--now", "ringfleet-watcher") is not None, "its watcher")
     assert owner_of(fleet, name).docker("exec", name, "cat", "/data/log").split() == ["started"] * 2
     assert f"{frozen.name}: it was switched off by" in fleet[1].sh("ringfleet", "events")
     fleet.wait_until_alive()
