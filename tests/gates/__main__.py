@@ -34,7 +34,7 @@ def summary(plan: Plan, run: Run, seconds: float) -> str:
 
 def turn(version: str) -> Plan:
     """The share of a version. Only its minor number counts, so the fix for a failed share runs that share again."""
-    return parts.SHARES[int(version.split(".")[1]) % len(parts.SHARES)]
+    return parts.SHARES[(int(version.split(".")[1]) - parts.FIRST_TURN) % len(parts.SHARES)]
 
 
 def of_parts(names: Sequence[str]) -> Plan:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""All parts of the tests, and the plans that run them: ``make fast``, ``make test`` and the six shares of the rest."""
+"""All parts of the tests, and the plans that run them: ``make fast``, ``make test`` and the shares of the rest."""
 
 from __future__ import annotations
 
@@ -69,7 +69,7 @@ TEST = Plan(
         _on_lab("contract", "contract tests on real Cassandra and Docker", "tests/contract", marker="lab"),
     ),
 )
-# Of about equal length. A part that removes the fleet is the last of its share.
+# Each must fit into CI's 90 minutes together with make test, which takes up to half of them. A part that removes the fleet is the last of its share.
 SHARES = (
     Plan("share 1", setup=(_LAB, _on_lab("upgrade-1.4", "a fleet of 91df784 is upgraded", f"{_UPGRADE}[91df784]")), on_lab=(
         Part("failover", "a host is killed and returns", lab.molecule("failover", "converge")),
@@ -80,14 +80,10 @@ SHARES = (
         _on_lab("modules", "modules, commands, secrets and signals", "tests/integration/modules"),
         _on_lab("deploying", "new versions, replicas, restarts of Docker", "tests/integration/deploying"),
         _on_lab("network", "ports, the tunnel, shared networks and firewalls", "tests/integration/network"),
-        _on_lab("proxies", "the examples for HTTPS", "tests/integration/proxies"),
-        _on_lab("uninstall", "an upgrade to a newer version, and uninstalling", "tests/life/test_0_joining_again.py",
-                "tests/life/test_1_newer_version.py", "tests/life/test_2_uninstall.py"),
     )),
     Plan("share 3", background=(_variants(2),),
          setup=(_LAB, _on_lab("upgrade-first", "a fleet of f63470f is upgraded", f"{_UPGRADE}[f63470f]")), on_lab=(
         _on_lab("failures", "hosts freeze, shut down and lose their power or their Docker", "tests/integration/failures"),
-        _on_lab("formats", "fleets with tables of version 6 are upgraded", "tests/life/test_5_first_format.py"),
     )),
     Plan("share 4", background=(_variants(3),), setup=(_LAB, _FLEET), on_lab=(
         _on_lab("ring", "hosts reboot and are lost for good; the ring is lost", "tests/integration/ring"),
@@ -99,7 +95,6 @@ SHARES = (
         Part("balance", "a container leaves an overloaded host", lab.molecule("balance", "converge")),
         Part("rebalance", "a crowded host shares its load", lab.molecule("rebalance", "converge")),
         _on_lab("load", "anomalies of containers and hosts", "tests/integration/load"),
-        _on_lab("servers", "ring nodes heal; drills; full disks, noexec and hardened SSH servers", "tests/integration/servers"),
         Part("exit", "a host leaves the fleet and joins again", lab.molecule("exit", "converge")),
         Part("witness", "two hosts and a witness: each of them is lost", lab.molecule("witness", "converge")),
         _on_lab("quick-start", "the quick start of the README", "tests/life/test_3_quick_start.py"),
@@ -109,7 +104,18 @@ SHARES = (
         _on_lab("notify", "mail and HTTP servers hear of a killed host, a lost quorum and a failing copy", "tests/notify"),
         _on_lab("history", "restores, rollbacks and the loss of all hosts, with restic and S3", "tests/history"),
     )),
+    Plan("share 7", setup=(_LAB, _FLEET), on_lab=(
+        _on_lab("proxies", "the examples for HTTPS", "tests/integration/proxies"),
+        _on_lab("uninstall", "an upgrade to a newer version, and uninstalling", "tests/life/test_0_joining_again.py",
+                "tests/life/test_1_newer_version.py", "tests/life/test_2_uninstall.py"),
+    )),
+    Plan("share 8", setup=(_LAB, _FLEET), on_lab=(
+        _on_lab("servers", "ring nodes heal; drills; full disks, noexec and hardened SSH servers", "tests/integration/servers"),
+        _on_lab("formats", "fleets with tables of version 6 are upgraded", "tests/life/test_5_first_format.py"),
+    )),
 )
+# The minor version that runs share 1. When you add a share, choose it so that the present version keeps its own.
+FIRST_TURN = 12
 # In no share, because CI has no registry.
 WITH_REGISTRY = Plan("with a registry", setup=(_LAB, _FLEET), on_lab=(
     _on_lab("originals", "nginx-proxy and Nginx Proxy Manager from Docker Hub", "tests/integration", marker="registry"),
