@@ -17,6 +17,7 @@ from ..cluster.arming import Arming
 from ..cluster.detector.detector import FailureDetector
 from ..cluster.events import DOWN as DOWN_EVENT
 from ..cluster.events import ClusterEvents
+from ..cluster.host_marks import HostMarks
 from ..cluster.host_states import DOWN, MEMBERS, OBSERVER, moved
 from ..cluster.last_pass import LastPass
 from ..cluster.leases import lease_rules
@@ -26,7 +27,6 @@ from ..cluster.scheduler.cooldown import DRAIN
 from ..cluster.scheduler.decision_log import DecisionLog
 from ..cluster.scheduler.evacuate import pinned
 from ..cluster.takeover import is_replacing
-from ..errors import Conflict
 from ..lib.bulk import for_many
 from ..lib.clock import Clock
 from ..lib.observability.hooks import HOST_DOWN, Hooks
@@ -95,6 +95,7 @@ class FailoverController:
         self._settings = settings
         self._store = store
         self._placing = placing
+        self._marks = HostMarks(store)
         # A lost host may have coordinated hundreds of moves itself.
         self._jobs = new_pool('moves of lost hosts', 2)
         self._due = self._began = 0.0
@@ -121,6 +122,7 @@ class FailoverController:
     def run(self):
         """Claim failed hosts and advance the failovers that this host coordinates. Raises as the store does."""
         rows, me, self._began = {row.host: row for row in self._members.hosts()}, self._settings.host, self._clock.monotonic()
+        self._marks.announce(rows.values())
         self._index_failovers(rows)
         losses = self._detector.losses()
         mine = [row for row in rows.values() if row.coordinator == me != row.host and (row.state == DOWN or row.lease_expired)]
@@ -191,15 +193,16 @@ class FailoverController:
         if loss and row.host not in self._detector.losses():
             # This host has paused since it judged the other one, which may be alive again.
             return False
-        try:
-            self._store.swap(before, replace(
-                moved(before, DOWN, OBSERVER, me, self._clock.wall()) if loss and before.state != DOWN else before,
-                coordinator=me, failover_epoch=before.failover_epoch + 1))
-        except Conflict:
+        is_new = loss and before.state != DOWN
+        after = moved(before, DOWN, OBSERVER, me, self._clock.wall()) if is_new else before
+
+        def announce():
+            if is_new:
+                self._hooks.tell(HOST_DOWN, row.host, reason=loss)
+            self._events.send(DOWN_EVENT, detail='%s: %s' % (row.host, loss or 'its coordinator %s is gone' % before.coordinator))
+
+        if not self._marks.write(before, replace(after, coordinator=me, failover_epoch=before.failover_epoch + 1), announce):
             return False
-        self._events.send(DOWN_EVENT, detail='%s: %s' % (row.host, loss or 'its coordinator %s is gone' % before.coordinator))
-        if loss and before.state != DOWN:
-            self._hooks.tell(HOST_DOWN, row.host, reason=loss)
         self.take_over_moves(row.host, before.coordinator)
         return True
 

@@ -10,7 +10,7 @@ import select
 import sys
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.errors import ConfigError
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import ConfigError, OutcomeUnknown
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.observability.hooks import Hooks, run_command
 from ansible_collections.ringfleet.core.plugins.module_utils.settings import from_dict
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher import main
@@ -195,3 +195,18 @@ def test_the_configuration_check_requires_an_executable_file(tmp_path, mode, wro
             main.check(settings)
     else:
         assert main.check(settings).store_user == 'u'
+
+
+@pytest.mark.parametrize('write', ['swap', 'put_event'])
+def test_a_loss_is_told_although_the_ring_did_not_answer(fleet, monkeypatch, write):
+    for host in fleet.hosts.values():
+        def unanswered(*args, real=getattr(host.store, write)):
+            written = real(*args)
+            if 'down' in (getattr(args[-1], 'state', ''), getattr(args[-1], 'kind', '')):
+                raise OutcomeUnknown('timeout')
+            return written
+        monkeypatch.setattr(host.store, write, unanswered)
+    die(fleet, 'h1')
+    fleet.run(40)
+    assert hook_runs(fleet, 'host_down') == [(coordinator_of(fleet, 'h1').name, 'host_down', 'h1', '', '')]
+    assert [each.kind for each in fleet.tables.events.values()].count('down') == 1

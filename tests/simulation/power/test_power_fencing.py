@@ -268,3 +268,6 @@ def test_a_lost_answer_at_the_end_of_the_lease_delays_nothing(monkeypatch):
         monkeypatch.setattr(fleet[name].store, "swap", swap)
     power_off(fleet["h1"])
     fleet.run_until(lambda: fleet.row("db").owner != "h1", 11)
+    fleet.run(15)
+    assert [each.detail for each in fleet.tables.events.values() if each.kind == "expired"] == [
+        f"h1: it was switched off by {coordinator_of(fleet, 'h1').name}"]

@@ -12,7 +12,6 @@ from __future__ import annotations
 import threading
 from collections.abc import Callable
 
-from ...errors import Conflict
 from ...lib.clock import Clock
 from ...lib.time_slice import TimeSlice
 from ...model import HostRow
@@ -21,6 +20,7 @@ from ...store.interface import Store
 from ..arming import Arming
 from ..detector.detector import FailureDetector
 from ..events import EXPIRED, ClusterEvents
+from ..host_marks import HostMarks
 from ..host_states import DOWN, LEFT
 from ..membership import Membership
 from . import lease_rules
@@ -49,6 +49,7 @@ class ExpiryWatch:
         self._settings = settings
         self._store = store
         self._take_over_moves = take_over_moves
+        self._marks = HostMarks(store)
         self._seen = {}
         self._due = {}
         # By host: number of renewals of the lease that this host tried to mark. Failsafe mode must not promise anything about it any more.
@@ -62,6 +63,7 @@ class ExpiryWatch:
         rows = {row.host: row for row in self._members.hosts() if row.host != self._settings.host and row.state != LEFT}
         for host in set(self._seen) - set(rows):
             self._seen.pop(host, None)
+        self._marks.announce(rows.values())
         self._time.begin()
         for row in rows.values():
             if not lease_rules.has_lease(row) or row.lease_expired:
@@ -133,14 +135,14 @@ class ExpiryWatch:
 
     def mark_expired(self, row, reason):
         """End the lease of a host whose exclusive workloads have certainly stopped, unless its HostRow has changed."""
-        try:
-            self._store.swap(row, lease_rules.expired(row, self._settings.host))
-        except Conflict:
-            # The lease was renewed after all, or another host has marked it.
-            return
-        self._events.send(EXPIRED, detail='%s: %s' % (row.host, reason))
-        self._members.refresh()
-        self._take_over_moves(row.host, row.coordinator)
+
+        def announce():
+            self._events.send(EXPIRED, detail='%s: %s' % (row.host, reason))
+
+        # The write fails if the lease was renewed after all, or another host has marked it.
+        if self._marks.write(row, lease_rules.expired(row, self._settings.host), announce):
+            self._members.refresh()
+            self._take_over_moves(row.host, row.coordinator)
 
     def _is_responsible(self, row, now):
         """Whether this host has to mark a lease.
