@@ -15,7 +15,7 @@ from integration.fleet import Fleet, Host
 
 
 @contextmanager
-def power_fencing(fleet: Fleet, host: Host) -> Iterator[None]:
+def power_fencing(fleet: Fleet, host: Host, **settings: float) -> Iterator[None]:
     """All hosts have agents, that of ``host`` is tested, and copies of data are used without delay."""
     def join(variables: dict[str, object]) -> None:
         code, output = fleet.playbook("join", "-e", json.dumps(variables))
@@ -27,7 +27,7 @@ def power_fencing(fleet: Fleet, host: Host) -> Iterator[None]:
 
     power.connect([each.name for each in fleet.hosts])
     try:
-        join({**power.VARIABLES, "ringfleet_settings": {**inventory.SETTINGS, "standby_delay_s": 0}})
+        join({**power.VARIABLES, "ringfleet_settings": {**inventory.SETTINGS, "standby_delay_s": 0, **settings}})
         fleet.until(lambda: all(is_ready(each) for each in fleet.hosts if each is not host), "the tests of the agent")
         yield
     finally:

@@ -25,6 +25,7 @@ def connect(names: list[str]) -> None:
     """Start the switch, and install its agent on these hosts. hosts.down removes it."""
     if not succeeds("docker", "start", hosts.POWER_SWITCH):
         run("docker", "run", "-d", "--name", hosts.POWER_SWITCH, "--network", hosts.NETWORK, "--ip", ADDRESS, "-v", "/run/docker.sock:/run/docker.sock",
-            image.ensure(), "python3", "-c", (Path(__file__).parent / "on_host" / "power_switch.py").read_text(encoding="utf-8"), hosts.PREFIX)
+            "--pid", "host", image.ensure(),
+            "python3", "-c", (Path(__file__).parent / "on_host" / "power_switch.py").read_text(encoding="utf-8"), hosts.PREFIX)
     for host in names:
         run("docker", "exec", "-i", host, "install", "/dev/stdin", "/usr/local/sbin/fence_lab", text=_AGENT)

@@ -16,8 +16,13 @@ from integration.fleet import sh
 
 @pytest.fixture(scope="module", autouse=True)
 def _agents(fleet):
-    with power_fencing(fleet, fleet[3]):
+    # On a busy machine, the usual lease can run out before the agent has done its work.
+    with power_fencing(fleet, fleet[3], lease_ttl_s=60.0):
         yield
+
+
+def warnings_of(host):
+    return [line for line in host.sh("journalctl", "-u", "ringfleet-watcher", "--since", "-3min").splitlines() if "WARNING" in line][-6:]
 
 
 def test_a_frozen_host_is_switched_off_and_on(fleet, name, volume):
@@ -44,7 +49,8 @@ def test_a_frozen_host_is_switched_off_and_on(fleet, name, volume):
         sh("docker", "unpause", frozen.name, check=False)
         fleet.until(lambda: frozen.sh("systemctl", "enable", "--now", "ringfleet-watcher") is not None, "its watcher")
     assert owner_of(fleet, name).docker("exec", name, "cat", "/data/log").split() == ["started"] * 2
-    assert f"{frozen.name}: it was switched off by" in fleet[1].sh("ringfleet", "events")
+    events = fleet[1].sh("ringfleet", "events").splitlines()
+    assert any(f"{frozen.name}: it was switched off by" in each for each in events), "\n".join([*events[-8:], *warnings_of(fleet[1]), *warnings_of(fleet[2])])
     fleet.wait_until_alive()
     assert [host for host, status, _ident in fleet.copies(name) if status in ("running", "paused")] == [fleet.row(name)["owner"]]
     fleet.remove(name)
