@@ -537,6 +537,8 @@ releases:
   1.14.0:
     changes:
       bugfixes:
+        - The hook ``host_down`` and the events ``down`` and ``expired`` could be
+          missing if the ring timed out just after a host had failed.
         - A crashing container of an exclusive application could be started again
           just as a restore or rollback replaced it.
         - Connections that wait at a published port are no longer delayed by several
