@@ -537,8 +537,6 @@ releases:
   1.14.0:
     changes:
       bugfixes:
-        - The hook ``host_down`` and the events ``down`` and ``expired`` could be
-          missing if the ring timed out just after a host had failed.
         - A crashing container of an exclusive application could be started again
           just as a restore or rollback replaced it.
         - Connections that wait at a published port are no longer delayed by several
@@ -547,6 +545,8 @@ releases:
           and ``ringfleet compose exec`` waits for the end of a pause.
         - The fleet no longer starts the containers of a deployment that Compose has
           given up, neither on their host nor in a failover.
+        - The hook ``host_down`` and the events ``down`` and ``expired`` could be
+          missing if the ring timed out just after a host had failed.
       minor_changes:
         - The command ``ringfleet logs -f`` merges all services and replicas, and
           follows an application through deployments, moves and failovers.
@@ -565,14 +565,20 @@ releases:
           before a deployment. ``--copy`` forces it, ``--no-copy`` skips it.
         - 'ringfleet compose - with ``deploy.update_config.order: start-first``, a
           twin of the new version serves while the container is replaced.'
-      release_summary: Deployments let requests wait, and take bad versions back. Jobs
-        run once in the fleet, and logs follow their application.
+      release_summary: Deployments let requests wait, and take bad versions back.
+        Jobs run once in the fleet, and logs follow their application.
     fragments:
       - auto-rollback.yml
       - crash-loop.yml
       - deployments.yml
       - held-connections.yml
       - jobs-and-logs.yml
+    release_date: '2027-01-02'
+  1.15.0:
+    changes:
+      release_summary: A failed host can cost a second of writes, and seconds of downtime.
+    fragments:
+      - r.yml
     release_date: '2027-01-02'
   1.2.0:
     changes:
