@@ -128,6 +128,10 @@ class HostLoad(FromDict):
     replicas: dict = field(default_factory=dict)
     fence_agent: int = 0
     refuses_tunnel: bool = False
+    # {workload: {backup host whose copy a log continues: milliseconds by which that log is behind the databases}}
+    log_lag_ms: dict = field(default_factory=dict)
+    # The workloads among those with data that no log continues.
+    ahead_of_files: tuple = ()
 
     @property
     def cpu_free(self):

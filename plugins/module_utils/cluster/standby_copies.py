@@ -12,6 +12,7 @@ from ..names import WITNESS
 from ..store.retry import tried
 from ..store.values import change_value, value_at, value_in
 from .host_states import DOWN, LEFT
+from .streams import Stream
 
 _KEY = 'copies of '
 # The last report of a workload, by which the age of a copy counts, may be this much older than the copy.
@@ -54,6 +55,12 @@ class StandbyCopy(FromDict):
     idle: tuple | None = None
     # The true ``taken_at`` of a superseded copy, which counts as older than it is; otherwise 0.
     made_at: int = 0
+    # The Streams that continue it, one for each database.
+    streams: tuple = ()
+
+    @classmethod
+    def from_dict(cls, data):
+        return super().from_dict(dict(data, streams=[Stream.from_dict(each) for each in data.get('streams') or ()]))
 
     @property
     def copied_at(self):

@@ -213,6 +213,11 @@ def is_true(value):
     return unquoted(value).lower() in _TRUE
 
 
+def is_false(value):
+    """Whether the value of a label means false. An invalid one does not."""
+    return unquoted(value).lower() in _FALSE
+
+
 def _truth(labels, name):
     text = str(labels.get(name, ''))
     if is_true(text):

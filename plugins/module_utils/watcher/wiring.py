@@ -93,6 +93,7 @@ from ..data.standby.pause_gate import PauseGate
 from ..data.standby.quiesce import Quiescer
 from ..data.standby.received import ReceivedCopies
 from ..data.upkeep import Upkeep
+from ..data.wal.logs import FleetLogs
 from ..deploy.api import DeploymentApi
 from ..deploy.containers import ServiceContainers
 from ..deploy.controller import TASK as DEPLOYMENTS_TASK
@@ -514,6 +515,7 @@ class Watcher:
             lock=self.new_lock(), transfers=self.sender.transfers.all, clock=self.clock,
             host=self.host, hurry=self.hurry, log=self.log, new_pool=self.new_pool,
             records=self.records, store=self.store)
+        self.wal_logs = FleetLogs()
         self.received = ReceivedCopies(
             before_write=self._before_copy,
             clock=self.clock, engine=self.engine, free_disk=self.free_disk, host=self.host,

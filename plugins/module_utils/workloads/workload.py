@@ -24,6 +24,8 @@ from ..names import (
     LABEL_STANDBY_AFTER,
     LABEL_STANDBY_BEFORE,
     LABEL_VOLUMES,
+    LABEL_WAL,
+    LABEL_WAL_KEEP,
     USER_LABELS,
     is_compose_predecessor,
     is_compose_successor,
@@ -32,7 +34,8 @@ from ..names import (
 )
 
 # Labels that concern a single container. All others of ringfleet concern the whole workload.
-_OF_CONTAINERS = (LABEL_LOG_ERRORS, LABEL_RESTART, LABEL_RESTART_UNHEALTHY, LABEL_VOLUMES, LABEL_DOCKER, LABEL_STANDBY_BEFORE, LABEL_STANDBY_AFTER)
+_OF_CONTAINERS = (LABEL_LOG_ERRORS, LABEL_RESTART, LABEL_RESTART_UNHEALTHY, LABEL_VOLUMES, LABEL_DOCKER, LABEL_STANDBY_BEFORE, LABEL_STANDBY_AFTER,
+                  LABEL_WAL, LABEL_WAL_KEEP)
 # If a container of the project has one of these labels set, it applies to all of them.
 _ANY = (LABEL_MANAGED, LABEL_EXCLUSIVE)
 _LEFTOVER = re.compile(r'\.leftover-([0-9a-f]{12})$')
