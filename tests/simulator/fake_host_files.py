@@ -156,6 +156,9 @@ class FakeHostFiles:
     def sync(self):
         """Files in memory need no disk."""
 
+    def has_late_times(self, _path):
+        return False
+
     def changed_since(self, path, at_ns):
         return any(self._changed[each] > at_ns for each in self._below(path))
 

@@ -53,7 +53,8 @@ class FakeTransfer:
         self.files[(row.host, move)] = data = b''.join(chunks)
         return hashlib.sha256(data).hexdigest()
 
-    def copy(self, row, move, number, path, since_ns=0, progress=lambda sent: None, limit_s=None, without=(), is_last=False, original='', is_paused=False):
+    def copy(self, row, move, number, path, since_ns=0, progress=lambda sent: None, limit_s=None, without=(), is_last=False, original='', is_paused=False,
+             syncs_later=False):
         """Like transfer.ssh.SshTransfer."""
         target = self.host.fleet[row.host]
         if self.refuses or not target.up or not target.alive:
@@ -71,6 +72,12 @@ class FakeTransfer:
         target.host_files.replace(there, found)
         target.watcher.migrations.note_arrival(move, there)
         return sum(map(len, found.values()))
+
+    def sync(self, row, move):
+        """Like transfer.ssh.SshTransfer."""
+        target = self.host.fleet[row.host]
+        if not target.up or not target.alive:
+            raise EngineError('Data could not be written to the disk of %s' % row.host)
 
     def logs(self, row, name, lines):
         """Like transfer.ssh.SshTransfer."""

@@ -88,13 +88,13 @@ class Sender:
 
     def send(self, to: HostRow, ident: str, paths: Mapping[int, str], since_ns: int, *,
              progress: Callable[[int], None] = lambda _done: None, limit_s: float = 0.0,
-             is_last: bool = False, is_paused: bool = False,
+             is_last: bool = False, is_paused: bool = False, syncs_later: bool = False,
              originals: Mapping[int, str] | None = None) -> int:
         """Make the parts on another host equal to those here. Returns the bytes sent.
 
         :param progress: gets the bytes that are done so far, and may raise to end the transfer.
         :param limit_s: the longest duration of all transfers, 0 for none.
-        :param is_last: and ``is_paused``: as for SshTransfer.copy.
+        :param is_last: with ``is_paused`` and ``syncs_later``: as for SshTransfer.copy.
         :param originals: the paths of snapshotted parts.
         """
         sent, began, done = 0, self._clock.monotonic(), {}
@@ -107,10 +107,15 @@ class Sender:
                 left_s = max(1.0, limit_s - (self._clock.monotonic() - began)) if limit_s else None
                 sent += self._transfer.copy(to, ident, number, path, since_ns, progress=report,
                                             limit_s=left_s, is_last=is_last, is_paused=is_paused,
+                                            syncs_later=syncs_later,
                                             original=(originals or {}).get(number, ''))
         finally:
             self.transfers.drop(ident)
         return sent
+
+    def sync(self, to: HostRow, ident: str) -> None:
+        """Return when what was sent with ``syncs_later`` is on the disk of the other host."""
+        self._transfer.sync(to, ident)
 
     def send_project(self, to: HostRow, ident: str, number: int, data: Data, whole: bool) -> None:
         """Send a part of a large project folder. Send all parts without ``whole`` first."""

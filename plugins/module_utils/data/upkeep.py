@@ -7,6 +7,8 @@ what a failover or a move has left behind.
 
 from __future__ import annotations
 
+from collections.abc import Callable
+
 from ..cluster.last_pass import LastPass
 from ..lib.problems import kinds
 from ..lib.problems.problem import Problem
@@ -23,9 +25,14 @@ _STILL_USED = ('application %s runs on %s, but another container here still moun
 
 
 class Upkeep:
-    """Asks the ring only about applications for which something has changed."""
+    """Asks the ring only about applications for which something has changed.
 
-    def __init__(self, host: str, ledger: Ledger, local: LocalData, last_pass: LastPass) -> None:
+    :param flushed_before: StandbyCopier.flushed_before.
+    """
+
+    def __init__(self, host: str, ledger: Ledger, local: LocalData, last_pass: LastPass,
+                 flushed_before: Callable[[str, int], int]) -> None:
+        self._flushed_before = flushed_before
         self._host = host
         self._ledger = ledger
         self._local = local
@@ -81,7 +88,8 @@ class Upkeep:
         present = ledger.observer.present(holding)
         if not present or ledger.check(name, holding.instance).kind is not Kind.OLDER:
             return None
-        if self._host in forks and not ledger.observer.has_changed(holding, forks[self._host]):
+        if self._host in forks and not ledger.observer.has_changed(
+                holding, self._flushed_before(name, forks[self._host])):
             ledger.dismiss(name, [self._host])
         used = [part for part in present if self._local.is_used(holding.places[part].path)]
         is_stale = used and row.owner and holding.number and not is_here

@@ -509,7 +509,8 @@ class Watcher:
         self.ledger = Ledger(
             self.host, self.store, Observer(self.records, self.workloads.data, self.clock),
             self.members, self.host_versions.has_older, self.new_id, self.new_lock)
-        self.upkeep = Upkeep(self.host, self.ledger, self.workloads.data, self.last_pass)
+        self.upkeep = Upkeep(self.host, self.ledger, self.workloads.data, self.last_pass,
+                             lambda name, at: self.standby.flushed_before(name, at))
         self.sender = Sender(self.transfer, self.workloads.data, self.store, self.clock)
         self.operations = OperationRunner(
             lock=self.new_lock(), transfers=self.sender.transfers.all, clock=self.clock,

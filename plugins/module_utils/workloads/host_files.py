@@ -256,6 +256,7 @@ class HostFiles(DataFiles):
     permissions = staticmethod(permissions)
     create_folders = staticmethod(create_folders)
     sync = staticmethod(sync)
+    has_late_times = staticmethod(mount_table.has_late_times)
     automount = staticmethod(mount_table.automount)
     room = staticmethod(room)
     network_storage = staticmethod(mount_table.network_storage)

@@ -184,7 +184,10 @@ class LocalData:
         return bool(self._files.children(path)) or self._files.kind(path) == FILE
 
     def flush(self):
-        """Write all modified memory pages of this host to its disks. A file that a process writes through mmap gets its modification time only then."""
+        """Write all modified memory pages of this host to its disks.
+
+        A write through mmap changes the time of its file only if the page was clean. So times show all writes since a moment only if this follows it.
+        """
         self._files.sync()
 
     def plan_aside(self, name, ident, data, containers):

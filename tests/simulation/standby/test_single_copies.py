@@ -79,7 +79,8 @@ def test_unchanged_data_only_gets_a_new_time(host: SimulatedHost) -> None:
 
 @pytest.mark.parametrize("during_copy", [False, True])
 def test_writes_through_mapped_memory_are_found(host: SimulatedHost, during_copy: bool) -> None:
-    """Their files get a new time only when the pages are written to the disk."""
+    """With FUSE, their files get a new time only when the pages are written to the disk."""
+    host.host_files.has_late_times = lambda _path: True
     pages = [] if during_copy else ["mapped"]
     host.host_files.sync = lambda: pages and write(host, pages.pop())
     if during_copy:
@@ -87,6 +88,39 @@ def test_writes_through_mapped_memory_are_found(host: SimulatedHost, during_copy
         watch(host, lambda number: number == 1 and pages.append("mapped"))
     copy_after(host, 300)
     assert content(host.fleet) == "mapped"
+
+
+def test_no_host_waits_for_its_disk_in_the_pause(host: SimulatedHost) -> None:
+    syncs = []
+    host.host_files.sync = lambda: syncs.append(("h1", state(host)))
+    host.transfer.sync = lambda row, _ident: syncs.append((row.host, state(host)))
+    write(host, "row 2")
+    transfers = watch(host, lambda number: number == 1 and write(host, "row 3"))
+    copy_after(host, 300)
+    assert [(each["state"], each["syncs_later"]) for each in transfers] == [("running", False), ("paused", True)]
+    assert set(syncs) == {(each, "running") for each in ("h1", "h2", "h3")}
+
+
+def test_a_copy_that_may_not_be_on_the_disk_does_not_count(host: SimulatedHost) -> None:
+    def fail(*_arguments: object) -> None:
+        raise EngineError("this host has restarted")
+
+    host.transfer.sync = fail
+    write(host, "row 2")
+    watch(host, lambda number: number == 1 and write(host, "row 3"))
+    copy_after(host, 300)
+    assert content(host.fleet) == "row 1"
+    assert "has restarted" in str(problems(host))
+
+
+def test_a_mapped_page_that_was_dirty_in_the_pause_may_change_without_a_new_time(host: SimulatedHost) -> None:
+    write(host, "row 2")
+    watch(host, lambda number: number == 1 and write(host, "dirty"))
+    copy_after(host, 300)
+    host.host_files.content[VOLUME] = "again"
+    assert host.host_files.changed_since(VOLUME, host.watcher.standby.flushed_before("db", on_h2(host).taken_at) * 10**6)
+    copy_after(host, 300)
+    assert content(host.fleet) == "again"
 
 
 def test_the_last_changes_are_sent_in_a_pause_of_limited_length(host: SimulatedHost) -> None:
@@ -111,6 +145,7 @@ def test_a_pause_ends_in_time_even_if_the_disk_hangs(host: SimulatedHost, second
             states.append(state(host))
 
     monkeypatch.setattr(host.host_files, "sync", sync)
+    monkeypatch.setattr(host.host_files, "has_late_times", lambda _path: True)
     write(host, "row 2")
     copy_after(host, 300)
     assert (states, content(host.fleet), state(host)) == ([during], copied, "running")

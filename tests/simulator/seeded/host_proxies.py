@@ -108,12 +108,20 @@ class HostTransfer:
             return self._inner.send(row, move, chunks)
         return self._host.do('send', (row.host, move), once, before_s=_SEND_S)
 
-    def copy(self, row, move, number, path, since_ns=0, progress=lambda sent: None, limit_s=None, without=(), is_last=False, original='', is_paused=False):
+    def copy(self, row, move, number, path, since_ns=0, progress=lambda sent: None, limit_s=None, without=(), is_last=False, original='', is_paused=False,
+             syncs_later=False):
         def once():
             if not self._host.reaches(row.address):
                 raise EngineError('Data could not be copied to %s' % row.host)
             return self._inner.copy(row, move, number, path, since_ns, without=without)
         return self._host.do('copy', (row.host, move, number), once, before_s=_SEND_S)
+
+    def sync(self, row, move):
+        def once():
+            if not self._host.reaches(row.address):
+                raise EngineError('Data could not be written to the disk of %s' % row.host)
+            return self._inner.sync(row, move)
+        return self._host.do('sync', (row.host, move), once)
 
     def copy_back(self, path, new, without=()):
         return self._host.do('copy_back', (path,), lambda: self._inner.copy_back(path, new, without), before_s=_SEND_S)

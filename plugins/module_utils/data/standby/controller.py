@@ -67,6 +67,8 @@ _PROJECTS_SINCE = '1.3.0'
 # Older versions could leave wrong bytes in a file with the right size and time (data/transfer/data_server.py).
 _EXACT_SINCE = '1.11.0'
 _COMPARED = ' compared'
+# The first version that can wait for its disk after the pause.
+_SYNCS_LATER_SINCE = '1.15.0'
 # Every file has changed since this nanosecond.
 _EVER_NS = 1
 
@@ -170,7 +172,7 @@ class StandbyCopier:
         self._offsets = Notes()
         # {workload whose data is being copied: the Meter of its slowest backup}
         self.copying = Notes()
-        # {workload: {"backup/slot": nanosecond since the epoch at which that folder was last made equal to the data,
+        # {workload: {"backup/slot": nanosecond since the epoch; each file that differs from that folder has a later time,
         #             the same + _COMPARED: True once the content of all its files was compared}}
         self._filled = Record(records, 'filled-slots')
         # {workload: wall-clock millisecond at which a person asked for a restore point}
@@ -265,6 +267,11 @@ class StandbyCopier:
         now = self._clock.monotonic()
         return [Problem(kinds.NO_BACKUP_HOST, 'application %s gets no copies and no restore points: %s' % (name, _NO_BACKUP), application=name)
                 for name, since in self._alone.items() if now - since >= _ALONE_S]
+
+    def flushed_before(self, name, taken_at):
+        """The wall-clock millisecond of the flush before a copy. A file with an older time has not changed since that copy."""
+        times = [at_ns // 10 ** 6 for slot, at_ns in self._filled.entries().get(name, {}).items() if not slot.endswith(_COMPARED)]
+        return max((each for each in times if each <= taken_at), default=taken_at)
 
     def forget(self, name):
         """Forget when the copies of a workload were filled, because it will not return."""
@@ -403,13 +410,15 @@ class StandbyCopier:
                 # Made before this watcher started.
                 shipment.is_open, shipment.wait_s = False, shipment.wait_s - age_s
                 return
-            if self._must_compare(row, '%s/%d' % (shipment.backup.host, last.slot)):
+            slot = '%s/%d' % (shipment.backup.host, last.slot)
+            if self._must_compare(row, slot):
                 return
             self._workloads.data.flush()
             # The command may write what the workload has only in its memory.
             has_command = any(LABEL_STANDBY_BEFORE in each.labels and each.state in UP for each in workload.containers)
             containers = self._workloads.inspect(workload.id)
-            if same_clock and not has_command and not self._sender.changed(copied_data(request), containers, last.taken_at * 10 ** 6):
+            since_ns = min(self._filled.entries().get(row.name, {}).get(slot, _EVER_NS), last.taken_at * 10 ** 6)
+            if same_clock and not has_command and not self._sender.changed(copied_data(request), containers, since_ns):
                 self._record(workload, row, shipment.backup.host, last,
                              replace(last, taken_at=began, pause_ms=0, stretched_s=0, idle=idle_at_copy(containers, row.stopped)))
                 self._offsets.put(key, offset)
@@ -439,22 +448,28 @@ class StandbyCopier:
                 is_deployed |= position.get('active_since') != active_since or self._is_suspended(row.name)
                 if self._ending or is_deployed or (now.owner, now.instance, now.spec_hash, now.move) != (row.owner, row.instance, row.spec_hash, ''):
                     raise _Interrupted('the watcher is restarting' if self._ending else 'the application was changed meanwhile')
-                paused_at = self._clock.monotonic()
+                syncs_later = self._host_versions.all_have(_SYNCS_LATER_SINCE)
+                must_flush = any(map(self._records.has_late_times, self._sender.changed(copied_data(request), containers, 0).values()))
                 if abs(offset_ms(self._clock) - offset) >= STEP_MS:
                     since_ns = 0
                 with self._quiescer.paused(workload.id) as check:
-                    taken_at = self._clock.wall()
-                    self._workloads.data.flush()
+                    taken_at, paused_at = self._clock.wall(), self._clock.monotonic()
+                    # It waits for the writes of all neighbours. On most disks, the flush of the last round suffices to find writes through mmap.
+                    if must_flush:
+                        self._workloads.data.flush()
                     changed = self._sender.changed(copied_data(request), containers, since_ns)
                     snapshots = take_snapshots(changed)
+                    rest = {number: path for number, path in changed.items() if number not in snapshots}
 
                     def send(each):
-                        self._send_paused(each.backup, row, {number: path for number, path in changed.items() if number not in snapshots}, since_ns)
+                        self._send_paused(each.backup, row, rest, since_ns, syncs_later)
                         # For each one, so that a slow backup does not cost the other its copy.
                         check()
 
                     self._to_all(shipments, send)
-                pause_ms = round((self._clock.monotonic() - paused_at) * 1000)
+                    pause_ms = round((self._clock.monotonic() - paused_at) * 1000)
+            if rest and syncs_later:
+                self._to_all(shipments, lambda each: self._sender.sync(each.backup, row.instance))
             self._to_all(shipments, lambda each: self._sender.send(each.backup, row.instance, snapshots, since_ns, originals=changed))
         done = [each for each in shipments if each.is_open]
         if not done:
@@ -464,7 +479,8 @@ class StandbyCopier:
             # The backups find each part by its number in the stored specification.
             self._filled.drop(row.name)
             raise _Interrupted('the application was changed meanwhile')
-        self._note_filled(row, {each.slot: taken_at * 10 ** 6 for each in done})
+        # Not the time of the pause: a mapped page that was dirty then can change without a new time.
+        self._note_filled(row, {each.slot: since_ns or _EVER_NS for each in done})
         # The data may have grown during the copy.
         size = self._workloads.data.size(data, containers)
         # It may also have been emptied. Until it is recorded, the new copy does not replace the last one.
@@ -484,9 +500,9 @@ class StandbyCopier:
         if any(each.is_open for each in done):
             self._ledger.observer.note_content(row.name)
 
-    def _send_paused(self, backup, row, paths, since_ns):
+    def _send_paused(self, backup, row, paths, since_ns, syncs_later):
         try:
-            self._sender.send(backup, row.instance, paths, since_ns, limit_s=self._settings.standby_pause_s, is_paused=True)
+            self._sender.send(backup, row.instance, paths, since_ns, limit_s=self._settings.standby_pause_s, is_paused=True, syncs_later=syncs_later)
         except TransferTimeout as exc:
             raise EngineError(self._quiescer.too_long()) from exc
 

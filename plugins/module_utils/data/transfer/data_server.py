@@ -27,7 +27,8 @@ from .forced_command import SOCKET
 # Its own script for that, rrsync, creates no device files, but deleted files of an image are device files in the layer of a container.
 _ARGUMENTS = (r'--server -[lHogDtpAXSrIRz]+e[0-9]*\.[a-zA-Z]* (?:--compress-level=1 )?(?:--bwlimit=[0-9]+ )?(?:--delete(?:-during)? |--size-only )?'
               r'--stats -@-1 --numeric-ids --inplace \. \./')
-_COMMAND = re.compile(r'([^ ]+) data ([0-9a-zA-Z-]{8,64}) ([0-9]+) ([^ ]+) (%s)\n' % _ARGUMENTS)
+_COMMAND = re.compile(r'([^ ]+) data ([0-9a-zA-Z-]{8,64}) ([0-9]+) ([^ ]+) (unsynced )?(%s)\n' % _ARGUMENTS)
+_SYNC = re.compile(r'([^ ]+) data ([0-9a-zA-Z-]{8,64}) sync\n')
 _LOGS = re.compile(r'[^ ]+ logs ([a-zA-Z0-9][a-zA-Z0-9_.@-]{0,381}) ([0-9]{1,5})\n')
 _OTHER = re.compile(r'([^ ]+) (call|docker)\n')
 _IDLE_S = 30.0
@@ -63,6 +64,8 @@ class DataServer(UnixServer):
         self._answer = answer
         self._connect = connect
         self._arrived = arrived or (lambda _move, _path: None)
+        # {(host, move): the paths whose last transfer may be only in memory}
+        self._unsynced = {}
         path = os.path.join(folder, SOCKET)
         super().__init__(path, _Handler, 'data')
         # The SSH user has the group of the folder.
@@ -86,9 +89,11 @@ class DataServer(UnixServer):
                 with open(files[1], 'w', encoding='utf-8', closefd=False) as stream:
                     stream.write(self._logs_of(logs.group(1), int(logs.group(2))))
                 return 0
+            if sync := _SYNC.fullmatch(text):
+                return self._sync_all(*sync.groups())
             if match is None:
                 raise RingfleetError('the request neither copies data nor shows logs')
-            host, move, number, name, arguments = match.groups()
+            host, move, number, name, is_unsynced, arguments = match.groups()
             path = self._path_of(host, move, int(number))
         except RingfleetError as exc:
             os.write(files[2], ('ringfleet: %s\n' % exc).encode('utf-8'))
@@ -101,10 +106,25 @@ class DataServer(UnixServer):
                 open(path, 'ab').close()
                 os.link(path, os.path.join(folder, os.path.basename(unquote(name))))
                 status = _receive(folder, arguments, files)
+        if is_unsynced:
+            self._unsynced.setdefault((host, move), set()).add(path)
+        else:
+            self._sync(move, path)
+        return status
+
+    def _sync_all(self, host, move):
+        paths = self._unsynced.pop((host, move), None)
+        if paths is None:
+            raise RingfleetError('this host has restarted during the copy, and may have lost a part of it')
+        # A person may have deleted the folder of a former copy that failed.
+        for path in filter(os.path.exists, sorted(paths)):
+            self._sync(move, path)
+        return 0
+
+    def _sync(self, move, path):
         # The source may give its data up from now on, and a power failure must not take this copy.
         subprocess.run(['sync', '-f', path], check=True)
         self._arrived(move, path)
-        return status
 
 
 def _may_have_hard_links(folder):

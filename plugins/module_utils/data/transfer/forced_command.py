@@ -8,6 +8,7 @@ It runs without privileges, for the other host that its second argument names. `
 - ``image MOVE``: writes the stream into one folder. The watcher verifies and loads the file.
 - ``data MOVE NUMBER NAME --server ...``: rsync, with the name of the folder or file.
   The watcher runs it as root, restricted to this data of this move (data/transfer/data_server.py).
+  With ``unsynced`` before ``--server``, it does not wait for the disk. ``data MOVE sync`` does that later.
 - ``logs WORKLOAD LINES``: the watcher prints them.
 - ``call``: the watcher answers a request of the other watcher.
 - ``docker``: one connection to the Docker engine, for "ringfleet compose" on the other host. The watcher opens it. Its restart does not end it.

@@ -103,7 +103,8 @@ class SshTransfer:
             yield [*ssh_command(row, self._settings.ssh_key_file, known.name, '%s/ssh-%d-%%C' % (self._settings.state_dir, self._generation)),
                    '-o', 'ControlMaster=auto', '-o', 'ControlPersist=60']
 
-    def copy(self, row, move, number, path, since_ns=0, progress=lambda sent: None, limit_s=None, without=(), is_last=False, original='', is_paused=False):
+    def copy(self, row, move, number, path, since_ns=0, progress=lambda sent: None, limit_s=None, without=(), is_last=False, original='', is_paused=False,
+             syncs_later=False):
         """Make a piece of data on the host of ``row`` equal to a folder or file of this host. Returns the number of bytes that were sent.
 
         :param number: that of the data in the creation request of the workload. :param since_ns: compare the content of files that have changed after
@@ -113,6 +114,7 @@ class SshTransfer:
         :param is_last: whether nothing writes any more, and the last copy began at ``since_ns`` by a clock that nobody has set since.
         :param original: of which ``path`` is a snapshot. Only its times tell what has changed, because all files of a snapshot are new.
         :param is_paused: like ``is_last``, but this host keeps the data. So the times of folders may spare the comparison of all files.
+        :param syncs_later: do not wait for the disk of the target; the caller calls ``sync``. Versions before 1.15 refuse this.
         :raises EngineError: with the first line that rsync printed.
         """
         # A symbolic link may lead to the data.
@@ -121,7 +123,7 @@ class SshTransfer:
         with self._ssh(row) as ssh_command, tempfile.NamedTemporaryFile(dir=self._settings.state_dir) as modified:
             # The target writes into existing files, except in a folder with hard links or many files (data/transfer/data_server.py).
             command = ['rsync', *_OPTIONS, *('--exclude=%s' % each for each in without), '--inplace',
-                       '--rsync-path=data %s %d %s' % (move, number, quote(os.path.basename(path))),
+                       '--rsync-path=data %s %d %s%s' % (move, number, quote(os.path.basename(path)), ' unsynced' if syncs_later else ''),
                        '-e', ' '.join(ssh_command)]
             if self._settings.copy_kib_s:
                 command.append('--bwlimit=%d' % self._settings.copy_kib_s)
@@ -148,6 +150,13 @@ class SshTransfer:
                     send('--exclude=*')
                     return sent + _sent(statistics)
             return sent + _sent(send('--delete'))
+
+    def sync(self, row, move):
+        """Return when all that ``copy`` has sent with ``syncs_later`` is on the disk of the target. :raises EngineError: it may not be."""
+        with self._ssh(row) as ssh_command:
+            status, _text, output = self._run([*ssh_command, '-l', USER, row.address, 'data', move, 'sync'], lambda _sent: None, None)
+        if status:
+            raise EngineError('Data could not be written to the disk of %s: %s' % (row.host, _failure('ssh', status, output)))
 
     def _create_holes(self, command, path, target, progress):
         """Send the sparse files that the target lacks or has in another size. Returns the number of bytes that were sent.

@@ -19,6 +19,7 @@ _SHARED = ('beegfs', 'ceph', 'fuse.ceph-fuse', 'fuse.s3fs', 'gfs2', 'ocfs2')
 _LOCAL = ('fuse.bindfs', 'fuse.mergerfs', 'fuse.unionfs', 'overlay', 'tmpfs', 'zfs')
 _AUTOMOUNT = 'autofs'
 _NO_DISK = ('devtmpfs', 'nsfs', 'overlay', 'proc', 'squashfs', 'sysfs', 'tmpfs')
+_EXACT_TIMES = ('btrfs', 'ext3', 'ext4', 'xfs')
 # As in the kernel.
 _MOST_LINKS = 40
 
@@ -127,6 +128,16 @@ def local_disks(table: list[Mount]) -> list[str]:
 def is_in_memory(path: str) -> bool:
     """Whether a path is on a RAM disk, which is empty after each boot."""
     return _mount_at(path).kind in ('ramfs', 'tmpfs')
+
+
+def has_late_times(path: str) -> bool:
+    """Whether a write through mmap at or below a path may change the time of its file only when
+    the page is written to the disk, as with FUSE. Elsewhere, the first write to a clean page does.
+    """
+    table = mounts()
+    real = _followed(path, table)
+    below = [each for each in table if each.point.startswith(real + '/')]
+    return any(each.kind not in _EXACT_TIMES for each in (_nearest(real, table), *below))
 
 
 def _mount_at(path: str) -> Mount:

@@ -116,12 +116,13 @@ def test_the_last_copy_takes_only_the_changes_unless_the_clock_was_set(ring, h1,
     move.source()
     since_ns = (move.record.source_times['copying data'] + min(0, jump_ms)) * 10 ** 6
     assert h1.others.transfer.copy.call_args_list[1:] == [call(ring.of('h2'), move.id, 0, ANY, since_ns, progress=ANY, limit_s=None, is_last=is_partial,
-                                                               is_paused=False, original='')]
+                                                               is_paused=False, syncs_later=False, original='')]
 
 
 def test_data_that_was_not_copied_before_the_stop_is_copied_completely(ring, h1):
     move = ring.run(data=True).ask().until('stopped')
-    h1.others.transfer.copy.assert_called_once_with(ring.of('h2'), move.id, 0, ANY, 0, progress=ANY, limit_s=None, is_last=False, is_paused=False, original='')
+    h1.others.transfer.copy.assert_called_once_with(ring.of('h2'), move.id, 0, ANY, 0, progress=ANY, limit_s=None, is_last=False, is_paused=False,
+                                                    syncs_later=False, original='')
 
 
 @pytest.mark.parametrize('exclusive', [False, True])

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import mmap
 import os
 import shutil
 import struct
@@ -19,7 +20,8 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
 from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer import data_server, ssh
 from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.ssh import SshTransfer
-from ansible_collections.ringfleet.core.plugins.module_utils.lib.files import changes
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files import changes, mount_table
+from lab.disks import mounted_xfs
 
 from unit.module_utils.transfer.conftest import MOVE, TARGET
 
@@ -103,6 +105,33 @@ def test_the_copy_is_on_the_disk_of_the_target_before_the_source_goes_on(
     monkeypatch.setattr(data_server.subprocess, "run", record)
     transfer.copy(TARGET, MOVE, number, str(source / "rows" if number else source))
     assert calls[-2:] == ["rsync", "sync"]
+    calls.clear()
+    transfer.copy(TARGET, MOVE, number, str(source / "rows" if number else source), syncs_later=True)
+    assert "sync" not in calls
+    transfer.sync(TARGET, MOVE)
+    assert calls[-2:] == ["rsync", "sync"]
+
+
+def test_a_target_that_has_restarted_does_not_confirm_a_copy(transfer: SshTransfer) -> None:
+    with pytest.raises(EngineError, match="has restarted during the copy"):
+        transfer.sync(TARGET, MOVE)
+
+
+@pytest.mark.parametrize("on_xfs", [False, True])
+def test_a_mapped_write_after_the_last_round_arrives_without_a_flush(transfer: SshTransfer, tmp_path: Path, on_xfs: bool) -> None:
+    with mounted_xfs(tmp_path) as disk:
+        folder = (disk if on_xfs else tmp_path) / "mapped"
+        folder.mkdir()
+        (folder / "pages").write_bytes(b"a" * 4096)
+        with (folder / "pages").open("r+b") as stream, mmap.mmap(stream.fileno(), 4096) as mapped:
+            mapped[:1] = b"b"
+            since_ns = time.time_ns()
+            mapped.flush()
+            transfer.copy(TARGET, MOVE, 0, str(folder))
+            mapped[:1] = b"c"
+            transfer.copy(TARGET, MOVE, 0, str(folder), since_ns, is_paused=True)
+        assert (tmp_path / "target" / "pages").read_bytes()[:1] == b"c"
+        assert [mount_table.has_late_times(each) for each in (str(disk), "/dev/shm")] == [False, True]
 
 
 def test_the_time_limit_includes_the_search_for_modified_files(
