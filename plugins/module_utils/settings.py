@@ -44,6 +44,8 @@ KEYS = {
     'address': Key(str, REQUIRED, about='address at which the other hosts reach this one'),
     'more_addresses': Key(list, [], about='further addresses at which this host answers published ports, such as one of IPv6'),
     'virtual_ip': Key(str, '', about='address that one of the hosts has at any time, empty for none'),
+    'virtual_ip_unicast': Key(bool, False, about='whether keepalived sends to each member instead of a multicast group'),
+    'virtual_ip_command': Key(list, [], about='command that claims the virtual address from a provider, empty for none'),
     'contact_points': Key(list, REQUIRED, about='addresses of ring nodes, starting with the one on this host'),
     'datacenter': Key(str, 'dc1', about='datacenter of the ring'),
     'rack': Key(str, 'rack1', about='rack of this host'),
@@ -149,7 +151,7 @@ def _problem(name, key, value):
     """Why ``value`` is invalid for the setting ``name``, or None."""
     if key.kind is float and isinstance(value, int) and not isinstance(value, bool):
         value = float(value)
-    if not isinstance(value, key.kind) or isinstance(value, bool):
+    if not isinstance(value, key.kind) or isinstance(value, bool) and key.kind is not bool:
         return '%s: is %s, must be %s (%s)' % (name, type(value).__name__, key.kind.__name__, key.about)
     if key.least is not None and value < key.least:
         return '%s: is %s, must be at least %s (%s)' % (name, value, key.least, key.about)
@@ -219,8 +221,13 @@ def from_dict(data, where='configuration'):
         elif name in ('mesh_sources', 'more_addresses'):
             problems.extend('%s: %s is not an IP address or a network such as 10.0.0.0/8' % (name, each) for each in value if not _is_network(each))
         values[name] = tuple(value) if isinstance(value, list) else value
-    if values.get('hook_command') and not problems and not os.path.isabs(values['hook_command'][0]):
-        problems.append('hook_command: is %s, must begin with an absolute path' % values['hook_command'][0])
+    for name in ('hook_command', 'virtual_ip_command'):
+        if values.get(name) and not problems and not os.path.isabs(values[name][0]):
+            problems.append('%s: is %s, must begin with an absolute path' % (name, values[name][0]))
+    if not problems and values['virtual_ip_command'] and not values['virtual_ip']:
+        problems.append('virtual_ip_command: needs virtual_ip, the address that it claims')
+    if not problems and values['virtual_ip_unicast'] and values['virtual_ip'] and (':' in values['virtual_ip']) != (':' in values['address']):
+        problems.append('virtual_ip_unicast: virtual_ip and address must both be IPv4, or both IPv6')
     if 'host' in values and not problems:
         check_host_name(values['host'])
     if values.get('log_level') not in ('DEBUG', 'INFO', 'WARNING', 'ERROR'):

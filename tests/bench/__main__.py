@@ -13,7 +13,7 @@ from dataclasses import dataclass
 
 from bench import (
     ambassadors, archive, balance, corpus, corpus_moves, decide, deploy, downtime, drain, failover, false_loss, fencing, fleet, freezes, history, join, move,
-    proxy, release, replicas, sampling, scale, score, standby, through, watcher,
+    proxy, release, replicas, sampling, scale, score, standby, through, wal, watcher,
 )
 
 
@@ -51,6 +51,7 @@ BENCHMARKS = {
     "false-loss": Benchmark(false_loss.run, needs_hosts=True),
     "freezes": Benchmark(freezes.run, needs_hosts=True),
     "fencing": Benchmark(fencing.run, needs_hosts=True),
+    "wal": Benchmark(wal.run, needs_hosts=True),
     "join": Benchmark(join.run, needs_hosts=False),
 }
 

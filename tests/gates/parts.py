@@ -47,6 +47,7 @@ _ANSIBLE = ("tests/unit/playbooks", "tests/unit/roles")
 _UNITS = _without_lab("units", "single files", "tests/unit", "tests/lab", options=tuple(f"--ignore={each}" for each in _ANSIBLE))
 _SIMULATED = ("tests/simulation", "tests/contract")
 _LAB = Part("lab", "create three hosts", lab.up)
+_LAB_DISKS = Part("lab-disks", "create three hosts with disks of their own", partial(lab.up, disks=True))
 _FLEET = Part("fleet", "bare hosts join and pass their drill", lab.join)
 
 FAST = Plan("make fast", early=(*_QUICK, _UNITS, _without_lab("sample", "a fifth of the simulator's tests", *_SIMULATED, options=_slice(1, 5))))
@@ -61,7 +62,7 @@ TEST = Plan(
         _UNITS,
         _without_lab("playbooks", "roles and playbooks on simulated fleets", *_ANSIBLE),
     ),
-    setup=(Part("lab-disks", "create three hosts with disks of their own", partial(lab.up, disks=True)),
+    setup=(_LAB_DISKS,
            _on_lab("upgrade", "a fleet of 3316a51 with data, copies, points and a lock is upgraded", f"{_UPGRADE}[3316a51]")),
     on_lab=(
         Part("members", "the hosts and their ring, checked from outside", lab.molecule("join", "converge")),
@@ -105,13 +106,16 @@ SHARES = (
         _on_lab("history", "restores, rollbacks and the loss of all hosts, with restic and S3", "tests/history"),
     )),
     Plan("share 7", setup=(_LAB, _FLEET), on_lab=(
-        _on_lab("proxies", "the examples for HTTPS", "tests/integration/proxies"),
+        _on_lab("proxies", "the examples for HTTPS; the virtual address in a cloud", "tests/integration/proxies"),
         _on_lab("uninstall", "an upgrade to a newer version, and uninstalling", "tests/life/test_0_joining_again.py",
                 "tests/life/test_1_newer_version.py", "tests/life/test_2_uninstall.py"),
     )),
     Plan("share 8", setup=(_LAB, _FLEET), on_lab=(
         _on_lab("servers", "ring nodes heal; drills; full disks, noexec and hardened SSH servers", "tests/integration/servers"),
         _on_lab("formats", "fleets with tables of version 6 are upgraded", "tests/life/test_5_first_format.py"),
+    )),
+    Plan("share 9", setup=(_LAB_DISKS, _FLEET), on_lab=(
+        _on_lab("streaming", "PostgreSQL's log survives power cuts, and is restored to a second", "tests/integration/streaming"),
     )),
 )
 # The minor version that runs share 1. When you add a share, choose it so that the present version keeps its own.

@@ -33,6 +33,7 @@ from simulator.fake_guard import FakeGuard, FakeProcesses
 from simulator.fake_host import FakeFreezer, FakeHost
 from simulator.fake_host_files import FakeHostFiles
 from simulator.fake_namespaces import FakeNamespaces
+from simulator.fake_keepalived import FakeKeepalived
 from simulator.fake_netfilter import FakeNetfilter
 from simulator.fake_restic import FakeRestic
 from simulator.fake_ring_node import FakeRingNode
@@ -143,6 +144,7 @@ class SimulatedHost:
         self.alive = True
         self.route_ms = 0.5
         self.disk = 10 << 30
+        self.keepalived = FakeKeepalived()
         self.settings = {}
         self.boot_id = 'boot'
         self.events_since = None
@@ -198,6 +200,7 @@ class SimulatedHost:
             self.hook.run, FakeProcesses(self.engine), self.namespaces, self.tunnel, self.datagrams, self.run_agent, self.fence,
             self.ring_node, self.local_host, Guarded(self.freezer, self.fuse), self.new_id, one_after_the_other,
             busybox=lambda: self.drill.files, http_get=self.drill.get, restic=Guarded(self.restic, self.fuse), offsite=self.offsite,
+            keepalived=self.keepalived,
             compose=lambda arguments: fake_compose.config(self.host_files, arguments), receivers=self.receivers, courier=FakeCourier(self, self.fleet.services))
 
     def probe(self, address, port):

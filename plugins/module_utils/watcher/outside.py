@@ -29,6 +29,7 @@ from ..lib import ids, workers
 from ..lib.clock import Clock
 from ..lib.workers import ForEach, Lock, Workers
 from ..model import HostRow
+from ..network.address.keepalived import Keepalived
 from ..network.mesh.netfilter import Netfilter
 from ..network.shared.namespaces import Namespaces
 from ..network.surroundings.host import Host
@@ -81,6 +82,7 @@ class Outside:
     http_get: Callable[[str, int], str] = http_client.get
     compose: Callable[[Sequence[str]], str] = run_compose
     restic: Restic = field(default_factory=Restic)
+    keepalived: Keepalived = field(default_factory=Keepalived)
     offsite: Offsite | None = None
     receivers: Receivers = Receivers()
     courier: Courier = field(default_factory=Courier)

@@ -177,6 +177,7 @@ from ..moves.migration.state_machine import DONE, UNHEALTHY
 from ..moves.migration.target import Target
 from ..moves.replacement.controller import Replacements
 from ..names import DRILL
+from ..network.address.controller import VirtualAddress
 from ..network.mesh.api import PortApi
 from ..network.mesh.claims import Claims
 from ..network.mesh.controller import Mesh
@@ -499,6 +500,10 @@ class Watcher:
             last_pass=self.last_pass, me=self.me, members=self.members, new_lock=self.new_lock,
             records=self.records, settings=self.settings, tunnel=self.tunnel,
             workloads=self.workloads)
+        self.virtual_address = VirtualAddress(
+            outside.keepalived, clock=self.clock, for_each=self.for_each, key=self.key,
+            log=self.log, members=self.members, notice=self.notice, routes=self.routes,
+            settings=self.settings)
         self.traffic_switch = TrafficSwitch(
             Diverters(clock=self.clock, engine=self.engine, namespaces=outside.namespaces,
                       records=self.records),
@@ -1178,6 +1183,11 @@ class Watcher:
         every(2.0, 'postponed inspections', self.inspector.notice_upgrade)
         every(2.0, 'unhealthy containers', only(self.unhealthy.run))
         aside(1.0, 'shared networks', only(self.shared_networks.run))
+        if settings.virtual_ip and settings.docker_url:
+            if settings.virtual_ip_unicast:
+                aside(1.0, 'peers of keepalived', self.virtual_address.follow_members)
+            aside(1.0 if settings.virtual_ip_command else 10.0, 'virtual address',
+                  self.virtual_address.run)
 
         every(
             lambda: settings.poll_busy_s if self.migrations.open or self.detector.alerted else 10.0,
@@ -1363,6 +1373,7 @@ class Watcher:
             lambda: self.standby.problems().values(), self.standby.unprotected,
             self.disks.problems, self.rehearsal.creations.problems, self.replicas.problems,
             self.dead_docker.problems, self.power.problems, self.renewed.problems,
+            self.virtual_address.problems,
             self.standings.problems,
             self.recorder.problems, self.doubts.problems, self.restorer.problems,
             self.drills.problems, self.keeper.problems, self.offsite.problems, self.trials.problems,

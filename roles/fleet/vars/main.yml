@@ -20,6 +20,12 @@ fleet_variables:
   ringfleet_virtual_ip:
     type: str
     description: free IP address that one of the hosts has at any time, and at which published ports answer (default none)
+  ringfleet_virtual_ip_unicast:
+    type: bool
+    description: whether keepalived sends to each member, for networks without multicast (default false)
+  ringfleet_virtual_ip_command:
+    type: list
+    description: command with its arguments that claims the virtual IP address from your provider (default none)
   ringfleet_ring:
     type: str
     description: name of the ring (default ringfleet)

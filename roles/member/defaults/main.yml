@@ -6,6 +6,8 @@ member_rack: rack1
 member_facts: {}
 member_more_addresses: []
 member_virtual_ip: ""
+member_virtual_ip_unicast: false
+member_virtual_ip_command: []
 member_witness: false
 member_busybox: true
 member_ca_certificate: ""

@@ -61,6 +61,15 @@ argument_specs:
           - A free IP address in the network of the hosts, which one of them has at any time (keepalived). Published ports answer there too. Empty for none.
         type: str
         default: ""
+      member_virtual_ip_unicast:
+        description: Whether keepalived sends to each member, for networks without multicast. It must be the same on all hosts.
+        type: bool
+        default: false
+      member_virtual_ip_command:
+        description: A command with its arguments that claims the virtual IP address from a provider. It runs on the master, if that reaches a majority.
+        type: list
+        elements: str
+        default: []
       member_witness:
         description: Whether the host has no Docker. It takes part in the ring and in votes, but runs no applications.
         type: bool

@@ -65,6 +65,8 @@ member_guard_code: "{{ query('ansible.builtin.file', *member_guard_files) | join
 # The own ring node comes first, because it is the nearest. Three others are enough to find the ring, so that a larger fleet restarts no watcher.
 member_watcher_config: >-
   {{ {'host': inventory_hostname, 'address': member_address, 'more_addresses': member_more_addresses, 'virtual_ip': member_virtual_ip,
+      'virtual_ip_unicast': member_virtual_ip_unicast | bool,
+      'virtual_ip_command': [member_virtual_ip_command] | flatten | map('string') | list,
       'datacenter': member_datacenter, 'rack': member_rack, 'facts': member_facts,
       'contact_points': [member_address] + (member_peers.values() | list)[:3],
       'storage_port': member_storage_port, 'native_port': member_native_port, 'ssh_port': member_ssh_port, 'guard_port': member_guard_port,

@@ -106,6 +106,8 @@ JOB_OVERDUE = _kind('job-overdue', WARNING)
 
 # Network
 PORT_CONFLICT = _kind('port-conflict', WARNING)
+ADDRESS_UNCLAIMED = _kind('address-unclaimed', CRITICAL)
+ADDRESS_CONFLICT = _kind('address-conflict', WARNING)
 TUNNEL_FAILED = _kind('tunnel-failed', WARNING)
 TUNNEL_BLOCKED = _kind('tunnel-blocked', WARNING)
 NOT_ENCRYPTED = _kind('not-encrypted', WARNING)

@@ -47,7 +47,8 @@ _CAUSES: dict[ProblemKind, dict[str, tuple[ProblemKind, ...]]] = {
         _FLEET: (kinds.NO_TOLERANCE,)},
 }
 # If their peers are gone, these only say so again, with advice that cannot help.
-_ECHOES = (kinds.TUNNEL_BLOCKED, kinds.RING_SPLIT, kinds.RING_PORT_CLOSED, kinds.COPY_FAILED)
+_ECHOES = (kinds.TUNNEL_BLOCKED, kinds.RING_SPLIT, kinds.RING_PORT_CLOSED, kinds.COPY_FAILED,
+           kinds.ADDRESS_CONFLICT)
 
 
 def with_causes(problems: Iterable[Problem]) -> list[Problem]:

@@ -1,0 +1,55 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The keepalived of this host, and the command that claims its address from a provider."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+
+from ...errors import FilesError, NetworkError
+from ...lib.commands import execute, scope
+from ..kernel.iproute import listed
+
+# The role member includes it in the configuration.
+_PEERS = Path('/var/lib/ringfleet/unicast-peers.conf')
+_RELOAD = ('systemctl', '--no-block', 'try-reload-or-restart', 'ringfleet-address.service')
+_UNIT = Path('/etc/systemd/system/ringfleet-address.service')
+_TIMEOUT_S = 30.0
+
+
+class Keepalived:
+    """Methods raise NetworkError if a program of the host fails."""
+
+    @staticmethod
+    def is_master(address: str) -> bool:
+        """Whether a device has the address. A bind cannot tell that with ip_nonlocal_bind."""
+        return any(any(device.get('addr_info', ()))
+                   for device in listed('ip', 'address', 'show', 'to', address))
+
+    @staticmethod
+    def set_peers(own: str, peers: Sequence[str]) -> None:
+        """Send VRRP from one address to these. The master keeps the virtual address meanwhile.
+
+        :raises FilesError: the configuration cannot be written.
+        """
+        lines = ['unicast_src_ip ' + own, 'unicast_peer {', *peers, '}'] if peers else []
+        new = _PEERS.with_suffix('.new')
+        try:
+            new.write_text('\n'.join(['# Written by the watcher', *lines, '']), encoding='utf-8')
+            os.replace(new, _PEERS)
+        except OSError as exc:
+            raise FilesError('%s cannot be written: %s' % (_PEERS, exc)) from exc
+        # A new host gets its watcher first.
+        failure = execute(_RELOAD, '', {}, _TIMEOUT_S)[1] if _UNIT.exists() else ''
+        if failure:
+            raise NetworkError('keepalived cannot be reloaded: systemctl ' + failure)
+
+    @staticmethod
+    def claim(command: Sequence[str], variables: Mapping[str, str]) -> str:
+        """Run the user's command. Returns how it failed, which may contain secrets, or ''."""
+        # The tools of providers need more memory than the watcher has, and their files in HOME.
+        return execute([*scope('claim of the virtual address'), *command], '',
+                       {'HOME': os.path.expanduser('~root'), **variables}, _TIMEOUT_S)[1]
