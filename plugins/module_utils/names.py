@@ -49,6 +49,7 @@ LABEL_IMAGE_NAME = 'ringfleet.image'
 LABEL_HOST_NAME = 'ringfleet.kept_hostname'
 LABEL_STANDBY = 'ringfleet.standby'
 LABEL_STANDBY_MAX_AGE = 'ringfleet.standby.max_age'
+LABEL_STANDBY_FAILOVER = 'ringfleet.standby.failover'
 LABEL_STANDBY_BEFORE = 'ringfleet.standby.before'
 LABEL_STANDBY_AFTER = 'ringfleet.standby.after'
 LABEL_WAL = 'ringfleet.standby.wal'
@@ -58,6 +59,7 @@ LABEL_AUTO_ROLLBACK = 'ringfleet.auto_rollback'
 # All labels that users may set. Every other ringfleet.* label except those that ringfleet sets is reported as unknown.
 USER_LABELS = (LABEL_MANAGED, LABEL_MODE, LABEL_LOG_ERRORS, LABEL_REQUIRE, LABEL_PREFER, LABEL_AVOID, LABEL_REBALANCE, LABEL_PRIORITY, LABEL_WAL, LABEL_WAL_KEEP,
                LABEL_EXCLUSIVE, LABEL_RESTART, LABEL_RESTART_UNHEALTHY, LABEL_ON_CONFLICT, LABEL_VOLUMES, LABEL_DOCKER, LABEL_MESH, LABEL_STANDBY,
+               LABEL_STANDBY_FAILOVER,
                LABEL_STANDBY_MAX_AGE, LABEL_STANDBY_BEFORE, LABEL_STANDBY_AFTER, LABEL_REPLICAS, LABEL_IGNORE, LABEL_HISTORY, LABEL_AUTO_ROLLBACK)
 
 # Part of the names of data that was put aside (workloads/aside.py).

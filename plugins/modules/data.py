@@ -76,7 +76,10 @@ def decide(module: AnsibleModule, client: Client) -> dict[str, Any]:
     """Return the module's result for an application."""
     name, state = module.params['name'], module.params['state']
     called = 'data.accept' if state == 'accepted' else 'standby.use'
-    is_needed = client.call(called, name=name, check=True)['needed']
+    answer = client.call(called, name=name, check=True)
+    is_needed = answer['needed']
+    if 'warning' in answer:
+        module.warn(answer['warning'])
     if is_needed and not module.check_mode:
         client.call(called, name=name)
     after = '%s: %s\n' % (name, state)

@@ -146,7 +146,8 @@ def back(client, arguments):
 def use_copy(client, arguments):
     """Start an application of a lost host with the newest copy of its data, even if that is older than its label allows."""
     answer = client.call('standby.use', name=arguments.name)
-    return answer, '%s will start with the newest copy of its data. "ringfleet why %s" shows the progress.' % (answer['name'], answer['name']), True
+    text = '%s will start with the newest copy of its data. "ringfleet why %s" shows the progress.' % (answer['name'], answer['name'])
+    return answer, text + ('\nWARNING: %s' % answer['warning'] if 'warning' in answer else ''), True
 
 
 def take_back(client, arguments):

@@ -104,7 +104,7 @@ def _become(
     if words.command in ('up', 'restart'):
         _deploy(client, arguments, project, place, environment, lock.by)
     if words.command == 'exec' and place.get('is_exclusive') and place.get('is_watched'):
-        # Only exclusive applications have copies. Without an answer, the command may still work.
+        # It may be paused for a copy. Without an answer, the command may still work.
         with contextlib.suppress(RingfleetError):
             client.poll(bool, 'compose.admit', timeout_s=_PAUSE_S, patience_s=_POLL_S,
                         host=place['host'], name=project.name)

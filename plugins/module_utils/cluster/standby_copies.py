@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field, replace
 
+from ..engine.failover_label import MANUAL, mode_in_force
 from ..from_dict import FromDict
 from ..model import FleetRow
 from ..names import WITNESS
@@ -91,6 +92,8 @@ class StandbyCopies(FromDict):
     before_deployment: tuple = ()
     # The generation of a copy that becomes one because no other may follow.
     ended: int = 0
+    # The mode that the owner has chosen, '' for the default. Read it with engine.failover_label.mode_in_force.
+    failover: str = ''
 
     @classmethod
     def from_dict(cls, data):
@@ -114,6 +117,10 @@ class StandbyCopies(FromDict):
     def overrides(self, report):
         """Whether "ringfleet use-copy" was run after this LoadReport. A pinned workload may get no new copy, which would end ``is_forced``."""
         return self.is_forced and report is not None and report.sampled_at == self.forced_at
+
+    def is_manual(self, row):
+        """Whether there are copies, and only "ringfleet use-copy" starts one. :param row: the WorkloadRow."""
+        return bool(self.hosts) and mode_in_force(row, self.failover) == MANUAL
 
     def unforced(self, max_age_s):
         """The same after the failover for which a person ran "ringfleet use-copy", or after the return of the host."""

@@ -34,6 +34,18 @@ class HostVersions:
         # A watcher that has just started may not have read the hosts yet.
         return bool(self._members.hosts())
 
+    def lacking(self, version: str) -> dict[str, bool]:
+        """{host that may run an older version: whether that is certain}. Hosts that are down count,
+        because they may return.
+        """
+        heartbeats = {row.host: self._heartbeats.heartbeat_of(row.host)
+                      for row in self._members.hosts()
+                      if row.host != self._host and row.state != LEFT}
+        if not self._members.hosts():
+            return {'the other hosts': False}
+        return {host: each is not None for host, each in sorted(heartbeats.items())
+                if each is None or _numbers(each.version) < _numbers(version)}
+
     def has_older(self, version: str) -> bool:
         """Whether a host that is up is known to run an older version.
 

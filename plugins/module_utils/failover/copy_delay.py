@@ -13,6 +13,7 @@ from ..cluster.detector.detector import FailureDetector
 from ..cluster.host_states import DOWN
 from ..cluster.membership import Membership
 from ..cluster.standby_copies import StandbyCopies
+from ..engine.failover_label import IMMEDIATE, WAIT, mode_in_force
 from ..lib.clock import Clock
 from ..model import WorkloadRow
 from ..settings import Settings
@@ -42,7 +43,8 @@ class CopyDelay:
 
     def wait_of(self, row: WorkloadRow, copies: StandbyCopies) -> Wait | None:
         """None if the workload has no copies, or may start with one now."""
-        if not copies.hosts:
+        mode = mode_in_force(row, copies.failover)
+        if not copies.hosts or mode == IMMEDIATE:
             return None
         host = self._members.of(row.owner)
         is_away = host is not None and host.state != DOWN and self._members.maintenance_left_s(host)
@@ -50,7 +52,8 @@ class CopyDelay:
             # Its lease expired before the maintenance. The usual wait begins again after it.
             self._ends.pop((row.owner, row.name), None)
             return Wait(row.owner, _AWAY % row.owner, ITS_HOST)
-        now, delay_s = self._clock.monotonic(), self._settings.standby_delay_s
+        now = self._clock.monotonic()
+        delay_s = self._settings.standby_delay_s if mode == WAIT else 0.0
         usual, longer = self._ends.get((row.owner, row.name), (now + delay_s, -math.inf))
         # It never shrinks: a host that returns sends heartbeats before it has its lease again.
         longer = max(longer, now + _OUTAGES * delay_s - self._clock.boottime(),

@@ -101,6 +101,9 @@ class DeadDocker:
             return 'it is %s' % lock
         report, copies = self._placing.report(row), self._placing.copies(row)
         hosts = self._members.hosts()
+        if report is not None and not report.pinned and copies.is_manual(row):
+            # With its newest data it loses nothing, so that needs no person.
+            return '' if copies.is_forced else str(self._giving_away.why_data_stays(row))
         if report is None or not report.data or report.pinned or copies.usable(hosts, report):
             return str(pinned(row, report, copies, hosts))
         return str(self._giving_away.why_data_stays(row))

@@ -16,7 +16,7 @@ from ..cluster.detector.range_quorum import Quorums
 from ..cluster.host_states import NORMAL
 from ..cluster.leases import lease_rules
 from ..cluster.membership import Membership
-from ..cluster.scheduler.evacuate import Leaver, pinned
+from ..cluster.scheduler.evacuate import BY_HAND, Leaver, pinned
 from ..cluster.scheduler.rehearse import Rehearsal
 from ..cluster.standby_copies import StandbyCopies, all_copies
 from ..model import RUNNING, HostRow, WorkloadRow
@@ -118,7 +118,7 @@ class Forecast:
     def _waits(self, host, running):
         found = running + [{'name': row.name, 'reason': STOPPED_BY_USER, 'stopped': True, 'obstacle': ''}
                            for row in self._owned.get(host, ()) if row.desired_state != RUNNING]
-        return [dict(each, accepted=any(fnmatchcase(each['name'], glob) for glob in self._accept))
+        return [dict(each, accepted=each['reason'] == BY_HAND or any(fnmatchcase(each['name'], glob) for glob in self._accept))
                 for each in sorted(found, key=lambda each: each['name'])]
 
     def _after(self, host, name):

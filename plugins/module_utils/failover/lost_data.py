@@ -70,6 +70,8 @@ class LostData:
         self._placing.begin()
         ending, delay_s = self._ending(view), max(self._settings.standby_delay_s, _LEAST_S)
         for row in (each for each in down if each.name not in ending):
+            if not row.exclusive and not self._placing.copies(row).hosts:
+                continue
             try:
                 lost = self._giving_away.lost_data(row)
             except RingfleetError as exc:
@@ -108,4 +110,4 @@ class LostData:
         if row.owner != self._host or row.desired_state != RUNNING or row.instance in up:
             return False
         # The user who has locked it may be working on the disk.
-        return row.exclusive and not row.move and lock_of(row, self._clock.wall()) is None
+        return not row.move and lock_of(row, self._clock.wall()) is None

@@ -125,16 +125,18 @@ class Rescheduler:
         return found
 
     def copies(self, row):
-        """The StandbyCopies of a workload, read once a pass. Only exclusive workloads have some.
+        """The StandbyCopies of a workload, read once a pass.
 
         While the ring was out of reach, the host reported nothing and its workloads wrote on. So the copies are older than its last report shows.
         """
-        if not row.exclusive:
-            return StandbyCopies()
         if self._copies is None:
             self._copies = all_copies(self._store)
+        found = self._copies.get(row.name, StandbyCopies())
+        if not (row.exclusive or found.failover or found.is_forced):
+            # They are left from a version with the label ringfleet.standby.
+            return StandbyCopies()
         unreported_s = max(self._detector.silent_s(row.owner), self._failsafe_time.of(self._members.of(row.owner)))
-        return self._copies.get(row.name, StandbyCopies()).aged(unreported_s)
+        return found.aged(unreported_s)
 
     def standing(self, row):
         """The Wait of a workload after its last try, or None when it is time for the next one."""

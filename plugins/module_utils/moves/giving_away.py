@@ -79,7 +79,10 @@ class GivingAway:
         if self.is_docker_dead():
             runs = self._without_docker.running_reason(row.name, row.instance)
             return '' if runs else 'Docker does not answer'
-        return self.lost_data(row) if row.exclusive else ''
+        return self.lost_data(row) if self._may_have_copies(row) else ''
+
+    def _may_have_copies(self, row: WorkloadRow) -> bool:
+        return row.exclusive or bool(copies_of(self._store, row.name).hosts)
 
     def own_data(self, row: WorkloadRow) -> dict[str, Any]:
         """The fields of the MovePlan for a workload without a copy on its target: all of its data
@@ -135,8 +138,11 @@ class GivingAway:
         else:
             return ''
         # Other or older data may be what a person wants, such as a backup. They must say so.
-        is_forced = not verdict.may_start and copies_of(self._store, row.name).is_forced
-        is_lost = is_forced or verdict.kind is Kind.MISSING and not self._is_pinned(row)
+        if verdict.may_start:
+            return ''
+        copies = copies_of(self._store, row.name)
+        is_lost = copies.is_forced or verdict.kind is Kind.MISSING and not (
+            copies.is_manual(row) or self._is_pinned(row))
         return texts.reason(verdict) if is_lost else ''
 
     def _is_pinned(self, row: WorkloadRow) -> bool:
@@ -174,21 +180,21 @@ class GivingAway:
             # A coordinator can neither block the old copy nor send its data.
             raise MoveRefused('%s failed before it had handed the application over' % plan.source)
         if self.is_docker_dead():
-            return self._without(plan)
-        if not row.exclusive:
+            return self._without(plan, row)
+        if not self._may_have_copies(row):
             raise MoveRefused(_BACK)
         waits = self._start_gate.ensure_stopped(plan.instance) if is_there else ''
         if not waits and not self.lost_data(row):
             raise MoveRefused('its host can run it again')
         return str(waits)
 
-    def _without(self, plan: MovePlan) -> str:
+    def _without(self, plan: MovePlan, row: WorkloadRow) -> str:
         runs = self._without_docker.running_reason(plan.name, plan.instance)
         if runs:
             raise MoveRefused(runs)
         if self._lease.start_under_way():
             return 'a start that is under way'
-        paths, since_ns = self._data(plan) if plan.data else ({}, 0)
+        paths, since_ns = self._data(plan, row) if plan.data else ({}, 0)
         if self._copied.get(plan.name, ('', 0))[0] != plan.id:
             # A Docker that returns during a long copy must find its containers unblocked.
             began_ns = self._clock.wall() * 10 ** 6
@@ -204,14 +210,16 @@ class GivingAway:
             raise MoveRefused(_BACK)
         return ''
 
-    def _data(self, plan: MovePlan) -> tuple[dict[int, str], int]:
+    def _data(self, plan: MovePlan, row: WorkloadRow) -> tuple[dict[int, str], int]:
         """({number: path} of the data on this host, when the copy on the target was taken, in
         nanoseconds since the epoch). Without paths if the disk with the data is gone.
 
         :raises MoveRefused: it is not certain that this is the right data.
         """
         verdict = self._ledger.check_folders(plan.name, plan.instance)
-        if verdict.kind is Kind.MISSING and not plan.lineage:
+        copies = copies_of(self._store, plan.name)
+        may_use_copy = copies.is_forced or not copies.is_manual(row)
+        if verdict.kind is Kind.MISSING and not plan.lineage and may_use_copy:
             self._log.warning('application %s: its copy starts as it is: %s', plan.name,
                               texts.reason(verdict))
             return {}, 0
@@ -219,7 +227,7 @@ class GivingAway:
             raise MoveRefused(texts.reason(verdict))
         request = kept(self._store, self._key, plan.name, plan.spec_hash).request
         found = self._paths(plan.name, request)
-        copy = copies_of(self._store, plan.name).hosts.get(plan.target)
+        copy = copies.hosts.get(plan.target)
         if copy is None and not plan.lineage:
             raise MoveRefused(_UNKNOWN)
         # On the target, wrong data would look right and replace the other copies.

@@ -14,8 +14,8 @@ from ..cluster.last_pass import LastPass
 from ..cluster.leases.lease import Lease
 from ..cluster.leases.start_gate import StartGate
 from ..cluster.workload_status import COPY, LEFTOVER, OURS, REPLACES
+from ..engine.failover_label import has_lease
 from ..engine.interface import Engine
-from ..engine.labels import is_exclusive
 from ..errors import ContainerLocked, EngineError, EngineUnavailable, NoSuchContainer
 from ..lib.clock import Clock
 from ..lib.observability.hooks import FENCED, Hooks
@@ -118,7 +118,8 @@ class LeaseController:
             self._arm(workload)
 
     def _exclusive(self):
-        return [each for each in self._last_pass.view.managed if is_exclusive(each.labels)]
+        view = self._last_pass.view
+        return [each for each in view.managed if has_lease(each.labels, view.rows.get(each.name))]
 
     def release(self, workload):
         """A workload was released: Docker restarts its containers again as their labels say, and the guard leaves them alone."""

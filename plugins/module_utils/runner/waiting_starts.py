@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from ..engine.labels import is_exclusive
+from ..engine.failover_label import has_lease
 from ..errors import ContainerLocked, LabelError, NoSuchContainer
 from ..lib.problems import kinds
 from ..lib.problems.problem import Problem
@@ -72,6 +72,6 @@ def _is_ours(workload: Any) -> bool:
     if LABEL_MANAGED not in labels and LABEL_MOVE not in labels or is_one_off(labels):
         return False
     try:
-        return not has_leftover_name(workload.name, workload.id) and not is_exclusive(labels)
+        return not has_leftover_name(workload.name, workload.id) and not has_lease(labels, None)
     except LabelError:
         return False

@@ -213,6 +213,7 @@ from ..runner.reconcile.adoption import Adoption
 from ..runner.reconcile.api import WorkloadApi
 from ..runner.reconcile.controller import Reconciler
 from ..runner.reconcile.duplicates import Duplicates
+from ..runner.reconcile.failover_modes import FailoverModes
 from ..runner.reconcile.garbage_collector import GarbageCollector
 from ..runner.reconcile.inspector import Inspector
 from ..runner.reconcile.missing_services import MissingServices
@@ -758,6 +759,7 @@ class Watcher:
             self.store, self.workloads, self.clock, adoption, self.inspector, self.start_gate,
             self.takeovers, self.stops, self.ledger, self.host, self.settings.recreate_s,
             self.last_pass, self._more_problems, lambda: self.runner.dependents(),
+            FailoverModes(self.store, self.host_versions),
             self.journal.switching, lambda: self.supervisor.deploying())
         self.runner = Runner(
             self.host, self.last_pass, self.workloads, self.starter, self.stops,

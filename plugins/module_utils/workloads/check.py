@@ -4,7 +4,7 @@
 """Tells what a fleet could do for the applications of a host: move them, and start them elsewhere if the host fails. Changes nothing."""
 from __future__ import annotations
 
-from ..engine.labels import is_exclusive, standby_s
+from ..engine.failover_label import MANUAL, choose
 from ..errors import LabelError
 from ..lib.clock import SystemClock
 from ..names import is_one_off
@@ -37,7 +37,7 @@ def _examine(workloads, workload, pins, notes):
     containers = workloads.inspect(workload.id)
     mounts, reasons = workloads.mounts(containers), [*workloads.blocking_reasons(workload, containers), *pins]
     try:
-        failover = _failover(mounts, standby_s(workload.labels), is_exclusive(workload.labels))
+        failover = _failover(mounts, choose(workload.labels, ', '.join(mounts.shared)))
     except LabelError as exc:
         failover = ''
         reasons.append(str(exc))
@@ -47,11 +47,13 @@ def _examine(workloads, workload, pins, notes):
             'text': '. Note: '.join(['%s: %s' % (workload.name, text), *notes])}
 
 
-def _failover(mounts, standby, exclusive):
+def _failover(mounts, choice):
     """What happens to a movable workload if its host fails."""
-    if mounts.data and not standby:
+    if mounts.data and not choice.mode:
         return 'it waits for that host, which alone has %s. With the label ringfleet.standby=15m, it starts elsewhere with a copy of its data' % (
             ', '.join(str(each) for each in mounts.data))
-    if mounts.shared and not exclusive:
+    if mounts.data and choice.mode == MANUAL:
+        return 'it waits for that host, or for "ringfleet use-copy"'
+    if mounts.shared and not choice.has_lease:
         return 'it waits for that host, which may still write to %s. With the label ringfleet.exclusive=true, it starts elsewhere' % ', '.join(mounts.shared)
     return 'it starts on another one'

@@ -25,10 +25,11 @@ knows. Before an expired lease is regained, all these ids are blocked, and start
 """
 from __future__ import annotations
 
-from ...engine.labels import NO, restart_of
+from ...engine.create_request import name_of
+from ...engine.labels import NO, ON_FAILURE, restart_of
 from ...errors import Conflict, LabelError, NoSuchContainer
 from ...model import WorkloadRow
-from ...names import UP
+from ...names import LABEL_RESTART, UP
 from ..takeover import in_words, is_replacing
 
 GUARD = 'the guard has not acknowledged the container yet'
@@ -90,6 +91,22 @@ class StartGate:
     def restore_restart(self, workload):
         """Set Docker's restart policies to the values of the labels ``ringfleet.restart``, or to "no" if a label does not parse."""
         self._workloads.set_restart(workload.id, {each.name: {'Name': _policy_of(each.labels), 'MaximumRetryCount': 0} for each in workload.containers})
+
+    def resume_restart(self, workload):
+        """Let Docker restart the containers without a policy as the watcher did under the lease (runner/decision.py)."""
+        without = {name_of(each) for each in self._workloads.inspect(workload.id) if ((each['HostConfig'].get('RestartPolicy') or {}).get('Name') or NO) == NO}
+        # A service of a project may be a job, which must not run in a loop.
+        default = {LABEL_RESTART: ON_FAILURE} if len(workload.containers) > 1 else {}
+        self._workloads.set_restart(workload.id, {each.name: {'Name': _policy_of({**default, **each.labels}), 'MaximumRetryCount': 0}
+                                                  for each in workload.containers if each.name in without})
+
+    def disarm(self, workload):
+        """Remove the guard's deadlines for a workload whose row has no lease any more. Blocked containers stay blocked."""
+        armed = [each.id for each in workload.containers if self._fencing.is_armed(each.id)]
+        # The caller's row may be outdated.
+        row = self._store.read(WorkloadRow, workload.name) if armed else None
+        for each in armed if row is not None and not row.exclusive else ():
+            self._fencing.release(each)
 
     def prepare_start(self, name, ident):
         """Take steps 1 to 4. Returns why this copy cannot run here now, or ''."""

@@ -16,7 +16,7 @@ from collections.abc import Callable, Collection, Iterable
 from typing import Any, Protocol
 
 from ...engine.create_request import name_of
-from ...engine.labels import is_exclusive
+from ...engine.failover_label import has_lease
 from ...errors import EngineError
 from ...lib.clock import Clock
 from ...lib.time_slice import TimeSlice
@@ -151,7 +151,8 @@ class WithoutDocker:
         self._time.begin()
         for each in self._last_pass.view.managed:
             idents = [one.id for one in each.containers]
-            if is_exclusive(each.labels) or not any(map(self._fencing.is_blocked, idents)):
+            row = self._last_pass.view.rows.get(each.name)
+            if has_lease(each.labels, row) or not any(map(self._fencing.is_blocked, idents)):
                 continue
             if self._time.take():
                 self._release(each.name, each.id, idents, each.state in UP)

@@ -13,6 +13,8 @@ from . import select_host
 from .cooldown import DRAIN, Cause
 from .host_view import Need, predicted, promised
 
+BY_HAND = 'its failover is manual (to start its copy: ringfleet use-copy)'
+
 
 def pinned(row, report, copies, hosts):
     """Why a workload of a host that is down cannot run elsewhere, or ''.
@@ -29,6 +31,8 @@ def pinned(row, report, copies, hosts):
     reason = copies.why_unusable(hosts, report.data, report) if report is not None else ''
     if reason:
         return reason
+    if copies.is_manual(row) and (copies.failover or report is not None and report.data):
+        return BY_HAND
     return '' if row.spec_hash else 'its spec is not stored yet'
 
 

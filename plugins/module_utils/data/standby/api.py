@@ -25,6 +25,9 @@ from ..ledger import Ledger
 from .controller import StandbyCopier
 from .received import folder_of
 
+_MAY_RUN = ('Application %s has no lease, so the original may still run if %s is only cut off. Switch that host off if you can. What the original '
+            'writes is missing in the copy.')
+
 
 class StandbyApi:
     """The API methods ``standby.*``."""
@@ -66,7 +69,7 @@ class StandbyApi:
         """
         row = self._lookups.row_of(name)
         host = next((each for each in self._members.hosts() if each.host == row.owner), None)
-        is_lost = host is None or host.state == DOWN or host.lease_expired
+        is_lost = host is None or host.state == DOWN or host.lease_expired and row.exclusive
         # Its own host may have other or older data, with which the fleet does not start it.
         is_running = not is_lost and (row.owner != self._host or self._ledger.check(name, row.instance).may_start)
         if is_running and check:
@@ -80,12 +83,13 @@ class StandbyApi:
         if self._witnesses().issuperset(copies.hosts):
             raise MoveRefused('Only a witness has a copy of the data of application %s' % name,
                               'Remove ringfleet_witness for %s, and run the playbook join.' % min(copies.hosts))
-        if check:
-            return {'name': name, 'host': row.owner, 'needed': not copies.is_forced}
         last = next((each.sampled_at for each in self._store.loads(row.owner) if each.name == name), row.moved_at)
+        answer = {'name': name, 'host': row.owner, **({'warning': _MAY_RUN % (name, row.owner)} if is_lost and not row.exclusive else {})}
+        if check:
+            return dict(answer, needed=not copies.is_forced or is_lost and copies.is_manual(row) and copies.forced_at != last)
         change_copies(self._store, name, lambda found: replace(found, max_age_s=ANY_AGE_S, forced_at=last))
         tried(lambda: self._wake(name, row.owner))
-        return {'name': name, 'host': row.owner}
+        return answer
 
     def _wake(self, name, owner):
         """Let a workload run that was stopped when its host failed. Nobody can start it there any more."""

@@ -160,8 +160,7 @@ class Rehearsal:
             return any(each.state == DRAINED for each in others)
         if not refusing:
             return False
-        if row.exclusive:
-            able = able.intersection(copies_of(self._store, row.name).hosts) or able
+        able = able.intersection(copies_of(self._store, row.name).hosts) or able
         return able <= refusing
 
     def _publish(self, accepted: tuple[str, ...]) -> None:

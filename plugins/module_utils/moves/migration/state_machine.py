@@ -178,6 +178,8 @@ def _failover_action(plan, move, copy):
     """The action before the commit of a failover. If the source is down, the coordinator has no copy to stop and cannot send the image."""
     if plan.source_lives and copy.state == 'running':
         return Action(ABORT, 'the application was started again')
+    if plan.data and not plan.exclusive and copy.state == 'running':
+        return Action(ABORT, 'its host is back, and runs it with newer data')
     if move.target_step == IMAGE_WANTED and not plan.source_lives:
         return Action(ABORT, NO_IMAGE % plan.target)
     if move.target_step == IMAGE_WANTED and move.source_step != IMAGE_SENT:
@@ -231,9 +233,9 @@ def target_action(plan, row, move, copy, image_there, image_arrived, again=False
         if copy.healthy is False:
             return Action(FAIL, 'the copy is not healthy (%s, health check: %s)' % (copy.state, copy.health))
         return Action(COMMIT) if copy.healthy else Action(WAIT, 'the copy to become healthy')
-    if plan.data and (plan.mode == STOP_FIRST or plan.source_lives or plan.exclusive) and (copy.ran or copy.state != 'created'):
+    if plan.data and (copy.ran or copy.state != 'created'):
         return Action(FAIL, 'somebody has started a container that uses its data during the copy')
-    if plan.mode == FAILOVER and (plan.exclusive or plan.source_lives):
+    if plan.mode == FAILOVER and (plan.exclusive or plan.source_lives or plan.data):
         return Action(COMMIT) if move.source_step == STOPPED or not plan.source_lives else Action(WAIT_FOR_OTHER, 'the source to give it away')
     if plan.mode == FAILOVER:
         # Do not wait until the copy is healthy: the workload runs nowhere else.

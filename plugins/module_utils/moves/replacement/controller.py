@@ -29,7 +29,7 @@ from ...cluster.spec_store import kept
 from ...cluster.takeover import misfit
 from ...cluster.versions import HostVersions
 from ...cluster.workload_status import DUPLICATE
-from ...engine.labels import is_exclusive
+from ...engine.failover_label import has_lease
 from ...errors import MoveRefused, RingfleetError, StoreError
 from ...lib.backoff import Backoff
 from ...lib.clock import Clock
@@ -284,7 +284,7 @@ class Replacements:
             return '%s has the data and is %s' % (row.owner, states[row.owner])
         if states.get(self._host) in PARTING:
             return '%s is being drained. Deploy on another host' % self._host
-        if is_exclusive(here.labels) != row.exclusive:
+        if has_lease(here.labels, row) != row.exclusive:
             return 'only one of the two is exclusive. ' + _BY_HAND % (row.name, self._host)
         if not row.spec_hash or self._rival(row).is_pinned:
             return 'that one cannot move. "ringfleet why %s" shows the reasons' % row.name

@@ -126,7 +126,7 @@ class AdoptRelease:
             return True, ''
         epoch = row.epoch if owned else (row.epoch if row else 0) + 1
         self._store.put_placement(Placement(self._host, name, summary.id, epoch))
-        local = self._reconciler.inspected(summary)
+        local = self._reconciler.inspected(summary, row)
         if local.exclusive and not owned:
             # An exclusive workload must not be adopted before lease and guard are ready. The reconciler waits for them and adopts it then.
             return (True, '') if row is None or self._adoption.offer(row) is not None else None

@@ -140,7 +140,7 @@ class Adoption:
         return self._swap(row, replace(row, move='', move_to=''))
 
     def set_exclusive(self, row, exclusive):
-        """Copy the label ``ringfleet.exclusive`` to the row."""
+        """Record whether the workload runs only under a lease."""
         return self._swap(row, replace(row, exclusive=exclusive))
 
     def set_spec(self, row, spec_hash):

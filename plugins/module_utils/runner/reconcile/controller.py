@@ -17,8 +17,9 @@ from ...cluster.scheduler.placement_labels import priority, replaces
 from ...cluster.snapshot import Snapshot, inspected_in, managed_of, missing_in, with_unknown
 from ...cluster.workload_status import ADOPT, COPY, DUPLICATE, LEFTOVER, OURS, REFUSED, REPLACES, STRAY, VERSION
 from ...data import texts
+from ...engine.failover_label import has_lease
 from ...engine.interface import STATE
-from ...engine.labels import is_exclusive, standby_s
+from ...engine.labels import standby_s
 from ...errors import ContainerLocked, EngineError, EngineUnavailable, LabelError
 from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
@@ -26,8 +27,10 @@ from ...lib.time_slice import TimeSlice
 from ...model import RELEASED, RUNNING, STOPPED, HostRow, Placement, WorkloadRow
 from ...moves.migration.state_machine import took_effect
 from ...names import LABEL_MANAGED, LABEL_MOVE, LABEL_PROJECT, UP, container_of, has_leftover_name, selects, workload_of
+from ..decision import is_wanted
 from . import adoption
 from .adoption import DesiredState
+from .failover_modes import refusal
 from .pending_removals import PendingRemovals
 from .renames import Renames
 
@@ -46,6 +49,7 @@ class Reconciler:
 
     :param inspector: runner.reconcile.inspector.Inspector. :param gate: cluster.leases.start_gate.StartGate, asked before an exclusive workload is adopted.
     :param takeovers: runner.reconcile.takeover.Takeovers. :param stops: runner.stops.Stops. :param ledger: data.ledger.Ledger.
+    :param modes: runner.reconcile.failover_modes.FailoverModes.
     :param recreate_s: seconds within which a removed workload may be recreated.
     :param more_problems: () to {workload: problem} from other parts. :param dependents: as runner.controller.Runner.dependents.
     :param switching: () to the names of the workloads whose containers a restore is replacing. They are left alone.
@@ -53,7 +57,8 @@ class Reconciler:
     """
 
     def __init__(self, store, workloads, clock, adoption, inspector, gate, takeovers, stops, ledger, host, recreate_s, last_pass, more_problems, dependents,
-                 switching=frozenset, deploying=dict):
+                 modes, switching=frozenset, deploying=dict):
+        self._modes = modes
         self._deploying = deploying
         self._switching = switching
         self._stops = stops
@@ -123,6 +128,7 @@ class Reconciler:
         self._last_pass.dirty = self._last_pass.dirty or bool(renamed)
         self._refused_until, self._arriving, self._refuses = None, [], False
         switching = self._switching()
+        self._modes.begin({name for name, row in rows.items() if row.owner == self._host})
         for summary in managed:
             if container_of(summary.name, summary.id) in switching:
                 self._arriving.append(summary.name)
@@ -154,7 +160,7 @@ class Reconciler:
 
     def _reconcile_one(self, summary, rows, placements, statuses, problems):
         """Bring one workload and its row together. Updates ``rows``, ``statuses`` and ``problems``."""
-        local = self._takeovers.as_deployed(self.local(summary), rows.get(summary.name), placements.get(summary.name))
+        local = self._takeovers.as_deployed(self.local(summary, rows.get(summary.name)), rows.get(summary.name), placements.get(summary.name))
         name, status = local.name, adoption.status_of(local, rows.get(local.name), self._host, placements.get(local.name))
         if status == ADOPT and self._is_failed_copy(local):
             status = COPY
@@ -178,6 +184,8 @@ class Reconciler:
             # Store the creation request before the row names the workload. If this host died in between, no other host could create it.
             found = self._inspector.of(summary)
             local = replace(local, spec_hash=found.spec_hash if found is not None else None)
+            if status != REPLACES and found is not None:
+                local = self._with_lease(local, summary, found, rows.get(name))
             if status == REPLACES:
                 statuses[name] = status
                 # Without time the next pass goes on. Until then the guard blocks an exclusive one (runner/exclusive.py).
@@ -201,7 +209,7 @@ class Reconciler:
             problems[name] = Problem(kinds.NOT_ADOPTED, adoption.REFUSAL % (name, self._host, self._host))
 
     def _update(self, local, summary, rows, problems):
-        """Update the row of a workload of this host: its label ``ringfleet.exclusive``, desired state and creation request."""
+        """Update the row of a workload of this host: its failover mode and lease, desired state and creation request."""
         row = rows[local.name]
         # During a move the copy has a temporary restart policy, which must not get into the stored creation request.
         found = self._inspector.of(summary, row.spec_hash) if not row.move else None
@@ -213,12 +221,13 @@ class Reconciler:
         elif found is not None and found.unstored and not found.waits_for_upgrade and standby_s(summary.labels):
             text = 'Application %s gets no copies and no restore points of its present version: %s' % (local.name, found.unstored)
             problems.setdefault(local.name, Problem(kinds.COPY_IMPOSSIBLE, text))
+        local = self._follow_mode(local, summary, found, row, problems)
         started = (row.desired_state == STOPPED and local.running) or any(each.name in row.stopped and each.state in UP for each in summary.containers)
         is_new = found is not None and found.spec_hash not in ('', row.spec_hash) and not self._is_unproven(local, summary, row)
         if not (started or is_new or local.exclusive != row.exclusive) or not self.time.take():
             return
         if local.exclusive != row.exclusive:
-            self._update_exclusive(local, rows, problems)
+            self._update_exclusive(local, summary, rows, problems)
         elif started:
             self._desired_state.write(rows, summary)
         else:
@@ -226,20 +235,41 @@ class Reconciler:
             if now is not None and (now.owner, now.instance, now.move) == (self._host, local.instance, ''):
                 rows[local.name] = self._adoption.set_spec(now, found.spec_hash) or now
 
+    def _with_lease(self, local, summary, found, row):
+        """The LocalWorkload with which new containers enter their row. One with copies loses its lease only later, in ``_follow_mode``."""
+        keeps = local.exclusive and row is not None and row.owner == self._host
+        return replace(local, exclusive=keeps or self._modes.choose(summary, found, row).has_lease)
+
+    def _follow_mode(self, local, summary, found, row, problems):
+        """Publish the failover mode. Returns the LocalWorkload with the lease that its row must have now."""
+        # Both sides of a move follow its plan, which has the lease of its beginning.
+        choice = self._modes.choose(summary, found, row) if not row.move else None
+        if choice is None:
+            return replace(local, exclusive=row.exclusive)
+        if choice.refusal:
+            problems.setdefault(local.name, refusal(summary, choice))
+        self._modes.publish(row, choice.mode, self.time.take)
+        if not choice.has_lease and not row.exclusive:
+            self._gate.disarm(summary)
+        # Docker would not start the containers that wait for their restart under the lease.
+        is_starting = any(is_wanted(row, self._host, each.name, each.state) for each in summary.containers)
+        return replace(local, exclusive=choice.has_lease or local.exclusive and is_starting)
+
     def _is_unproven(self, local, summary, row):
         """Whether Compose is replacing containers of a workload. Until it has ended, a failover must start the former version, and not a mixture."""
         idents = tuple(each.id for each in summary.containers)
         return bool(row.spec_hash) and local.exclusive == row.exclusive and self._deploying().get(local.name, idents) != idents
 
     @staticmethod
-    def local(summary):
-        """LocalWorkload of a managed workload's Summary. :raises LabelError: a label does not parse."""
-        return replace(adoption.local_workload(summary, priority(summary.labels)), exclusive=is_exclusive(summary.labels),
+    def local(summary, row=None):
+        """LocalWorkload of a managed workload's Summary and its row. :raises LabelError: a label does not parse."""
+        return replace(adoption.local_workload(summary, priority(summary.labels)), exclusive=has_lease(summary.labels, row),
                        replaces=replaces(summary.labels))
 
-    def inspected(self, summary):
+    def inspected(self, summary, row):
         """The same after its creation request was stored. Raises as store and engine do."""
-        return replace(self.local(summary), spec_hash=self._inspector.inspect(summary).spec_hash)
+        found = self._inspector.inspect(summary)
+        return replace(self._with_lease(self.local(summary, row), summary, found, row), spec_hash=found.spec_hash)
 
     def _starts_soon(self, summary):
         """Whether ``docker run`` may be about to start a container that it just created. Adopted now, it would count as stopped by its user."""
@@ -294,11 +324,16 @@ class Reconciler:
         is_replaced = LABEL_PROJECT in summary.labels or self._pending_removals.removing(row.name, row.instance)
         return row.owner == self._host and not row.move and is_replaced and summary.labels[LABEL_MOVE] != adoption.recovery_of(row)
 
-    def _update_exclusive(self, local, rows, problems):
-        """Copy the label to the row. They differ after an adoption by a release that did not know the label."""
+    def _update_exclusive(self, local, summary, rows, problems):
+        """Give a workload a lease, or take it away. The guard watches it for as long as its row says that it has one."""
         row = self._store.read(WorkloadRow, local.name)
-        if row is not None and row.owner == self._host and row.instance == local.instance and not self._waits_for_lease(local, problems):
-            rows[local.name] = self._adoption.set_exclusive(row, local.exclusive) or row
+        if row is None or (row.owner, row.instance, row.move) != (self._host, local.instance, '') or self._waits_for_lease(local, problems):
+            return
+        if not local.exclusive and standby_s(summary.labels):
+            # Before the row: after a crash in between, nothing would show that the policies are missing.
+            self._gate.resume_restart(summary)
+        rows[local.name] = self._adoption.set_exclusive(row, local.exclusive) or row
+        self._last_pass.dirty = True
 
     def listed(self):
         """(the managed Workloads, {name: this host's Placement}), read now."""
@@ -393,4 +428,4 @@ class Reconciler:
         """Whether a pass is needed, because something that waited is due."""
         now = self._clock.monotonic()
         is_due = any(due is not None and due <= now for due in (self._refused_until, *self._created.values()))
-        return is_due or self._pending_removals.pending() or bool(self._stops.unrecorded(only_certain=True))
+        return is_due or self._modes.is_outdated() or self._pending_removals.pending() or bool(self._stops.unrecorded(only_certain=True))

@@ -14,7 +14,7 @@ from dataclasses import dataclass, field, replace
 from ...cluster.name_conflict import is_same_project, rival_of
 from ...cluster.spec_store import keep, kept_host_names, kept_if_any, spec_of
 from ...data import texts
-from ...engine.labels import is_exclusive
+from ...engine.failover_label import IMMEDIATE, asked, choose
 from ...errors import EngineError, EngineUnavailable, FilesError, NetworkError, NoSuchContainer, NoSuchImage, SpecTooLarge, StoreError
 from ...lib.notes import Notes
 from ...lib.problems import kinds
@@ -24,6 +24,7 @@ from ...moves.migration.planner import pinned
 from ...names import LABEL_PROJECT, is_replica
 from ...store.encryption import canonical
 from ...workloads.data import bound_to_host, data_in
+from ...workloads.hazards import hazard_of
 from ...workloads.pinned import SINCE, unmarked
 from . import missing_services
 
@@ -64,6 +65,8 @@ class Inspection:
     missing: tuple = ()
     # The part of ``pinned`` that is about missing services with data.
     lacks_data: tuple = ()
+    # Why it must not run twice, if its label would allow that.
+    hazard: str = ''
 
 
 class Inspector:
@@ -157,9 +160,21 @@ class Inspector:
         """Inspect a workload again if its files have changed, or its image was built again. The engine has no events for that."""
         if self._workloads.files_changed_since(found.files, found.at * 10 ** 6 - 1) \
                 or not found.pinned and self._is_rebuilt(workload, found) != bool(found.rebuilt) \
+                or self._has_new_hazard(workload, found) \
                 or self._workloads.files.has_other_names(found.names, [path for each in workload.containers for path in each.mounts]):
             self.forget(workload.id)
             self._done()
+
+    def _has_new_hazard(self, workload, found):
+        """A database creates its files only after its first start."""
+        try:
+            return asked(workload.labels) == IMMEDIATE and self._hazard(workload, self._workloads.inspect(workload.id)) != found.hazard
+        except _OF_ONE_WORKLOAD:
+            # The next inspection reports the error.
+            return True
+
+    def _hazard(self, workload, containers):
+        return hazard_of(containers, self._workloads.mounts(containers), self._workloads.files) if asked(workload.labels) == IMMEDIATE else ''
 
     def forget(self, ident):
         """A container changed: inspect its workload again."""
@@ -188,24 +203,26 @@ class Inspector:
     def inspect(self, workload, stored=''):
         """Inspect a Workload now. Raises as store and engine do, unless the error concerns this workload alone."""
         began, order, profile, containers = self._clock.wall(), self._clock.monotonic(), None, []
+        hazard = 'it cannot be checked for a database'
         try:
             containers = self._workloads.inspect(workload.id)
             profile = self.surroundings.profile(workload, containers)
-            found = replace(self._inspection(workload, containers, stored, began), profile=profile)
+            hazard = self._hazard(workload, containers)
+            found = replace(self._inspection(workload, containers, stored, began, hazard), profile=profile)
         except (EngineUnavailable, NoSuchContainer):
             raise
         except _OF_ONE_WORKLOAD as exc:
-            found = Inspection((_reason(exc),), profile=profile, unstored=_reason(exc))
+            found = Inspection((_reason(exc),), profile=profile, unstored=_reason(exc), hazard=hazard)
         if containers:
             self._recorder.inspected(workload.name, '' if found.unstored else found.spec_hash, containers, order)
         return found
 
-    def _inspection(self, workload, containers, stored, began):
+    def _inspection(self, workload, containers, stored, began, hazard):
         other = self._wrong_data(workload, containers)
         # A one-off container dies with its host. The planner of a move looks for it.
         reasons = pinned(self._workloads, workload, containers, with_one_offs=False)
         before, missing = self._missing(workload, containers)
-        found = Inspection(reasons, at=began, replaced=other, missing=missing)
+        found = Inspection(reasons, at=began, replaced=other, missing=missing, hazard=hazard)
         if missing and {str(each) for each in data_in(before.request) if not each.read_only}.difference(map(str, self._workloads.mounts(containers).data)):
             # With a new request, its copies, moves and failovers would go without that data.
             reason = 'the service %s, which has data, is missing' % ', '.join(missing)
@@ -244,7 +261,8 @@ class Inspector:
             if canonical(before.request) == canonical(unmarked(spec.request)) and before.images == spec.images:
                 spec = replace(before, host_names=spec.host_names)
         self._keep(workload.name, spec, stored)
-        return replace(found, spec_hash=spec.digest, files=tuple(spec.request['paths']), data=bound_to_host(spec.request, is_exclusive(workload.labels)),
+        has_lease = choose(workload.labels, found.hazard).has_lease
+        return replace(found, spec_hash=spec.digest, files=tuple(spec.request['paths']), data=bound_to_host(spec.request, has_lease),
                        devices=self._workloads.devices(containers), has_data=bool(data_in(spec.request)), names=spec.request.get('names', {}))
 
     def _keep(self, name, spec, stored):

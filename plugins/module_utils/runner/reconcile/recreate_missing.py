@@ -17,8 +17,8 @@ from ...cluster.standby_copies import copies_of
 from ...data import texts
 from ...data.ledger import Ledger
 from ...engine import images
+from ...engine.failover_label import has_lease
 from ...engine.interface import Engine
-from ...engine.labels import is_exclusive
 from ...errors import Conflict, RingfleetError, StoreError
 from ...lib.clock import Clock
 from ...lib.notes import Notes
@@ -106,7 +106,7 @@ class MissingWorkloads:
         if is_pinned(spec.request):
             # The ledger cannot tell whether its devices and the folders of its host are still what they were.
             return 'it depends on its host, so only a deployment or "ringfleet restore" creates it again'
-        if row.exclusive != is_exclusive(spec.labels):
+        if row.exclusive != has_lease(spec.labels, row):
             return 'its row and its spec differ in whether it is exclusive'
         unmounted = self._workloads.data.storage.unmounted(name)
         if unmounted:

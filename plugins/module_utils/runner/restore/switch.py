@@ -25,8 +25,8 @@ from ...data.ledger import Ledger
 from ...data.standby import received
 from ...engine import images
 from ...engine.create_request import name_of
+from ...engine.failover_label import has_lease
 from ...engine.interface import Engine
-from ...engine.labels import is_exclusive
 from ...errors import (
     EngineError,
     EngineUnavailable,
@@ -246,12 +246,12 @@ class Switch:
         else:
             if entry.is_partial:
                 yield from self._first_start.resume(entry.name, entry.instance, entry.idle,
-                                                    is_exclusive(spec.labels), entry.running)
+                                                    has_lease(spec.labels, row), entry.running)
             # The trouble of a service that was not deployed must not bring the bad version back.
             idle = (*entry.idle, *entry.staying)
             if not entry.is_partial or set(entry.running).difference(idle):
                 yield from self._first_start.run(entry.name, entry.instance, spec, idle,
-                                                 is_exclusive(spec.labels))
+                                                 has_lease(spec.labels, row))
             self._journal.put(replace(entry, stage=FINISHING))
 
     def _create(self, entry: Restore, spec: Spec) -> None:
@@ -285,7 +285,7 @@ class Switch:
         after = replace(
             row, owner=self._host, epoch=row.epoch + (not row.owner), instance=entry.instance,
             spec_hash=spec.digest, image=self._workloads.find(entry.instance).image, moved_for='',
-            desired_state=RUNNING, stopped=entry.idle, exclusive=is_exclusive(spec.labels),
+            desired_state=RUNNING, stopped=entry.idle, exclusive=has_lease(spec.labels, row),
             priority=priority(spec.labels))
         self._store.put_placement(Placement(self._host, entry.name, entry.instance, after.epoch))
         self._store.swap(self._store.read(WorkloadRow, entry.name) and row, after)
@@ -310,7 +310,7 @@ class Switch:
         # A person may have removed it.
         with contextlib.suppress(NoSuchContainer):
             local.storage.record(entry.name, [entry.instance], spec.request['host_paths'])
-            if not is_exclusive(spec.labels):
+            if not has_lease(spec.labels, self._row(entry.name)):
                 self._starter.hand_to_docker(entry.name, entry.instance,
                                              self._workloads.restart_policies(spec.request))
                 if entry.failure:

@@ -13,6 +13,7 @@ from ...cluster.last_pass import LastPass
 from ...cluster.lookups import Lookups
 from ...cluster.name_conflict import rival_of
 from ...cluster.spec_store import kept
+from ...cluster.standby_copies import copies_of
 from ...cluster.versions import HostVersions
 from ...cluster.workload_status import STRAY
 from ...data.ledger import Ledger
@@ -99,7 +100,8 @@ class ComposeApi:
             'has_copy': owner != self._host and self._is_here(name),
             'is_watched': not replicas and row is not None and row.owner == owner and (
                 owner == self._host or not self._host_versions.has_older(_DEPLOYS_SINCE)),
-            'is_exclusive': row is not None and row.exclusive,
+            'is_exclusive': row is not None and (
+                row.exclusive or bool(copies_of(self._store, name).failover)),
             **({'replicas': replicas} if replicas else {}),
         }
 

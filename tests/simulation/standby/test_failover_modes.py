@@ -1,0 +1,166 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The label ringfleet.standby.failover chooses when a copy starts, and whether the application has a lease."""
+from __future__ import annotations
+
+import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
+from ansible_collections.ringfleet.core.plugins.module_utils.version import VERSION
+from simulator.fixtures.exclusive import cut_off, power_off, power_on, reconnect
+from simulator.fixtures.host_down import ALWAYS
+from simulator.fixtures.standby import LABELS, VOLUME, copies, fail_over, new_fleet, read, state, write
+
+LABEL = "ringfleet.standby.failover"
+
+
+def deploy(fleet, mode, **labels):
+    engine = fleet["h1"].engine
+    ident = engine.inspect("db")["Id"]
+    engine.stop(ident, 1)
+    engine.remove(ident)
+    engine.run("db", "db:1", {**LABELS, LABEL: mode, **labels}, restart=ALWAYS, Binds=["rows:/var/lib/db"])
+
+
+def fleet_in(mode, old="", **labels):
+    fleet = new_fleet()
+    if old:
+        fleet[old].watcher.heartbeats._version = "1.14.0"
+    deploy(fleet, mode, **labels)
+    fleet.run_until(lambda: len(copies(fleet)) == 2)
+    fleet.run(20)
+    return fleet
+
+
+def lease(fleet):
+    """Whether the row, the guard and Docker treat it as exclusive. They must agree."""
+    row = fleet.row("db")
+    host = fleet[row.owner]
+    assert row.exclusive == host.watcher.fencing.is_armed(row.instance) == (policy(host) == "no")
+    assert state(host) == "running"
+    return row.exclusive
+
+
+def policy(host):
+    return host.engine.inspect("db")["HostConfig"]["RestartPolicy"]["Name"]
+
+
+def problems(fleet):
+    return " ".join(fleet["h1"].call("fleet.status")["problems"])
+
+
+@pytest.mark.parametrize(("mode", "has_lease", "least_s", "most_s"), [("wait", True, 150, 180), ("fast", True, 30, 55), ("immediate", False, 0, 25)])
+def test_when_the_copy_starts(mode, has_lease, least_s, most_s):
+    fleet = fleet_in(mode)
+    assert (lease(fleet), problems(fleet)) == (has_lease, "")
+    began = fleet.time.now
+    power_off(fleet["h1"])
+    assert read(fail_over(fleet)) == "row 1"
+    assert least_s < fleet.time.now - began < most_s
+    assert lease(fleet) == has_lease
+
+
+@pytest.mark.parametrize("has_lease", [False, True])
+def test_manual_waits_for_a_person_each_time(has_lease):
+    fleet = fleet_in("manual", **{"ringfleet.exclusive": str(has_lease).lower()})
+    assert (lease(fleet), problems(fleet)) == (has_lease, "")
+    cut_off(fleet["h1"])
+    fleet.run(200)
+    assert (fleet.row("db").owner, state(fleet["h1"])) == ("h1", "exited" if has_lease else "running")
+    assert "use-copy" in fleet["h2"].call("fleet.info")["failover"]["pending"][0]["reason"]
+    assert ("may still run" in fleet["h2"].call("standby.use", name="db").get("warning", "")) != has_lease
+    target = fail_over(fleet)
+    reconnect(fleet["h1"])
+    fleet.run(40)
+    assert (read(target), state(fleet["h1"])) == ("row 1", "exited")
+    power_off(target)
+    fleet.run(200)
+    assert fleet.row("db").owner == target.name
+
+
+@pytest.mark.parametrize(("fail", "heal"), [(cut_off, reconnect), (power_off, power_on)])
+def test_a_returning_host_stops_the_original_and_keeps_its_writes(fail, heal):
+    fleet = fleet_in("immediate")
+    fail(fleet["h1"])
+    target = fail_over(fleet)
+    heal(fleet["h1"])
+    assert state(fleet["h1"]) == "running"
+    write(fleet["h1"], "left behind")
+    fleet.run(90)
+    assert (state(fleet["h1"]), policy(fleet["h1"]), read(fleet["h1"])) == ("exited", "no", "left behind")
+    assert (read(target), policy(target)) == ("row 1", "always")
+    assert "lacks what it wrote on h1" in problems(fleet)
+
+
+@pytest.mark.parametrize(("mode", "labels", "text"), [
+    ("quick", {}, "Use manual, wait, fast or immediate"), ("immediate", {"ringfleet.exclusive": "true"}, "must not run twice")])
+def test_a_refused_value_means_the_default(mode, labels, text):
+    fleet = fleet_in(mode, **labels)
+    assert lease(fleet) and text in problems(fleet)
+    power_off(fleet["h1"])
+    fleet.run(100)
+    assert fleet.row("db").owner == "h1"
+    fail_over(fleet)
+
+
+def test_a_database_that_appears_later_gets_a_lease():
+    fleet = fleet_in("immediate")
+    fleet["h1"].host_files.write(VOLUME.replace("_data/rows", "_data/pgdata/PG_VERSION"), "17")
+    fleet.run(150)
+    assert lease(fleet) and "it has a database in volume rows" in problems(fleet)
+
+
+def test_the_label_counts_only_while_all_hosts_know_it():
+    fleet = fleet_in("immediate", old="h2")
+    assert lease(fleet) and "Upgrade or remove h2" in problems(fleet)
+    power_off(fleet["h2"])
+    fleet.run(30)
+    fleet["h1"].boot()
+    fleet.run(30)
+    assert lease(fleet)
+    power_on(fleet["h2"])
+    for version in (VERSION, "1.14.0", VERSION):
+        fleet["h2"].watcher.heartbeats._version = version
+        fleet.run(30)
+        assert lease(fleet) == (version != VERSION)
+
+
+def test_the_lease_follows_a_changed_label():
+    fleet = fleet_in("wait")
+    for mode in ("immediate", "fast", "manual"):
+        deploy(fleet, mode)
+        fleet.run(30)
+        assert (lease(fleet), policy(fleet["h1"])) == ((True, "no") if mode == "fast" else (False, "always"))
+    cut_off(fleet["h1"])
+    fleet.run(60)
+    assert (fleet.row("db").owner, state(fleet["h1"])) == ("h1", "running")
+
+
+def test_a_planned_reboot_and_a_move_lose_nothing_and_need_no_lease():
+    fleet = fleet_in("immediate")
+    write(fleet["h1"], "row 2")
+    fleet["h1"].call("maintenance.begin", for_s=300)
+    power_off(fleet["h1"])
+    fleet.run(90)
+    power_on(fleet["h1"])
+    fleet.run(30)
+    assert fleet.row("db").owner == "h1"
+    fleet["h1"].call("workload.migrate", name="db", target="h2")
+    target = fail_over(fleet)
+    assert (read(target), policy(target), lease(fleet)) == ("row 2", "always", False)
+    assert not any(row.renewals for row in fleet.tables.rows[HostRow].values())
+
+
+@pytest.mark.parametrize("mode", ["manual", "immediate"])
+def test_a_lost_disk(mode):
+    fleet = fleet_in(mode)
+    host = fleet["h1"]
+    host.engine.boxes.clear()
+    host.engine.volumes.clear()
+    host.host_files.delete("/var/lib/docker")
+    host.boot()
+    if mode == "manual":
+        fleet.run(200)
+        assert fleet.row("db").owner == "h1"
+        assert "warning" not in host.call("standby.use", name="db")
+    assert read(fail_over(fleet)) == "row 1"
