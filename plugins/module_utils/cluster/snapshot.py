@@ -83,6 +83,8 @@ class Snapshot:
     unstored: dict = field(default_factory=dict)
     # {name: Inspection.lacks_data}. It lasts during the next inspection.
     lacks_data: dict = field(default_factory=dict)
+    # The workloads whose label ringfleet.standby.failover does not count.
+    refused_modes: frozenset = frozenset()
 
 
 def inspected_in(before, inspector, managed, statuses, rows):

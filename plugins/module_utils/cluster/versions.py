@@ -43,7 +43,7 @@ class HostVersions:
                       if row.host != self._host and row.state != LEFT}
         if not self._members.hosts():
             return {'the other hosts': False}
-        return {host: each is not None for host, each in sorted(heartbeats.items())
+        return {host: bool(each and each.version) for host, each in sorted(heartbeats.items())
                 if each is None or _numbers(each.version) < _numbers(version)}
 
     def has_older(self, version: str) -> bool:

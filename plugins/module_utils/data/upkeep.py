@@ -10,10 +10,11 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from ..cluster.last_pass import LastPass
+from ..cluster.workload_status import LEFTOVER
 from ..lib.problems import kinds
 from ..lib.problems.problem import Problem
 from ..model import WorkloadRow
-from ..names import DRILL
+from ..names import DRILL, UP
 from ..workloads.local_data import LocalData
 from . import texts
 from .entries import Holding
@@ -53,9 +54,14 @@ class Upkeep:
             return
         view, problems = self._last_pass.view, {}
         rows, here = view.rows, {each.name for each in view.managed}
+        up = {each.name for each in view.managed if each.state in UP}
         for name in self._ledger.holdings.names():
             holding, row = self._ledger.holdings.of(name), rows.get(name, WorkloadRow(name))
             if holding is None or row.move or name == DRILL:
+                continue
+            if name in up and row.owner not in ('', self._host) and view.statuses.get(
+                    name) == LEFTOVER:
+                # Without a lease, the original may write until this host has stopped it.
                 continue
             is_deployed = row.owner == self._host and name in here
             now = (row.owner, row.epoch, row.instance, holding.instance, name in here,

@@ -109,7 +109,9 @@ class LeaseController:
 
     def _manage(self, workload):
         row, idents = self._last_pass.view.rows[workload.name], {each.id for each in workload.containers}
-        if not idents <= self._restart_disabled and self._time.take():
+        # If its lease is about to end, the restart policies of its user must stay.
+        keeps_lease = has_lease(workload.labels, None) or workload.name in self._last_pass.view.refused_modes
+        if keeps_lease and not idents <= self._restart_disabled and self._time.take():
             # Docker restarts no locked container, and the guard must get its orders all the same.
             with suppress(ContainerLocked):
                 self._gate.disable_restart(workload.name, workload.id)

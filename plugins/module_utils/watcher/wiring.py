@@ -751,7 +751,7 @@ class Watcher:
         self.inspector = Inspector(
             self.store, self.workloads, self.clock, self.key, self.new_pool('inspections', 2),
             look_again, self.surroundings, self.ledger, self.recorder, self.host,
-            self.host_versions, MissingServices(self.records))
+            self.host_versions, MissingServices(self.records), self.records)
         self.takeovers = Takeovers(
             self.store, self.workloads, self.clock, adoption, self.inspector, self.start_gate,
             self.stops, self.new_pool('takeovers', 4), self.host, look_again, self.log)

@@ -45,6 +45,15 @@ def policy(host):
     return host.engine.inspect("db")["HostConfig"]["RestartPolicy"]["Name"]
 
 
+def isolate(host):
+    """The other hosts get no signal of it, and its containers go on."""
+    host.alive = False
+
+
+def rejoin(host):
+    host.alive = True
+
+
 def problems(fleet):
     return " ".join(fleet["h1"].call("fleet.status")["problems"])
 
@@ -65,12 +74,15 @@ def test_manual_waits_for_a_person_each_time(has_lease):
     fleet = fleet_in("manual", **{"ringfleet.exclusive": str(has_lease).lower()})
     assert (lease(fleet), problems(fleet)) == (has_lease, "")
     cut_off(fleet["h1"])
-    fleet.run(200)
+    fleet.run(40)
+    isolate(fleet["h1"])
+    fleet.run(160)
     assert (fleet.row("db").owner, state(fleet["h1"])) == ("h1", "exited" if has_lease else "running")
     assert "use-copy" in fleet["h2"].call("fleet.info")["failover"]["pending"][0]["reason"]
     assert ("may still run" in fleet["h2"].call("standby.use", name="db").get("warning", "")) != has_lease
     target = fail_over(fleet)
     reconnect(fleet["h1"])
+    rejoin(fleet["h1"])
     fleet.run(40)
     assert (read(target), state(fleet["h1"])) == ("row 1", "exited")
     power_off(target)
@@ -78,14 +90,19 @@ def test_manual_waits_for_a_person_each_time(has_lease):
     assert fleet.row("db").owner == target.name
 
 
-@pytest.mark.parametrize(("fail", "heal"), [(cut_off, reconnect), (power_off, power_on)])
+@pytest.mark.parametrize(("fail", "heal"), [(isolate, rejoin), (power_off, power_on)])
 def test_a_returning_host_stops_the_original_and_keeps_its_writes(fail, heal):
     fleet = fleet_in("immediate")
     fail(fleet["h1"])
     target = fail_over(fleet)
     heal(fleet["h1"])
+    # Its stop takes long, and it writes only at the end.
+    garbage = fleet["h1"].watcher.garbage
+    garbage._stop = lambda _workload: None
+    fleet.run(40)
     assert state(fleet["h1"]) == "running"
     write(fleet["h1"], "left behind")
+    del garbage._stop
     fleet.run(90)
     assert (state(fleet["h1"]), policy(fleet["h1"]), read(fleet["h1"])) == ("exited", "no", "left behind")
     assert (read(target), policy(target)) == ("row 1", "always")
@@ -139,13 +156,13 @@ def test_the_lease_follows_a_changed_label():
 def test_a_planned_reboot_and_a_move_lose_nothing_and_need_no_lease():
     fleet = fleet_in("immediate")
     write(fleet["h1"], "row 2")
-    fleet["h1"].call("maintenance.begin", for_s=300)
+    fleet["h1"].call("maintenance.start", for_s=300)
     power_off(fleet["h1"])
     fleet.run(90)
     power_on(fleet["h1"])
     fleet.run(30)
     assert fleet.row("db").owner == "h1"
-    fleet["h1"].call("workload.migrate", name="db", target="h2")
+    fleet["h1"].call("move.ask", name="db", target="h2")
     target = fail_over(fleet)
     assert (read(target), policy(target), lease(fleet)) == ("row 2", "always", False)
     assert not any(row.renewals for row in fleet.tables.rows[HostRow].values())

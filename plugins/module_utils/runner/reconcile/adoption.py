@@ -42,6 +42,8 @@ class LocalWorkload:
     spec_hash: str = ''
     containers: tuple = ()
     has_failed: bool = False
+    # It is exclusive only because its former version was.
+    is_lease_ending: bool = False
 
 
 def local_workload(summary, priority=0):

@@ -59,6 +59,7 @@ class Reconciler:
     def __init__(self, store, workloads, clock, adoption, inspector, gate, takeovers, stops, ledger, host, recreate_s, last_pass, more_problems, dependents,
                  modes, switching=frozenset, deploying=dict):
         self._modes = modes
+        self._refused_modes = set()
         self._deploying = deploying
         self._switching = switching
         self._stops = stops
@@ -127,7 +128,7 @@ class Reconciler:
         statuses, renamed = {}, self._renames.release(summaries, rows, placements)
         self._last_pass.dirty = self._last_pass.dirty or bool(renamed)
         self._refused_until, self._arriving, self._refuses = None, [], False
-        switching = self._switching()
+        switching, self._refused_modes = self._switching(), set()
         self._modes.begin({name for name, row in rows.items() if row.owner == self._host})
         for summary in managed:
             if container_of(summary.name, summary.id) in switching:
@@ -156,7 +157,8 @@ class Reconciler:
         self._inspector.retain(managed)
         self._inspector.services.retain({name for name, row in rows.items() if row.owner == self._host}.union(self._arriving))
         inspected = inspected_in(self._last_pass.view, self._inspector, managed, statuses, rows)
-        self._last_pass.view = Snapshot(rows, statuses, tuple(managed), with_unknown(problems, summaries), missing, arriving=tuple(self._arriving), **inspected)
+        self._last_pass.view = Snapshot(rows, statuses, tuple(managed), with_unknown(problems, summaries), missing, arriving=tuple(self._arriving),
+                                        refused_modes=frozenset(self._refused_modes), **inspected)
 
     def _reconcile_one(self, summary, rows, placements, statuses, problems):
         """Bring one workload and its row together. Updates ``rows``, ``statuses`` and ``problems``."""
@@ -236,9 +238,11 @@ class Reconciler:
                 rows[local.name] = self._adoption.set_spec(now, found.spec_hash) or now
 
     def _with_lease(self, local, summary, found, row):
-        """The LocalWorkload with which new containers enter their row. One with copies loses its lease only later, in ``_follow_mode``."""
-        keeps = local.exclusive and row is not None and row.owner == self._host
-        return replace(local, exclusive=keeps or self._modes.choose(summary, found, row).has_lease)
+        """The LocalWorkload with which new containers enter their row."""
+        wanted = self._modes.choose(summary, found, row).has_lease
+        # A lease ends only in _follow_mode, which gives the containers their restart policies back.
+        is_ending = local.exclusive and not wanted and row.owner == self._host
+        return replace(local, exclusive=wanted or is_ending, is_lease_ending=is_ending)
 
     def _follow_mode(self, local, summary, found, row, problems):
         """Publish the failover mode. Returns the LocalWorkload with the lease that its row must have now."""
@@ -247,6 +251,7 @@ class Reconciler:
         if choice is None:
             return replace(local, exclusive=row.exclusive)
         if choice.refusal:
+            self._refused_modes.add(local.name)
             problems.setdefault(local.name, refusal(summary, choice))
         self._modes.publish(row, choice.mode, self.time.take)
         if not choice.has_lease and not row.exclusive:
@@ -280,7 +285,7 @@ class Reconciler:
 
     def _waits_for_lease(self, local, problems):
         """Whether an exclusive workload waits for lease or guard. It is adopted after them: without an owner no host takes it over."""
-        reason = self._gate.admit(local.name, local.instance) if local.exclusive else ''
+        reason = self._gate.admit(local.name, local.instance) if local.exclusive and not local.is_lease_ending else ''
         if reason:
             problems[local.name] = Problem(kinds.NOT_ADOPTED, 'Application %s is exclusive and not adopted yet: %s' % (local.name, reason), grace_s=30)
             self._last_pass.dirty = True

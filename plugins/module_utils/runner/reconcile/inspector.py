@@ -75,10 +75,11 @@ class Inspector:
     :param clock: ``monotonic()`` seconds and ``wall()`` milliseconds. :param jobs: as lib.workers.Workers. :param done: called after each inspection.
     :param surroundings: network.surroundings.controller.Surroundings. :param ledger: data.ledger.Ledger. :param host_versions: cluster.versions.HostVersions.
     :param recorder: data.history.recorder.VersionRecorder, which hears of each inspection.
-    :param services: runner.reconcile.missing_services.MissingServices.
+    :param services: runner.reconcile.missing_services.MissingServices. :param files: workloads.host_files.HostFiles.
     """
 
-    def __init__(self, store, workloads, clock, key, jobs, done, surroundings, ledger, recorder, host, host_versions, services):
+    def __init__(self, store, workloads, clock, key, jobs, done, surroundings, ledger, recorder, host, host_versions, services, files):
+        self._files = files
         self.services = services
         self._host_versions = host_versions
         self._host = host
@@ -174,7 +175,7 @@ class Inspector:
             return True
 
     def _hazard(self, workload, containers):
-        return hazard_of(containers, self._workloads.mounts(containers), self._workloads.files) if asked(workload.labels) == IMMEDIATE else ''
+        return hazard_of(containers, self._workloads.mounts(containers), self._files) if asked(workload.labels) == IMMEDIATE else ''
 
     def forget(self, ident):
         """A container changed: inspect its workload again."""

@@ -70,7 +70,7 @@ class ComposeApi:
 
         For a project with replicas, ``replicas`` has their hosts, healthy ones first.
         ``is_watched``: its host takes part in deployments (deploy/api.py). ``is_exclusive``: it
-        has a lease, as all projects with copies do.
+        has a lease or copies.
 
         :param folder: the folder of the project on this host, '' if it is not known.
         :param host: that of the wanted replica, '' for the first one.

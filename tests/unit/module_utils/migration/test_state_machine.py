@@ -189,7 +189,8 @@ def test_only_a_living_source_of_a_failover_sends_the_image_and_gives_the_worklo
 
 @pytest.mark.parametrize('plan, source, copy, expected', [
     (FAILOVER, 'claimed', MADE, state_machine.START),
-    (replace(FAILOVER, data=('volume rows',)), 'claimed', Copy('new', 'running', ran=True), state_machine.COMMIT),
+    (replace(FAILOVER, data=('volume rows',)), 'claimed', Copy('new', 'running', ran=True), state_machine.FAIL),
+    (replace(FAILOVER, data=('volume rows',)), 'claimed', MADE, state_machine.COMMIT),
     (replace(FAILOVER, exclusive=True), 'claimed', MADE, state_machine.COMMIT),
     (replace(STOP_FIRST, exclusive=True), 'claimed', MADE, state_machine.WAIT_FOR_OTHER),
     (GIVEN_AWAY, 'claimed', MADE, state_machine.WAIT_FOR_OTHER),
