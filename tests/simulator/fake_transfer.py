@@ -9,7 +9,7 @@ import io
 import posixpath
 from fnmatch import fnmatch
 
-from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, MoveRefused
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, MoveRefused, RingfleetError
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc import envelope
 from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.workloads import Workloads
@@ -28,6 +28,27 @@ def fail(exc):
     raise exc
 
 
+class FakeChannel:
+    """Like transfer.channel.Channel."""
+
+    def __init__(self, host, name):
+        self._host, self._name = host, name
+
+    def ask(self, request, data=b''):
+        target = self._host.fleet[self._name]
+        if self._host.transfer.refuses or self._host.alone or target.alone or not target.up or not target.alive:
+            raise EngineError('%s cannot be reached' % self._name)
+        try:
+            return target.watcher.stored_logs.answer(self._host.name, request, data)
+        except RingfleetError as exc:
+            raise EngineError(str(exc)) from exc
+
+    def close(self):
+        """No connection stays open."""
+
+    interrupt = close
+
+
 class FakeTransfer:
     """Transfers images through a dictionary that all hosts share, and data directly between the files of two hosts."""
 
@@ -35,6 +56,10 @@ class FakeTransfer:
         self.host = host
         self.files = host.fleet.files
         self.refuses = False
+        self.generation = 0
+
+    def channel(self, row):
+        return FakeChannel(self.host, row.host)
 
     def reconnect(self):
         """No connection stays open."""

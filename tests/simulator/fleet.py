@@ -26,6 +26,7 @@ from simulator.engine_socket import EngineSocket
 from simulator.fake_cgroups import FakeCgroups
 from simulator.fake_courier import FakeCourier, Services
 from simulator.fake_datagrams import FakeDatagrams
+from simulator.fake_disk import FakeDisk
 from simulator.fake_drill import FakeDrill
 from simulator.fake_engine import FakeEngine
 from simulator.crash_injection import Crash, Fuse, Guarded, guarded_store
@@ -47,7 +48,7 @@ KEY = b'k' * 32
 TICK_S = 0.5
 _BEAT = 'direct heartbeats'
 # Threads that go on while the fleet rests. A pause would look like a failure, or shift the mesh's checks for ports in use.
-_RESTLESS = ('heartbeats', 'lease', 'failsafe', 'mesh')
+_RESTLESS = ('heartbeats', 'lease', 'failsafe', 'mesh', 'log shipping 1', 'log shipping 2')
 # Long waits have one tick for each round of heartbeats, which halves their cost.
 _LONG_S, _LONG_TICK_S = 300, 1.0
 
@@ -199,6 +200,7 @@ class SimulatedHost:
             Guarded(self.guard.files, self.fuse), self.host_files, self.netfilter, StrictLog(logging.getLogger('simulator.%s' % self.name), {}),
             self.hook.run, FakeProcesses(self.engine), self.namespaces, self.tunnel, self.datagrams, self.run_agent, self.fence,
             self.ring_node, self.local_host, Guarded(self.freezer, self.fuse), self.new_id, one_after_the_other,
+            disk=FakeDisk(self.host_files),
             busybox=lambda: self.drill.files, http_get=self.drill.get, restic=Guarded(self.restic, self.fuse), offsite=self.offsite,
             keepalived=self.keepalived,
             compose=lambda arguments: fake_compose.config(self.host_files, arguments), receivers=self.receivers, courier=FakeCourier(self, self.fleet.services))

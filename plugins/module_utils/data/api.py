@@ -38,8 +38,9 @@ from .ledger import Ledger
 from .old.proven_deletion import delete_at
 from .standby.controller import StandbyCopier
 from .standby.received import ReceivedCopies, folder_of
+from .wal.stored import StoredLogs
 
-LEFT, STANDBY = 'left behind', 'standby copy'
+LEFT, STANDBY, LOG = 'left behind', 'standby copy', 'database log'
 _AGAIN_S = 600.0
 
 
@@ -54,8 +55,9 @@ class DataApi:
                  inspect_again: Callable[[str], None], last_pass: LastPass, ledger: Ledger,
                  log: Logger, lookups: Lookups, members: Membership, received: ReceivedCopies,
                  records: HostFiles, settings: Settings, standby: StandbyCopier, store: Store,
-                 workloads: Workloads, timelines: Timelines,
+                 workloads: Workloads, timelines: Timelines, stored_logs: StoredLogs,
                  is_in_doubt: Callable[[str], bool]) -> None:
+        self._stored_logs = stored_logs
         self._timelines = timelines
         self._is_in_doubt = is_in_doubt
         self._clock = clock
@@ -174,18 +176,20 @@ class DataApi:
             }
             for ident, known in sorted(self._workloads.data.aside.listed().items())
         ]
-        here, known = self._received.names(), all_copies(self._store)
-        for name in here:
+        known, logs = all_copies(self._store), self._stored_logs
+        here = [(STANDBY, name, folder_of(self._engine, name)) for name in self._received.names()]
+        here += [(LOG, name, posixpath.join(logs.root, name)) for name in logs.names()]
+        for kind, name, folder in here:
             copies, row = known.get(name), self._store.read(WorkloadRow, name)
             mine = copies.hosts.get(self._host) if copies is not None else None
             owner = row.owner if row is not None else ''
-            folder, needed = folder_of(self._engine, name), (
+            needed = (
                 'a failover of %s, which runs on %s' % (name, owner) if mine and owner else ''
             )
             found.append(
                 {
-                    'copy': 'standby/' + name,
-                    'kind': STANDBY,
+                    'copy': ('wal/' if kind == LOG else 'standby/') + name,
+                    'kind': kind,
                     'name': name,
                     'instance': mine.instance if mine else '',
                     'at': mine.taken_at if mine else 0,
@@ -218,6 +222,8 @@ class DataApi:
         try:
             if entry['kind'] == LEFT:
                 self._workloads.data.aside.delete(entry['instance'])
+            elif entry['kind'] == LOG:
+                self._stored_logs.delete(name)
             else:
                 change_copies(self._store, name, lambda found: found.without(self._host))
                 self._records.delete(posixpath.join(folder_of(self._engine), name))

@@ -178,7 +178,8 @@ def serve(settings, secrets, make_store=_ring_store):
     for each in servers:
         each.start()
     data_server = DataServer(os.path.join(settings.state_dir, 'transfer'), watcher.migrations.path_of_data, watcher.logs.read,
-                             lambda text: watcher.peer_api.answer(text, on_bug), watcher.compose.connect, watcher.migrations.note_arrival)
+                             lambda text: watcher.peer_api.answer(text, on_bug), watcher.compose.connect, watcher.migrations.note_arrival,
+                             watcher.stored_logs.answer)
     data_server.start()
     watcher.engine_events.start()
     repeaters = [Repeater(*each, on_bug) for each in watcher.loop.threads.items()]
@@ -199,6 +200,7 @@ def serve(settings, secrets, make_store=_ring_store):
         wake.wait(min(pause, 1.0))
         wake.clear()
     notify('STOPPING=1')
+    watcher.streamer.end()
     for each in (*repeaters, *servers):
         each.stop()
     data_server.stop()

@@ -18,6 +18,7 @@ from ..cluster.ring.node import Node
 from ..data.history.access import Offsite
 from ..data.history.restic import Restic
 from ..data.transfer.ssh import SshTransfer
+from ..data.wal.disk import Disk
 from ..deploy.supervision.compose_config import run_compose
 from ..engine.events import Events
 from ..engine.interface import Engine
@@ -83,6 +84,7 @@ class Outside:
     compose: Callable[[Sequence[str]], str] = run_compose
     restic: Restic = field(default_factory=Restic)
     keepalived: Keepalived = field(default_factory=Keepalived)
+    disk: Disk = field(default_factory=Disk)
     offsite: Offsite | None = None
     receivers: Receivers = Receivers()
     courier: Courier = field(default_factory=Courier)

@@ -32,7 +32,7 @@ from ..cluster.hints.message import HEARTBEATS, HOSTS, MOVES, NEWS, WORKLOADS
 from ..cluster.hints.notice import Content, Notice, verified
 from ..cluster.hints.store import HintingStore
 from ..cluster.host_attributes import HostAttributes
-from ..cluster.host_states import LEFT, MEMBERS
+from ..cluster.host_states import LEFT, MEMBERS, NORMAL
 from ..cluster.last_pass import LastPass
 from ..cluster.leases.expiry_watch import ExpiryWatch
 from ..cluster.leases.failsafe import Failsafe
@@ -94,6 +94,10 @@ from ..data.standby.quiesce import Quiescer
 from ..data.standby.received import ReceivedCopies
 from ..data.upkeep import Upkeep
 from ..data.wal.logs import FleetLogs
+from ..data.wal.retention import LogRetention
+from ..data.wal.sources import Sources
+from ..data.wal.stored import StoredLogs
+from ..data.wal.streamer import LANES, Streamer
 from ..deploy.api import DeploymentApi
 from ..deploy.containers import ServiceContainers
 from ..deploy.controller import TASK as DEPLOYMENTS_TASK
@@ -312,6 +316,7 @@ class Watcher:
     offsite: OffsiteCopier
     rollback: Rollback
     shelf: Shelf
+    space: Space
     trials: Trials
     restorer: Restorer
     supervisor: Supervisor
@@ -324,6 +329,7 @@ class Watcher:
         self._build_cluster(outside)
         self._build_leases(outside)
         self._build_network(outside)
+        self._build_streams(outside)
         self._build_data(outside)
         self._build_history(outside)
         self._build_starts()
@@ -511,6 +517,23 @@ class Watcher:
             clock=self.clock, engine=self.engine, namespaces=outside.namespaces,
             new_lock=self.new_lock, shared_networks=self.shared_networks)
 
+    def _build_streams(self, outside: Outside) -> None:
+        self.stored_logs = StoredLogs(
+            owner_of=self._owner_of, spare=lambda: self.space.spare(), clock=self.clock,
+            disk=outside.disk, engine=self.engine, host=self.host, lock=self.new_lock(),
+            records=self.records)
+        self.wal_logs = FleetLogs(
+            self.stored_logs, disk=outside.disk, for_each=self.for_each, free_disk=self.free_disk,
+            host=self.host, log=self.log, members=self.members, records=self.records,
+            transfer=self.transfer)
+        self.streamer = Streamer(
+            Sources(
+                clock=self.clock, disk=outside.disk, engine=self.engine,
+                host_versions=self.host_versions, key=self.key, log=self.log, new_id=self.new_id,
+                records=self.records, store=self.store),
+            backups=lambda: self.standby.backups(), clock=self.clock, last_pass=self.last_pass,
+            log=self.log, store=self.store, transfer=self.transfer)
+
     def _build_data(self, outside: Outside) -> None:
         self.ledger = Ledger(
             self.host, self.store, Observer(self.records, self.workloads.data, self.clock),
@@ -522,7 +545,6 @@ class Watcher:
             lock=self.new_lock(), transfers=self.sender.transfers.all, clock=self.clock,
             host=self.host, hurry=self.hurry, log=self.log, new_pool=self.new_pool,
             records=self.records, store=self.store)
-        self.wal_logs = FleetLogs()
         self.received = ReceivedCopies(
             before_write=self._before_copy,
             clock=self.clock, engine=self.engine, free_disk=self.free_disk, host=self.host,
@@ -544,7 +566,7 @@ class Watcher:
             timelines=self.timelines)
         self.pause_gate = PauseGate(clock=self.clock, operations=self.operations)
         self.standby = StandbyCopier(
-            self._copying, self.recorder, pause_gate=self.pause_gate,
+            self._copying, self.recorder, pause_gate=self.pause_gate, streamer=self.streamer,
             changed_copies=ChangedCopies(
                 engine=self.engine, host=self.host, received=self.received),
             quiescer=Quiescer(
@@ -577,6 +599,10 @@ class Watcher:
         self.space = Space(
             access=self.access, engine=self.engine, free_disk=self.free_disk, host=self.host,
             records=self.records, settings=self.settings)
+        self.log_retention = LogRetention(
+            self.stored_logs, lacking=lambda: self.settings.disk_reserve - self.free_disk(),
+            is_served=self._is_served, clock=self.clock, host=self.host, log=self.log,
+            space=self.space, store=self.store)
         self.holds = Holds(
             is_wanted=lambda ident: self.keeper.is_wanted(ident), new_lock=self.new_lock,
             spare=self.space.spare, engine=self.engine, host=self.host, key=self.key, log=self.log,
@@ -1150,6 +1176,8 @@ class Watcher:
         apart('mesh', self.mesh.run)
         apart('traffic switch', self.traffic_switch.run)
         apart('tunnel', self.tunnel.run)
+        for lane in range(LANES):
+            apart('log shipping %d' % (lane + 1), partial(self.streamer.ship, lane))
 
         every(lambda: 5.0 if self.members.registered else 1.0, 'members', self._refresh_members)
         every(5.0, 'events', self._receive_events)
@@ -1198,6 +1226,9 @@ class Watcher:
             lambda: self.images.period_s or _RARELY_S, 'images',
             lambda: settings.prefetch_s and self.images.run())
         aside(5.0, 'ledger', only(self.upkeep.run))
+        if settings.docker_url:
+            aside(1.0, 'streams', only(self.streamer.run))
+            aside(60.0, 'stored logs', only(self.log_retention.run))
         every(lambda: self.standby.period_s, 'standby copies', only(self.standby.run))
         every(300.0, 'old standby copies', only(self.standby.clean), self._copying)
         aside(5.0, 'empty starts', self.empty_starts.run)
@@ -1287,6 +1318,7 @@ class Watcher:
                 ledger=self.ledger, log=self.log, lookups=self.lookups, members=self.members,
                 received=self.received, records=self.records, settings=self.settings,
                 timelines=self.timelines, is_in_doubt=self.doubts.is_in_doubt,
+                stored_logs=self.stored_logs,
                 standby=self.standby, store=self.store, workloads=self.workloads))
         register(
             ReplicaApi(
@@ -1376,7 +1408,7 @@ class Watcher:
             self.disks.problems, self.rehearsal.creations.problems, self.replicas.problems,
             self.dead_docker.problems, self.power.problems, self.renewed.problems,
             self.virtual_address.problems,
-            self.standings.problems,
+            self.standings.problems, self.streamer.problems,
             self.recorder.problems, self.doubts.problems, self.restorer.problems,
             self.drills.problems, self.keeper.problems, self.offsite.problems, self.trials.problems,
             self.auditor.problems, self.replenisher.problems, self.notifier.problems,
@@ -1542,6 +1574,17 @@ class Watcher:
     def _hosts(self) -> list[str]:
         return [row.host for row in self.members.hosts()]
 
+    def _owner_of(self, name: str) -> str:
+        row = self._view().rows.get(name)
+        return row.owner if row else ''
+
+    def _is_served(self, name: str) -> bool:
+        """Whether an application is settled on another host, and that host is up."""
+        row = self._view().rows.get(name)
+        return bool(row and not row.move and row.owner not in (self.host, *self.detector.suspects())
+                    and any(each.host == row.owner and each.state == NORMAL
+                            and not each.lease_expired for each in self.members.hosts()))
+
     def _notices(self) -> dict[str, Content]:
         return {host: verified(self.key, host, self.routes.answers_of(host).notice)
                 for host in self._hosts() if host != self.host}
@@ -1610,6 +1653,7 @@ class Watcher:
         load: HostLoad = replace(
             self.load.host(), problems=texts, problem_fields=fields,
             under_way=work_under_way(self.own_problems.all()),
+            log_lag_ms=self.streamer.lags_ms(), ahead_of_files=self.streamer.ahead_of_files(),
             states=self.applications.shared_states(),
             rehearsed=self.rehearsal.number or former.rehearsed,
             shared=self.shared_networks.number or former.shared, replicas=self.sets.announced(),

@@ -45,12 +45,15 @@ from ..ledger import Ledger
 from ..sender import FOR_A_COPY, LARGEST_PROJECT, Sender
 from ..verdict import Kind
 from ..version import digest_for_failover
+from ..wal.streamer import Streamer
 from .changed_copies import ChangedCopies
 from .pause_gate import PauseGate
 from .quiesce import Quiescer
 from .received import copied_data, folder_of, next_slot, project_data
 
 _AGAIN_S = 60.0
+# Between two copies that a stream asks for: at least these seconds, and this many times as long as a copy takes.
+_FOR_STREAM_S, _FOR_STREAM_TIMES = 15.0, 4
 # Interrupted copies are a problem only if none succeeds for this long.
 _INTERRUPTED_S = 900.0
 # Longer than a reboot of the only other host.
@@ -143,7 +146,9 @@ class StandbyCopier:
 
     def __init__(self, jobs, recorder, *, changed_copies: ChangedCopies, clock: Clock, detector: FailureDetector, engine: Engine, for_each: ForEach, host: str,
                  host_versions: HostVersions, key: bytes, last_pass: LastPass, ledger: Ledger, log: Logger, members: Membership, pausing: Lock,
-                 pause_gate: PauseGate, quiescer: Quiescer, records: HostFiles, sender: Sender, settings: Settings, store: Store, workloads: Workloads):
+                 pause_gate: PauseGate, quiescer: Quiescer, records: HostFiles, sender: Sender, settings: Settings, store: Store, workloads: Workloads,
+                 streamer: Streamer):
+        self._streamer = streamer
         self._clock = clock
         self._detector = detector
         self._engine = engine
@@ -183,6 +188,8 @@ class StandbyCopier:
         self._refreshes, self.took_s = Notes(), Notes()
         # {workload: monotonic second since which no host can take its copies}
         self._alone = {}
+        # {(workload, backup): monotonic second before which its stream gets no further copy}
+        self._for_stream = Notes()
         self.period_s = 5.0
         self.changed = changed_copies
         self._quiescer = quiescer
@@ -247,9 +254,9 @@ class StandbyCopier:
         request = kept(self._store, self._key, row.name, row.spec_hash).request
         if not data_in(request):
             return 'it has no volume or data folder of its own'
-        return '; '.join(against_copies(request)) or self._why_not_yet(workload, row) or ('' if self._backups() else _NO_BACKUP)
+        return '; '.join(against_copies(request)) or self._why_not_yet(workload, row) or ('' if self.backups() else _NO_BACKUP)
 
-    def _backups(self):
+    def backups(self):
         """The HostRows of the hosts that get the copies."""
         rows = {row.host: row for row in self._members.hosts() if row.state == NORMAL}
         return [rows[name] for name in self._detector.backups().get(self._host, ()) if name in rows]
@@ -283,7 +290,7 @@ class StandbyCopier:
         if self._quiescer.must_tidy:
             self._jobs.start('tidy', self._tidy)
             return
-        view, backups, now = self._last_pass.view, self._backups(), self._clock.monotonic()
+        view, backups, now = self._last_pass.view, self.backups(), self._clock.monotonic()
         wanted, keys = [], set()
         for workload in view.managed:
             row = view.rows.get(workload.name)
@@ -297,15 +304,19 @@ class StandbyCopier:
         # A pass that does not know the status of a workload must not end a request.
         self._asked.retain({workload.name for workload in view.managed})
         self.period_s = 1.0 if any(self._asked.get(row.name) or standby_s(workload.labels) < STRETCHED_S for workload, row in wanted) else 5.0
-        for notes in (self.taken, self._problems):
+        for notes in (self.taken, self._problems, self._for_stream):
             notes.retain({(row.name, backup.host) for _workload, row in wanted for backup in backups})
         for workload, row in wanted:
-            due = [backup for backup in backups if now >= self._due.get(_key(row, backup), now) or self._refreshes.get(row.name)]
+            due = [backup for backup in backups if now >= self._due.get(_key(row, backup), now) or self._refreshes.get(row.name)
+                   or self._is_due_for_stream((row.name, backup.host), now)]
             if self._recorder.is_shrinking(workload) and not self._asked.get(row.name) or self._is_suspended(row.name):
                 continue
             # What a new version has written must not pass for the last data of the former one.
             if due and (row.name not in view.uninspected or self._recorder.knows(workload)):
                 self._jobs.start('copy ' + row.name, lambda workload=workload, row=row, due=due: self._copy_to(due, backups, workload, row))
+
+    def _is_due_for_stream(self, key, now):
+        return self._streamer.needs_copy(*key) and not self._problems.get(key) and now >= self._for_stream.get(key, now)
 
     def event(self, event):
         """Take note of an engine's event."""
@@ -402,6 +413,9 @@ class StandbyCopier:
         began, offset, before = self._clock.wall(), offset_ms(self._clock), self._offsets.get(key)
         # After somebody has set the clock, the times of files do not tell what has changed.
         same_clock = before is not None and abs(offset - before) < STEP_MS
+        if self._streamer.needs_copy(*key):
+            self._for_stream.put(key, self._clock.monotonic() + max(_FOR_STREAM_S, _FOR_STREAM_TIMES * self.took_s.get(row.name, 0)))
+            return
         is_good = last is not None and not (last.is_superseded or last.is_changed or shipment.is_asked)
         if is_good and (last.instance, last.spec_hash) == (row.instance, row.spec_hash) and last.taken_at <= began:
             age_s = (began - last.taken_at) / 1000.0
@@ -458,6 +472,7 @@ class StandbyCopier:
                     if must_flush:
                         self._workloads.data.flush()
                     changed = self._sender.changed(copied_data(request), containers, since_ns)
+                    streams = self._streamer.at_pause(row.name)
                     snapshots = take_snapshots(changed)
                     rest = {number: path for number, path in changed.items() if number not in snapshots}
 
@@ -490,7 +505,7 @@ class StandbyCopier:
             raise MoveRefused('another host has taken it over')
         copy = StandbyCopy(0, 0, row.instance, row.spec_hash, taken_at, size, pause_ms, verdict.identity, verdict.history, deployment=deployment,
                            generation=generation, stretched_s=stretched_s(standby_s(workload.labels), pause_ms), host_names=host_names(request, containers),
-                           idle=idle_at_copy(containers, row.stopped), position=position)
+                           idle=idle_at_copy(containers, row.stopped), position=position, streams=streams)
         for each in done:
             each.attempt(lambda each: self._record(workload, row, each.backup.host, each.last,
                                                    replace(copy, slot=next_slot(each.last), is_asked=each.is_asked and self.is_asked(row.name))))
@@ -570,6 +585,7 @@ class StandbyCopier:
 
         change_copies(self._store, row.name, change)
         self.taken.put((row.name, host), copy.taken_at)
+        self._streamer.note_copy(row.name, host, copy)
 
     def _tidy(self):
         with self._pausing:

@@ -21,6 +21,7 @@ from ...errors import RingfleetError
 from ...lib.files.changes import QUICK, search
 from ...lib.unix_server import UnixServer
 from ...rpc.envelope import MAX_BYTES
+from . import channel
 from .forced_command import SOCKET
 
 # What the rsync of another host asks for with the options of ssh.py. No other option is passed on: some read or write files outside of the folder.
@@ -30,7 +31,7 @@ _ARGUMENTS = (r'--server -[lHogDtpAXSrIRz]+e[0-9]*\.[a-zA-Z]* (?:--compress-leve
 _COMMAND = re.compile(r'([^ ]+) data ([0-9a-zA-Z-]{8,64}) ([0-9]+) ([^ ]+) (unsynced )?(%s)\n' % _ARGUMENTS)
 _SYNC = re.compile(r'([^ ]+) data ([0-9a-zA-Z-]{8,64}) sync\n')
 _LOGS = re.compile(r'[^ ]+ logs ([a-zA-Z0-9][a-zA-Z0-9_.@-]{0,381}) ([0-9]{1,5})\n')
-_OTHER = re.compile(r'([^ ]+) (call|docker)\n')
+_OTHER = re.compile(r'([^ ]+) (call|docker|wal)\n')
 _IDLE_S = 30.0
 _REFUSED = 2
 
@@ -56,9 +57,11 @@ class DataServer(UnixServer):
         written; raises RingfleetError if there is none. :param logs_of: ``(workload, number of lines)`` to the last lines of its logs.
     :param answer: the text of a request of another watcher to the text of the answer. :param connect: name of a host to a new connection to the Docker
         engine for it; raises RingfleetError if it may have none. :param arrived: called with the id of the move and the path after each transfer.
+    :param wal: as data.wal.stored.StoredLogs.answer.
     """
 
-    def __init__(self, folder, path_of, logs_of, answer=None, connect=None, arrived=None):
+    def __init__(self, folder, path_of, logs_of, answer=None, connect=None, arrived=None, wal=None):
+        self._wal = wal
         self._path_of = path_of
         self._logs_of = logs_of
         self._answer = answer
@@ -81,6 +84,9 @@ class DataServer(UnixServer):
         try:
             if other is not None and other.group(2) == 'docker':
                 return opened.enter_context(self._connect(other.group(1)))
+            if other is not None and other.group(2) == 'wal':
+                channel.serve(files[0], files[1], lambda request, data: self._wal(other.group(1), request, data))
+                return 0
             if other is not None:
                 with open(files[0], encoding='utf-8', closefd=False) as request, open(files[1], 'w', encoding='utf-8', closefd=False) as stream:
                     stream.write(self._answer(request.read(MAX_BYTES)))

@@ -11,6 +11,7 @@ It runs without privileges, for the other host that its second argument names. `
   With ``unsynced`` before ``--server``, it does not wait for the disk. ``data MOVE sync`` does that later.
 - ``logs WORKLOAD LINES``: the watcher prints them.
 - ``call``: the watcher answers a request of the other watcher.
+- ``wal``: the watcher stores and reads the logs of databases (data/transfer/channel.py).
 - ``docker``: one connection to the Docker engine, for "ringfleet compose" on the other host. The watcher opens it. Its restart does not end it.
 """
 from __future__ import annotations
@@ -83,7 +84,7 @@ def main(folder, host, command, stream):
     if image:
         receive_image(os.path.join(folder, 'incoming', '%s.tar' % image.group(1)), stream)
         return 0
-    if command.startswith(('data ', 'logs ')) or command in ('call', 'docker'):
+    if command.startswith(('data ', 'logs ')) or command in ('call', 'docker', 'wal'):
         try:
             return hand_over(os.path.join(folder, SOCKET), host, command)
         except (FileNotFoundError, ConnectionError):

@@ -26,6 +26,7 @@ from ...lib.files.changes import QUICK, SKIP_NOT_DATA, changed_after, has_change
 from ...lib.ssh import USER, known_host, refusal, ssh_command
 from ...names import NOT_DATA
 from ...rpc import envelope
+from .channel import Channel
 from .holes import sparse_files
 from .local_copies import LocalCopies
 from .prefill import prefill
@@ -57,11 +58,11 @@ class SshTransfer:
         self._folder = os.path.join(settings.state_dir, 'transfer')
         self._local = LocalCopies()
         # Part of the names of the sockets of shared connections.
-        self._generation = 0
+        self.generation = 0
 
     def reconnect(self):
         """Use new connections from now on. Running transfers keep the old ones, which close when they are idle."""
-        self._generation += 1
+        self.generation += 1
 
     def path(self, move):
         """The file in which the target receives the stream of a move."""
@@ -100,7 +101,7 @@ class SshTransfer:
             known.write(known_host(row))
             known.flush()
             # A move copies many small folders one after the other. A new connection takes four times as long as one that is open.
-            yield [*ssh_command(row, self._settings.ssh_key_file, known.name, '%s/ssh-%d-%%C' % (self._settings.state_dir, self._generation)),
+            yield [*ssh_command(row, self._settings.ssh_key_file, known.name, '%s/ssh-%d-%%C' % (self._settings.state_dir, self.generation)),
                    '-o', 'ControlMaster=auto', '-o', 'ControlPersist=60']
 
     def copy(self, row, move, number, path, since_ns=0, progress=lambda sent: None, limit_s=None, without=(), is_last=False, original='', is_paused=False,
@@ -195,6 +196,16 @@ class SshTransfer:
         if done.returncode:
             raise refusal(row.host, done.stderr.decode('utf-8', 'replace'), done.returncode)
         return envelope.parse_answer(done.stdout.decode('utf-8'))
+
+    def channel(self, row):
+        """A Channel to the logs of databases that the host of ``row`` stores."""
+        @contextlib.contextmanager
+        def command():
+            with self._ssh(row) as (program, *options):
+                # On the shared connection, a copy would delay the log. The first value of an option counts.
+                yield [program, '-o', 'ControlPath=none', *options, '-l', USER, row.address, 'wal']
+
+        return Channel(row.host, command)
 
     def copy_back(self, path, new, without=()):
         """Make data of this host equal to a copy that it received before. :param without: as for ``copy``.

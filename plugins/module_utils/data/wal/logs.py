@@ -5,9 +5,32 @@
 
 from __future__ import annotations
 
+import contextlib
+import posixpath
+from collections.abc import Iterator
 from dataclasses import dataclass
+from logging import Logger
+from typing import Any, Callable
 
-from ...cluster.streams import Span, Stream
+from ...cluster.host_states import DOWN, LEFT
+from ...cluster.membership import Membership
+from ...cluster.streams import Span, Stream, continuation
+from ...errors import FilesError, RingfleetError
+from ...lib.workers import ForEach
+from ...names import WITNESS
+from ...workloads.host_files import HostFiles
+from ..transfer.channel import Message
+from ..transfer.ssh import SshTransfer
+from .disk import Disk
+from .layout import whole_until
+from .stored import StoredLogs
+
+_Ask = Callable[[dict[str, Any]], Message]
+# Each host takes a thread and a process, and systemd limits those.
+_AT_ONCE = 12
+# A commit gets its time before it is written.
+_MARGIN_MS = 60_000
+_LEAST_FREE = 128 << 20
 
 
 @dataclass(frozen=True)
@@ -21,13 +44,100 @@ class Fetched:
 
 
 class FleetLogs:
-    """Works on any host. Its methods wait for other hosts, so the loop must not call them."""
+    """Works on any host. Its methods wait for other hosts, so the loop must not call them.
+
+    ``name`` is that of an application, and ``without`` has hosts that are not to be asked.
+    """
+
+    def __init__(self, stored: StoredLogs, *, disk: Disk, for_each: ForEach, host: str,
+                 free_disk: Callable[[], int], log: Logger, members: Membership,
+                 records: HostFiles, transfer: SshTransfer) -> None:
+        self._stored = stored
+        self._disk = disk
+        self._for_each = for_each
+        self._host = host
+        self._free_disk = free_disk
+        self._log = log
+        self._members = members
+        self._files = records
+        self._transfer = transfer
 
     def spans(self, name: str, without: tuple[str, ...] = ()) -> list[Span]:
-        """What the hosts that answer have of all streams of an application."""
-        return []
+        """What the hosts that answer have of all streams of an application, this host first."""
+        found: list[Span] = []
+
+        def add(host: str) -> None:
+            try:
+                with self._asking(host) as ask:
+                    answer = ask({'verb': 'spans', 'name': name})[0]
+                found.extend([Span.from_dict(each) for each in answer['spans']])
+            except RingfleetError as exc:
+                self._log.warning('application %s: its log on %s is unknown: %s', name, host, exc)
+
+        hosts = [row.host for row in self._members.hosts() if row.host not in without
+                 and row.state not in (DOWN, LEFT) and WITNESS not in row.facts]
+        for at in range(0, len(hosts), _AT_ONCE):
+            self._for_each(add, hosts[at:at + _AT_ONCE])
+        return sorted(found, key=lambda each: (each.host != self._host, each.host))
 
     def fetch(self, name: str, stream: Stream, folder: str, without: tuple[str, ...] = (),
               until: int = 0) -> Fetched | None:
-        """Write the longest log that continues a copy into a folder. None if there is none."""
+        """Write the longest log that continues a copy into a folder, as whole segments from the
+        last one of the copy on. Returns None if there is no such log.
+
+        :param until: what was written long after this time is not needed.
+        :raises RingfleetError: no host could deliver it.
+        """
+        spans = self.spans(name, without)
+        while chain := continuation(stream, spans):
+            longest, start, must_reach = chain[-1], stream.needed_from, 0
+            try:
+                with contextlib.ExitStack() as opened:
+                    asks = {host: opened.enter_context(self._asking(host))
+                            for host in {each.host for each in spans}}
+                    while True:
+                        span = _best_for(stream, start, spans, longest)
+                        part = self._segment(asks[span.host], name, stream, start, folder)
+                        must_reach = max(must_reach, part.must_reach)
+                        start += stream.segment_size
+                        is_enough = until and part.complete_at > max(until, stream.at) + _MARGIN_MS
+                        if start >= longest.end or is_enough:
+                            return Fetched(part.end, max(part.complete_at, stream.at), must_reach)
+            except RingfleetError as exc:
+                for each in range(stream.needed_from, start + 1, stream.segment_size):
+                    self._files.delete(posixpath.join(folder, stream.segment_name(each)))
+                spans.remove(_best_for(stream, start, spans, longest))
+                if not continuation(stream, spans):
+                    raise
+                self._log.warning('application %s: trying the log of another host: %s', name, exc)
         return None
+
+    def _segment(self, ask: _Ask, name: str, stream: Stream, start: int, folder: str) -> Fetched:
+        if self._free_disk() < _LEAST_FREE + stream.segment_size:
+            raise FilesError('The disk of %s has no room for the log of %s' % (self._host, name))
+        path, position, must_reach = posixpath.join(folder, stream.segment_name(start)), start, 0
+        self._files.delete(path)
+        self._disk.write(path, stream.segment_size - 1, b'\0')
+        while True:
+            note, data = ask({'verb': 'read', 'name': name, 'stream': stream.id, 'start': start,
+                              'position': position})
+            self._disk.write(path, position - start, data)
+            must_reach = max(must_reach, whole_until(data, position))
+            position += len(data)
+            if position >= note['end']:
+                return Fetched(position, note['complete_at'], must_reach)
+
+    @contextlib.contextmanager
+    def _asking(self, host: str) -> Iterator[_Ask]:
+        if host == self._host:
+            yield lambda request: self._stored.answer(host, request, b'')
+        else:
+            row = next(each for each in self._members.hosts() if each.host == host)
+            with contextlib.closing(self._transfer.channel(row)) as channel:
+                yield channel.ask
+
+
+def _best_for(stream: Stream, start: int, spans: list[Span], longest: Span) -> Span:
+    """The first span that has all of a segment. The last segment comes from the longest log."""
+    return next((each for each in spans if each.stream == stream.id
+                 and each.first <= start < each.end - stream.segment_size), longest)

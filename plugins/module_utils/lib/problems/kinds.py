@@ -120,6 +120,9 @@ OLD_DATA_IN_USE = _kind('old-data-in-use', WARNING)
 COPY_FAILED = _kind('copy-failed', WARNING)
 COPY_CHANGED = _kind('copy-changed', WARNING)
 COPY_IMPOSSIBLE = _kind('copy-impossible', WARNING)
+STREAM_IMPOSSIBLE = _kind('stream-impossible', WARNING)
+STREAM_BEHIND = _kind('stream-behind', WARNING,
+                      '"ringfleet copies" shows what a failover would lose.')
 NO_BACKUP_HOST = _kind('no-backup-host', WARNING)
 
 # Restore points

@@ -36,6 +36,7 @@ _CAUSES: dict[ProblemKind, dict[str, tuple[ProblemKind, ...]]] = {
     kinds.DATA_LEFT_BEHIND: {_PEER: (kinds.HOST_DOWN,)},
     kinds.COPY_FAILED: {_APPLICATION: (kinds.WRONG_DATA,), _HOST: (kinds.DOCKER_SILENT,),
                         _PEER: (*_SILENT, kinds.DOCKER_SILENT)},
+    kinds.STREAM_BEHIND: {_PEER: (*_SILENT, kinds.DISK_FULL), _APPLICATION: AGAINST_COPIES},
     kinds.NO_BACKUP_HOST: {_FLEET: _GONE},
     kinds.REPLICA_UNHEALTHY: {_APPLICATION: (kinds.CONTAINER_DOWN,)},
     kinds.TOO_FEW_REPLICAS: {_FLEET: (*_GONE, kinds.DOCKER_SILENT)},
@@ -48,7 +49,7 @@ _CAUSES: dict[ProblemKind, dict[str, tuple[ProblemKind, ...]]] = {
 }
 # If their peers are gone, these only say so again, with advice that cannot help.
 _ECHOES = (kinds.TUNNEL_BLOCKED, kinds.RING_SPLIT, kinds.RING_PORT_CLOSED, kinds.COPY_FAILED,
-           kinds.ADDRESS_CONFLICT)
+           kinds.ADDRESS_CONFLICT, kinds.STREAM_BEHIND)
 
 
 def with_causes(problems: Iterable[Problem]) -> list[Problem]:

@@ -1,0 +1,118 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds the files of the PostgreSQL in a container, or says what a stream lacks."""
+
+from __future__ import annotations
+
+import posixpath
+from dataclasses import dataclass
+
+from ...cluster.streams import Stream
+from ...engine.create_request import name_of
+from ...engine.interface import Inspected
+from ...errors import StateRefused
+from ...names import LABEL_WAL
+from ...workloads.file_versions import is_below
+from .disk import Disk
+from .layout import CONTROL, IN_PRODUCTION, MAJORS, MINIMAL, PAGE, Control
+
+_PID = 'postmaster.pid'
+
+
+class NotYet(StateRefused):
+    """The server may be starting."""
+
+
+@dataclass(frozen=True)
+class Folder:
+    """A folder of a container: ``root`` is the source of its mount, and ``path`` is below that."""
+
+    disk: Disk
+    root: str
+    path: str
+
+    def read(self, name: str, offset: int = 0, size: int = 4096) -> bytes:
+        """As Disk.read."""
+        return self.disk.read(self.root, posixpath.join(self.path, name), offset, size)
+
+    def names(self) -> list[str]:
+        """As Disk.names."""
+        return self.disk.names(self.root, self.path)
+
+
+@dataclass(frozen=True)
+class Database:
+    """One run of a server. ``run``: as ``run_in`` returned it."""
+
+    stream: Stream
+    data: Folder
+    wal: Folder
+    run: str
+
+
+def run_in(data: Folder) -> str:
+    """A text that changes with each start of the server; '' after its shutdown."""
+    lines = data.read(_PID).split(b'\n')
+    inode = data.disk.inode(data.root, posixpath.join(data.path, _PID))
+    return '%d %r' % (inode, lines[:3]) if inode else ''
+
+
+def control_in(data: Folder) -> Control:
+    """The control file; all zeros if there is none."""
+    found = data.read('global/pg_control', 0, CONTROL.size)
+    return Control(*CONTROL.unpack(found.ljust(CONTROL.size, b'\0')))
+
+
+def folders_of(disk: Disk, container: Inspected, copied: list[str]) -> dict[str, Folder]:
+    """The data directory, and then that of the log, by their paths in the container.
+
+    :param copied: the paths on this host that standby copies contain. :raises StateRefused:
+    """
+    variables = dict(each.partition('=')[::2] for each in container['Config'].get('Env') or ())
+    if not variables.get('PGDATA', '').startswith('/'):
+        raise StateRefused('it lacks the variable PGDATA of the official PostgreSQL image',
+                           'Put the label %s on the PostgreSQL service only.' % LABEL_WAL)
+    path = posixpath.normpath(variables['PGDATA'])
+    data = _folder(disk, container, path, copied)
+    link = disk.link(data.root, posixpath.join(data.path, 'pg_wal'))
+    wal_path = posixpath.normpath(posixpath.join(path, link or 'pg_wal'))
+    return {path: data, wal_path: _folder(disk, container, wal_path, copied)}
+
+
+def _folder(disk: Disk, container: Inspected, path: str, copied: list[str]) -> Folder:
+    mounts = {each['Destination'].rstrip('/'): each.get('Source', '')
+              for each in container.get('Mounts') or ()}
+    point = max((each for each in mounts if is_below(path, (each,))), key=len, default=None)
+    if point is None or not is_below(mounts[point], copied):
+        raise StateRefused('standby copies do not contain its folder %s' % path,
+                           'Mount a local volume there.')
+    return Folder(disk, mounts[point], path[len(point) + 1:])
+
+
+def database_in(container: Inspected, folders: dict[str, Folder]) -> Database:
+    """The running server; its stream has no id yet. :raises StateRefused: it cannot be streamed."""
+    path, wal_path = list(folders)[0], list(folders)[-1]
+    data, wal = folders[path], folders[wal_path]
+    run, control, major = run_in(data), control_in(data), data.read('PG_VERSION', 0, 2)
+    if not major:
+        raise NotYet('there is no PostgreSQL database in %s' % path,
+                     'Set PGDATA to its data directory, without symbolic links.')
+    if not major.isdigit() or int(major) not in MAJORS or control.page_size not in (0, PAGE):
+        raise StateRefused('its version of PostgreSQL is untested',
+                           'Use an official image from %d to %d, or remove the label %s.'
+                           % (MAJORS[0], MAJORS[-1], LABEL_WAL))
+    if 'standby.signal' in data.names():
+        raise StateRefused('it is a standby of another PostgreSQL',
+                           'Put the label %s on the primary.' % LABEL_WAL)
+    # After a promotion, the control file has the former timeline until the next checkpoint.
+    newest = max((name[:8] for name in wal.names() if len(name) == 24), default='')
+    is_ready = b'\nready' in data.read(_PID) and control.state == IN_PRODUCTION
+    if not is_ready or newest != '%08X' % control.timeline or control.segment_size < PAGE:
+        raise NotYet('PostgreSQL has not finished its start or recovery', 'See "docker logs".')
+    if control.wal_level == MINIMAL:
+        raise StateRefused('with wal_level=minimal, the log lacks some writes',
+                           'Remove that setting.')
+    stream = Stream('', name_of(container), path, wal_path, int(major), str(control.system_id),
+                    control.timeline, control.segment_size)
+    return Database(stream, data, wal, run)

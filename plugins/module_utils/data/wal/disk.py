@@ -1,0 +1,96 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads and writes parts of files. All methods raise FilesError."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import stat
+from collections.abc import Iterator
+
+from ...errors import FilesError
+
+
+class Disk:
+    """A container may control everything below ``root``, so no link in ``path`` is followed."""
+
+    def read(self, root: str, path: str, offset: int, size: int) -> bytes:
+        """Fewer bytes at the end of the file, and none if it is missing."""
+        with _found(root, path) as file:
+            if file is None or not stat.S_ISREG(os.fstat(file).st_mode):
+                return b''
+            opened = os.open('/proc/self/fd/%d' % file, os.O_RDONLY)
+            try:
+                return os.pread(opened, size, offset)
+            finally:
+                os.close(opened)
+
+    def names(self, root: str, path: str = '') -> list[str]:
+        """The sorted names in a folder, if there is one."""
+        with _found(root, path) as file:
+            if file is None or not stat.S_ISDIR(os.fstat(file).st_mode):
+                return []
+            return sorted(os.listdir('/proc/self/fd/%d' % file))
+
+    def link(self, root: str, path: str) -> str:
+        """Where a symbolic link leads; '' for anything else."""
+        with _found(root, path) as file:
+            if file is None or not stat.S_ISLNK(os.fstat(file).st_mode):
+                return ''
+            return os.readlink('', dir_fd=file)
+
+    def inode(self, root: str, path: str) -> int:
+        """Tells a file from its copies; 0 if it is missing."""
+        with _found(root, path) as file:
+            return 0 if file is None else os.fstat(file).st_ino
+
+    def write(self, path: str, offset: int, data: bytes, is_durable: bool = False) -> None:
+        """Creates the file and its folders, for root alone."""
+        try:
+            is_new = not os.path.exists(path)
+            if is_new:
+                _make_folder(os.path.dirname(path))
+            with open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_NOFOLLOW, 0o600), 'wb') as file:
+                file.seek(offset)
+                file.write(data)
+                file.flush()
+                if is_durable:
+                    os.fdatasync(file.fileno())
+            if is_new and is_durable:
+                _sync_parent(path)
+        except OSError as exc:
+            raise FilesError('%s cannot be written: %s' % (path, exc.strerror)) from exc
+
+
+@contextlib.contextmanager
+def _found(root: str, path: str) -> Iterator[int | None]:
+    """A descriptor that only names the file: opening a device or a pipe could block."""
+    try:
+        with contextlib.ExitStack() as opened:
+            file = None
+            try:
+                for name in (root + '/.', *filter(None, path.split('/'))):
+                    file = os.open(name, os.O_PATH | os.O_NOFOLLOW, dir_fd=file)
+                    opened.callback(os.close, file)
+            except (FileNotFoundError, NotADirectoryError):
+                file = None
+            yield file
+    except OSError as exc:
+        raise FilesError('%s/%s cannot be read: %s' % (root, path, exc.strerror)) from exc
+
+
+def _make_folder(path: str) -> None:
+    if not os.path.isdir(path):
+        _make_folder(os.path.dirname(path))
+        os.makedirs(path, 0o700, exist_ok=True)
+        _sync_parent(path)
+
+
+def _sync_parent(path: str) -> None:
+    folder = os.open(os.path.dirname(path), os.O_RDONLY)
+    try:
+        os.fsync(folder)
+    finally:
+        os.close(folder)

@@ -1,0 +1,135 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Ships the logs of this host's databases to one backup host."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+from dataclasses import dataclass, field, replace
+
+from ...errors import RingfleetError
+from ...lib.clock import Clock
+from ..transfer.channel import Channel
+from . import tail
+from .database import Database, run_in
+from .layout import PAGE
+from .stored import Note
+
+# How often the log is read, how often an idle one is confirmed, and the pause after a failure.
+PERIOD_S, _IDLE_MS, _AGAIN_S = 0.1, 400, 2.0
+# The log of a server that has shut down is read for this long. Later, it may be other data.
+_AFTER_SHUTDOWN_S = 2.0
+
+
+@dataclass(eq=False)
+class Source:
+    """A database of the application ``name`` that is being streamed."""
+
+    name: str
+    database: Database
+    keep_s: int
+    # When it was found. No backup host can have a later read from before that.
+    found_at: int
+    # Why its stream must not continue, or ''.
+    flaw: str = ''
+    # By backup host.
+    progress: dict[str, Progress] = field(default_factory=dict)
+
+
+@dataclass
+class Progress:
+    """What a backup host has of a Source. ``first`` and ``complete_at``: as in a Span."""
+
+    first: int = 0
+    complete_at: int = 0
+    error: str = ''
+    # The last note that it has confirmed; None if it must be asked.
+    note: Note | None = None
+    cursor: tail.Cursor = tail.Cursor(0)
+    last_page: bytes = b''
+    read_at: int = 0
+    # Monotonic seconds.
+    due: float = 0.0
+    seen_running: float = -math.inf
+
+
+class Shipper:
+    """For one thread, which is all that a slow backup host can delay."""
+
+    def __init__(self, host: str, channel: Channel, clock: Clock) -> None:
+        self.host = host
+        self.channel = channel
+        self._clock = clock
+
+    def run(self, sources: Sequence[Source]) -> float:
+        """Ship one chunk of each source. Returns the seconds until the next call."""
+        began, has_more = self._clock.monotonic(), False
+        for source in sources:
+            progress = source.progress.setdefault(self.host, Progress(read_at=source.found_at))
+            if source.flaw or began < progress.due:
+                continue
+            try:
+                has_more |= self._ship(source, progress)
+            except tail.Diverged as exc:
+                source.flaw = str(exc)
+            except RingfleetError as exc:
+                progress.error, progress.note = str(exc), None
+                progress.due = self._clock.monotonic() + _AGAIN_S
+                # A silent host would cost each source a timeout.
+                return PERIOD_S
+        return 0.0 if has_more else max(0.0, began + PERIOD_S - self._clock.monotonic())
+
+    def _ship(self, source: Source, progress: Progress) -> bool:
+        """Returns whether there is more."""
+        stream = source.database.stream
+        last, now = progress.note or self._resume(source, progress), self._clock.wall()
+        if not last.read_at <= progress.read_at <= now:
+            raise tail.Diverged('This host or its clock was set back')
+        progress.read_at = now
+        last, chunk = _next_chunk(source.database, last, progress.cursor)
+        # After the read, so that no page of another run is ever shipped.
+        if not self._is_same_run(source.database, progress):
+            progress.due = math.inf
+            return False
+        data = b'' if chunk.is_last and chunk.data == progress.last_page else chunk.data
+        if not data and now - last.complete_at < _IDLE_MS:
+            return False
+        note = replace(last, start=stream.segment_start(last.following), end=chunk.end,
+                       following=chunk.following.position, read_at=now, keep_s=source.keep_s,
+                       complete_at=now if chunk.is_last else last.complete_at)
+        request = {'verb': 'append', 'name': source.name, 'note': note.to_dict(),
+                   'after': last.read_at}
+        progress.first = self.channel.ask(request, data)[0]['first']
+        progress.note, progress.cursor = note, chunk.following
+        progress.complete_at, progress.error = note.complete_at, ''
+        progress.last_page = chunk.data[-PAGE:]
+        return not chunk.is_last
+
+    def _resume(self, source: Source, progress: Progress) -> Note:
+        request = {'verb': 'last', 'name': source.name, 'stream': source.database.stream.id}
+        last = Note.from_dict(self.channel.ask(request)[0])
+        if progress.cursor.position != last.following:
+            progress.cursor = tail.Cursor(last.following)
+        progress.last_page, progress.complete_at = b'', min(progress.complete_at, last.complete_at)
+        return last
+
+    def _is_same_run(self, database: Database, progress: Progress) -> bool:
+        run, now = run_in(database.data), self._clock.monotonic()
+        if run == database.run:
+            progress.seen_running = now
+        return run in (database.run, '') and now - progress.seen_running < _AFTER_SHUTDOWN_S
+
+
+def _next_chunk(database: Database, last: Note, cursor: tail.Cursor) -> tuple[Note, tail.Chunk]:
+    """A chunk, after the note that it follows. That is the start of a new span after a gap."""
+    if last.end:
+        try:
+            return last, tail.read(database, cursor)
+        except tail.Gap as exc:
+            if tail.newest_segment(database) <= cursor.position:
+                raise tail.Diverged(str(exc)) from exc
+    start = tail.newest_segment(database)
+    return (Note(database.stream.id, origin=start, following=start),
+            tail.read(database, tail.Cursor(start)))

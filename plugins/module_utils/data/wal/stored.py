@@ -1,0 +1,178 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The logs that this host stores for other hosts.
+
+Each span is a folder APPLICATION/STREAM.ORIGIN with one file for each segment. A file begins with a
+note, which is written after its pages are on the disk. So a power cut can only shorten a span.
+"""
+
+from __future__ import annotations
+
+import json
+import posixpath
+import re
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from functools import cached_property
+from typing import Any
+
+from ...cluster.streams import Span
+from ...engine.interface import Engine
+from ...errors import FilesError, ProtocolError, StateRefused
+from ...from_dict import FromDict
+from ...lib.clock import Clock
+from ...lib.workers import Lock
+from ...names import check_workload_name
+from ...workloads.host_files import HostFiles
+from ..transfer.channel import Message
+from .disk import Disk
+from .tail import CHUNK
+
+# A note fits into one sector, which a disk writes whole.
+_NOTE, _PAGES_AT = 512, 4096
+_SPAN, _SEGMENT = re.compile(r'[0-9a-f-]{1,64}\.[0-9A-F]{16}'), re.compile(r'[0-9A-F]{16}')
+
+
+@dataclass(frozen=True)
+class Note(FromDict):
+    """The state of a span after a write into one of its segments."""
+
+    stream: str = ''
+    # Positions: where the span and this segment began, and where the next write begins.
+    origin: int = 0
+    start: int = 0
+    following: int = 0
+    end: int = 0
+    # By the clock of the database's host, except for ``stored_at``.
+    complete_at: int = 0
+    read_at: int = 0
+    stored_at: int = 0
+    keep_s: int = 0
+
+    @property
+    def span(self) -> str:
+        """The name of the folder."""
+        return '%s.%016X' % (self.stream, self.origin)
+
+
+class StoredLogs:
+    """Any thread may call. Methods raise RingfleetError. ``name`` is that of an application.
+
+    :param spare: as data.history.space.Space.spare. :param owner_of: the host of an application.
+    """
+
+    def __init__(self, *, clock: Clock, disk: Disk, engine: Engine, host: str, lock: Lock,
+                 owner_of: Callable[[str], str], records: HostFiles,
+                 spare: Callable[[], int]) -> None:
+        self._clock = clock
+        self._disk = disk
+        self._engine = engine
+        self._host = host
+        self._lock = lock
+        self._owner_of = owner_of
+        self._files = records
+        self._spare = spare
+        # {folder of a span: its first position, and its last note}
+        self._known: dict[str, tuple[int, Note]] = {}
+
+    @cached_property
+    def root(self) -> str:
+        """The folder of all logs, on the disk of the standby copies."""
+        return posixpath.join(self._engine.about()['root'], 'ringfleet', 'wal')
+
+    def names(self) -> list[str]:
+        """The applications with a log here."""
+        return self._disk.names(self.root)
+
+    def answer(self, source: str, request: dict[str, Any], data: bytes) -> Message:
+        """Serve a request that the host ``source`` has sent on a Channel."""
+        verb, name = request.get('verb'), check_workload_name(request.get('name'))
+        if verb == 'spans':
+            return {'spans': [Span(self._host, note.stream, first, note.end,
+                                   note.complete_at).to_dict()
+                              for first, note in self._spans(name)]}, b''
+        if verb == 'last':
+            notes = [note for _first, note in self._spans(name, request['stream'])]
+            return max(notes, key=lambda each: each.read_at, default=Note()).to_dict(), b''
+        if verb == 'read':
+            return self._read(name, request['stream'], request['start'], request['position'])
+        if verb != 'append':
+            raise ProtocolError('%s does not know the request %r' % (self._host, verb))
+        if self._owner_of(name) != source:
+            raise StateRefused('%s does not own the application %s' % (source, name))
+        note = Note.from_dict(request['note'])
+        return {'first': self._append(name, note, request['after'], data)}, b''
+
+    def segments(self, name: str) -> dict[str, Note]:
+        """{path below ``root``: its note} of all files, each span from its start."""
+        paths = ['%s/%s' % (folder, each) for folder in self._folders(name)
+                 for each in self._segments_in(folder)]
+        return {path: self._note(path) for path in paths}
+
+    def delete(self, path: str, note: Note | None = None) -> None:
+        """Delete the logs of an application, or a segment if it still has this note."""
+        root = self.root
+        with self._lock:
+            if note is not None and self._note(path) != note:
+                return
+            self._known = {}
+            self._files.delete(posixpath.join(root, path))
+            while (path := posixpath.dirname(path)) and not self._disk.names(root, path):
+                self._files.delete(posixpath.join(root, path))
+
+    def _append(self, name: str, note: Note, after: int, data: bytes) -> int:
+        if not _SPAN.fullmatch(note.span):
+            raise ProtocolError('%r is not the id of a stream' % note.stream)
+        folder = '%s/%s' % (name, note.span)
+        path = '%s/%s/%016X' % (self.root, folder, note.start)
+        if not self._files.exists(path) and self._spare() <= 0:
+            raise FilesError('the disk of %s has no room beside its standby copies' % self._host)
+        with self._lock:
+            first, last = self._state(folder) or (note.origin, Note(following=note.origin))
+            if last.read_at != after:
+                raise StateRefused('%s has another end of the log than expected' % self._host)
+            self._known.pop(folder, None)
+            if data:
+                self._disk.write(path, _PAGES_AT + last.following - note.start, data, True)
+            note = replace(note, stored_at=self._clock.wall())
+            self._disk.write(path, 0, json.dumps(note.to_dict()).encode().ljust(_NOTE), bool(data))
+            self._known[folder] = first, note
+        return first
+
+    def _read(self, name: str, stream: str, start: int, position: int) -> Message:
+        paths = ['%s/%016X' % (folder, start) for folder in self._folders(name, stream)]
+        with self._lock:
+            for path in reversed(paths):
+                if start <= position < (note := self._note(path)).end:
+                    size = min(CHUNK, note.end - position)
+                    data = self._disk.read(self.root, path, _PAGES_AT + position - start, size)
+                    return note.to_dict(), data.ljust(size, b'\0')
+        raise FilesError('%s lacks the log of %s at %X' % (self._host, name, position))
+
+    def _spans(self, name: str, stream: str = '') -> list[tuple[int, Note]]:
+        folders = self._folders(name, stream)
+        with self._lock:
+            self._known = {}
+            return [state for each in folders if (state := self._state(each))]
+
+    def _state(self, folder: str) -> tuple[int, Note] | None:
+        if folder in self._known:
+            return self._known[folder]
+        names = self._segments_in(folder)
+        notes = (self._note('%s/%s' % (folder, each)) for each in reversed(names))
+        return next(((int(names[0], 16), each) for each in notes if each.end), None)
+
+    def _folders(self, name: str, stream: str = '') -> list[str]:
+        return ['%s/%s' % (name, each) for each in self._disk.names(self.root, name)
+                if _SPAN.fullmatch(each) and each.startswith(stream)]
+
+    def _segments_in(self, folder: str) -> list[str]:
+        return [each for each in self._disk.names(self.root, folder) if _SEGMENT.fullmatch(each)]
+
+    def _note(self, path: str) -> Note:
+        try:
+            return Note.from_dict(json.loads(self._disk.read(self.root, path, 0, _NOTE)))
+        except ValueError:
+            # The first write into this file has not ended.
+            return Note()

@@ -1,0 +1,237 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The log of a PostgreSQL reaches the backup hosts, and continues exactly the copies that name it."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_copies import copies_of
+from ansible_collections.ringfleet.core.plugins.module_utils.data.wal import retention
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, FilesError
+from simulator.fake_postgres import ROWS_IN_A_SEGMENT, rows_in
+from simulator.fixtures.streaming import database, fleet_with, new_fleet, protected_on
+from simulator.fleet import Fleet
+
+MANY = ['row %d' % each for each in range(3 * ROWS_IN_A_SEGMENT + 1)]
+WAL = 'ringfleet.standby.wal'
+
+
+def copy_on(host):
+    return copies_of(host.store, 'db').hosts[host.name]
+
+
+def fetched(host, copy=None, **options):
+    """The rows in the log that continues a copy, or None."""
+    host.host_files.delete('/fetched')
+    (stream,) = (copy or copy_on(host)).streams
+    return host.watcher.wal_logs.fetch('db', stream, '/fetched', **options) and rows_in(host.host_files, '/fetched')
+
+
+def commit(fleet, *rows, on='h1'):
+    database(fleet[on]).commit(*rows)
+    fleet.run(0.5 if len(rows) == 1 else 4)
+
+
+def problems(fleet):
+    return ' '.join(map(str, fleet['h1'].watcher.streamer.problems()))
+
+
+def stored(host):
+    return len(host.watcher.stored_logs.segments('db'))
+
+
+def until_protected(fleet, on='h1'):
+    fleet.run(3)
+    fleet.run_until(lambda: len(protected_on(fleet[on])) == 2, 60)
+    fleet.run(1)
+
+
+def test_each_backup_host_has_every_commit_and_every_host_knows_the_lag():
+    fleet = fleet_with()
+    commit(fleet, *MANY)
+    commit(fleet, 'last')
+    assert fetched(fleet['h2'], without=('h3',)) == fetched(fleet['h3'], without=('h2',)) == [*MANY, 'last']
+    fleet.run(5)
+    lags = fleet['h3'].watcher.heartbeats.heartbeat_of('h1').load.log_lag_ms['db']
+    assert sorted(lags) == ['h2', 'h3'] and max(lags.values()) <= 1000 and not problems(fleet)
+
+
+def test_the_longer_log_counts_and_a_host_catches_up_without_a_copy():
+    fleet = fleet_with()
+    copy, fleet['h2'].disk = copy_on(fleet['h2']), 0
+    commit(fleet, *MANY)
+    fleet.run(5)
+    assert protected_on(fleet['h1']) == ['h3'] and 'the disk of h2 has no room' in problems(fleet)
+    with pytest.raises(FilesError, match='no room'):
+        fetched(fleet['h2'])
+    fleet['h2'].disk = 10 << 30
+    assert fetched(fleet['h2']) == MANY
+    until_protected(fleet)
+    assert fetched(fleet['h2'], without=('h3',)) == MANY and copy_on(fleet['h2']) == copy
+
+
+def test_a_gap_is_never_crossed_and_makes_a_new_copy():
+    fleet = fleet_with()
+    commit(fleet, 'before')
+    copy, fleet['h2'].up = copy_on(fleet['h2']), False
+    commit(fleet, *MANY)
+    database(fleet['h1']).checkpoint()
+    fleet['h2'].up = True
+    until_protected(fleet)
+    assert copy_on(fleet['h2']).generation > copy.generation
+    assert fetched(fleet['h2'], copy, without=('h3',)) == ['before']
+    assert fetched(fleet['h2'], copy) == ['before', *MANY]
+
+
+def test_a_log_that_is_shorter_than_that_of_the_copy_is_not_fetched():
+    fleet = fleet_with()
+    fleet.run(1)
+    database(fleet['h1']).commit('only in the copy')
+    (stream,) = fleet['h1'].watcher.streamer.at_pause('db')
+    assert fleet['h2'].watcher.wal_logs.fetch('db', stream, '/fetched') is None
+
+
+def test_a_missing_segment_comes_from_the_other_host_or_is_an_error():
+    fleet = fleet_with()
+    commit(fleet, *MANY)
+    logs = fleet['h2'].watcher.stored_logs
+    logs.delete(list(logs.segments('db'))[1])
+    assert fetched(fleet['h2']) == MANY
+    with pytest.raises(FilesError, match='h2 lacks the log'):
+        fetched(fleet['h2'], without=('h3',))
+    assert not fleet['h2'].host_files.children('/fetched')
+
+
+@pytest.mark.parametrize('host', ['h1', 'h2'])
+def test_a_restarted_watcher_continues_the_stream_without_a_copy(host):
+    fleet = fleet_with()
+    copy = copy_on(fleet['h2'])
+    fleet[host].boot()
+    commit(fleet, *MANY)
+    until_protected(fleet)
+    assert fetched(fleet['h2'], without=('h3',)) == MANY and copy_on(fleet['h2']) == copy
+
+
+def test_a_hanging_loop_does_not_stop_the_stream():
+    fleet = fleet_with()
+    fleet['h1'].hangs = True
+    commit(fleet, 'row')
+    assert fetched(fleet['h2']) == ['row']
+
+
+def rewrite(host):
+    path = host.host_files.children(database(host).wal)[-1]
+    host.host_files.write(path, host.host_files.read_text(path).replace('row 0', 'other'))
+
+
+def set_back(host):
+    host.clock.jump(-3000)
+
+
+@pytest.mark.parametrize('event', [lambda host: host.engine.restart('db', 1), rewrite, set_back])
+def test_another_history_is_another_stream(event):
+    fleet = fleet_with()
+    commit(fleet, *MANY[:6])
+    copy = copy_on(fleet['h2'])
+    event(fleet['h1'])
+    commit(fleet, 'after')
+    until_protected(fleet)
+    assert fetched(fleet['h2'], copy) == MANY[:6] and fetched(fleet['h2'])[-1] == 'after'
+
+
+def test_the_last_commit_before_a_shutdown_arrives():
+    fleet = fleet_with()
+    database(fleet['h1']).commit('last')
+    database(fleet['h1']).stop()
+    fleet.run(2)
+    assert fetched(fleet['h2']) == ['last'] and not protected_on(fleet['h1'])
+
+
+def test_after_a_move_only_the_new_host_streams():
+    fleet = fleet_with()
+    fleet['h1'].call('move.ask', name='db', target='h2')
+    until_protected(fleet, 'h2')
+    commit(fleet, 'moved', on='h2')
+    assert fetched(fleet['h1']) == ['moved'] and not protected_on(fleet['h1']) and not problems(fleet)
+    with pytest.raises(EngineError, match='h1 does not own'):
+        fleet['h1'].transfer.channel(fleet['h3'].watcher.me).ask({'verb': 'append', 'name': 'db'})
+
+
+def test_a_new_backup_host_gets_the_stream():
+    fleet = fleet_with(fleet=Fleet(5))
+    lost = protected_on(fleet['h1'])[0]
+    fleet[lost].alive = False
+    until_protected(fleet)
+    assert lost not in protected_on(fleet['h1'])
+
+
+def test_a_copy_that_is_only_renewed_keeps_its_stream():
+    fleet = fleet_with(**{'ringfleet.standby': '10s'})
+    fleet.run(12)
+    copy = copy_on(fleet['h2'])
+    fleet.run_until(lambda: copy_on(fleet['h2']) != copy)
+    commit(fleet, 'row')
+    assert copy_on(fleet['h2']).generation == copy.generation and fetched(fleet['h2']) == ['row']
+
+
+@pytest.mark.parametrize('percent, keep, left', [(10, '1d', 4), (10, '1m', 1), (0, '1d', 1)])
+def test_the_log_of_former_copies_stays_for_its_time_and_within_its_room(monkeypatch, percent, keep, left):
+    monkeypatch.setattr(retention, '_BETWEEN_POINTS_S', 0)
+    fleet = fleet_with(**{WAL + '.keep': keep})
+    fleet['h2'].watcher.space.limit = lambda: percent << 30
+    commit(fleet, *MANY)
+    fleet.run(65)
+    fleet['h2'].watcher.log_retention.run()
+    assert fetched(fleet['h2'], without=('h3',)) == MANY
+    fleet['h1'].watcher.standby.ask(fleet.row('db'))
+    fleet.run(7)
+    fleet['h2'].watcher.log_retention.run()
+    commit(fleet, 'last')
+    assert stored(fleet['h2']) == left and protected_on(fleet['h1']) == ['h2', 'h3']
+
+
+def test_a_person_sees_the_log_and_can_delete_it():
+    fleet = fleet_with()
+    commit(fleet, *MANY)
+    (entry,) = [each for each in fleet['h2'].call('data.info')['data'] if each['kind'] == 'database log']
+    assert entry['size'] and entry['needed']
+    fleet['h2'].call('data.delete', copy=entry['copy'])
+    assert not stored(fleet['h2'])
+    until_protected(fleet)
+    assert fetched(fleet['h2'], without=('h3',)) == MANY[-1:]
+
+
+def write(name, text):
+    return lambda host: host.host_files.write(database(host).folder + '/' + name, text)
+
+
+def variables(*values):
+    return lambda host: next(iter(host.engine.boxes.values()))['Config'].update(Env=list(values))
+
+
+@pytest.mark.parametrize('labels, change, text', [
+    ({WAL: 'yes please'}, id, 'Use true or ahead-of-files'),
+    ({WAL + '.keep': 'long'}, id, 'is not a duration'),
+    ({'ringfleet.standby': 'false'}, id, 'Add the label ringfleet.standby=15m'),
+    ({}, variables(), 'on the PostgreSQL service only'),
+    ({}, variables('PGDATA=/elsewhere'), 'do not contain its folder /elsewhere'),
+    ({}, write('PG_VERSION', ''), 'no PostgreSQL database'),
+    ({}, write('PG_VERSION', '9.6\n'), 'untested'),
+    ({}, write('standby.signal', ''), 'on the primary'),
+    ({}, lambda host: database(host).control(wal_level=0), 'wal_level=minimal'),
+    ({}, lambda host: database(host).control(state=4), 'start or recovery'),
+    ({}, lambda host: setattr(host.fleet['h3'].watcher.heartbeats, '_version', '1.14.0'), '1.15.0 or newer')])
+def test_a_problem_says_what_is_missing(labels, change, text):
+    fleet = new_fleet(**labels)
+    change(fleet['h1'])
+    fleet.run(10)
+    assert text in problems(fleet) and not stored(fleet['h2'])
+    assert fleet['h1'].engine.inspect('db')['State']['Status'] == 'running'
+
+
+def test_other_data_must_be_accepted():
+    fleet = new_fleet('uploads:/uploads')
+    fleet.run_until(lambda: 'files at /uploads in db. To accept that' in str(fleet['h3'].call('fleet.status')), 30)
+    fleet = fleet_with('uploads:/uploads', **{WAL: 'ahead-of-files'})
+    assert copy_on(fleet['h2']).streams[0].has_other_data and fleet['h1'].watcher.streamer.ahead_of_files() == ('db',)
