@@ -92,6 +92,33 @@ hosts:
       description: Its backup hosts.
       type: list
       elements: str
+    costs:
+      description: What the loss of this host would cost each of its workloads that is not stopped.
+      type: list
+      elements: dict
+      version_added: 1.15.0
+      contains:
+        name:
+          description: Name of the workload.
+          type: str
+        host:
+          description: Its host.
+          type: str
+        failover:
+          description: The mode in force, V(manual), V(wait), V(fast) or V(immediate). Empty without standby copies.
+          type: str
+        lost_s:
+          description: Seconds of writes that no other host has. Null if its data has no copy.
+          type: int
+        files_lost_s:
+          description: The same for data beside a database whose log is streamed. Otherwise equal to C(lost_s).
+          type: int
+        downtime_s:
+          description: Estimated seconds until its containers start elsewhere. Null if it would wait for its host or for a person.
+          type: int
+        text:
+          description: The same for people.
+          type: str
     takes:
       description: Workloads that other hosts would take over, in this order.
       type: list

@@ -75,6 +75,13 @@ problems:
     cause:
       description: The key of the problem that it follows from, or empty.
       type: str
+costs:
+  description: What the loss of its host would cost each workload now. For the keys, see
+    M(ringfleet.core.failover_plan).
+  returned: success
+  type: list
+  elements: dict
+  version_added: 1.15.0
 under_way:
   description: Work that is not overdue, such as a first copy. It has the keys of a problem.
   returned: success
@@ -95,7 +102,7 @@ def problems(client: Client, accept: list[str]) -> dict[str, object]:
         raise StateRefused('Host %(host)s has version %(version)s, whose problems have no codes'
                            % found, 'Upgrade it first.')
     return {'changed': False, 'headline': found['headline'], 'problems': found['problem_details'],
-            'under_way': found['under_way']}
+            'under_way': found['under_way'], 'costs': found.get('costs', [])}
 
 
 def main() -> None:

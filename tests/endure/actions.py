@@ -12,7 +12,7 @@ from collections.abc import Callable
 from integration.fleet import Fleet, Host, sh
 from lab import databases, hosts
 
-from endure.database import BOUND, OPTIONS, Database, Lost
+from endure.database import BOUND, FAILOVER, OPTIONS, STREAMED, Database, Lost
 
 Action = Callable[[Fleet, "list[Database]", random.Random], str]
 
@@ -89,17 +89,26 @@ def cut_power(fleet: Fleet, found: list[Database], chance: random.Random) -> str
     for each in there:
         fleet.until(lambda each=each: _copied_at(fleet, each), f"a copy of {each.name}", 300)
     copied = {each.name: _copied_at(fleet, each) for each in there}
+    for each in there:
+        each.may_run_twice = True
+        if each.kind == STREAMED:
+            fleet.until(lambda each=each: _is_streaming(host, each), f"the stream of {each.name}", 300)
+            copied[each.name] = time.time() - 1
     hosts.kill(host.name)
     others = [each for each in fleet.hosts if each is not host]
     missing = {}
     try:
         for each in there:
+            if FAILOVER[each.kind] == "manual":
+                fleet.until(lambda each=each: others[0].sh("ringfleet", "use-copy", each.name), f"use-copy of {each.name}", 120)
             fleet.until(lambda each=each: each.owner() in others, f"the failover of {each.name}", 420)
             missing[each.name] = each.check(copied[each.name])
     finally:
         sh("docker", "start", host.name)
     fleet.until(lambda: {each["liveness"]["status"] for each in others[0].call("host.info")["hosts"]} == {"alive"}, f"{host.name} to return", 300)
     for each in there:
+        fleet.until(lambda each=each: not host.docker("ps", "-q", "-f", f"name={each.container}").strip(), f"the original {each.name} to stop", 120)
+        each.may_run_twice = False
         if missing[each.name]:
             _find(fleet, host, each, missing[each.name])
     return f"cut the power of {host.name}: " + ", ".join(f"{name} lacks {len(rows)} rows, which {host.name} has" for name, rows in missing.items())
@@ -157,6 +166,11 @@ def _copied_at(fleet: Fleet, database: Database) -> float:
     """When the data of the oldest copy was taken, 0 if there is no usable one. The age is in whole seconds."""
     copies = [each for each in _settled(fleet, database).call("standby.info")["copies"] if each["name"] == database.name]
     return time.time() - max(each["age_s"] for each in copies) - 1 if copies and all(each["usable"] for each in copies) else 0
+
+
+def _is_streaming(host: Host, database: Database) -> bool:
+    """Whether the fleet promises to lose a second at most."""
+    return any((each["name"], each["lost_s"]) == (database.name, 1) for each in host.call("fleet.status")["costs"])
 
 
 def _find(fleet: Fleet, host: Host, database: Database, rows: set[int]) -> None:

@@ -20,6 +20,11 @@ KINDS = ("postgres", "mariadb", "redis", "sqlite", "mail")
 OPTIONS = {"redis": ["--appendonly", "yes", "--appendfsync", "always"]}
 # These two have their data in the project folder, as small applications do.
 BOUND = ("sqlite", "mail")
+# The values of the label ringfleet.standby.failover.
+FAILOVER = {"postgres": "fast", "mariadb": "wait", "redis": "fast", "sqlite": "manual", "mail": "immediate"}
+# The one with the label ringfleet.standby.wal.
+STREAMED = "postgres"
+_AS_OFFICIAL = {"PGDATA": "/data", "PATH": "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/usr/lib/postgresql/15/bin"}
 # Each row needs a process in the container, which takes more time than the databases themselves.
 _PAUSE_S = 0.5
 
@@ -44,6 +49,8 @@ class Database:
         self.acked: dict[int, float] = {}
         self._fleet = fleet
         self._next = 1
+        # Without a lease, Docker starts the original on a host that returns.
+        self.may_run_twice = False
         self._host: Host | None = None
         self._writing = threading.Lock()
         self._stopped = threading.Event()
@@ -52,9 +59,12 @@ class Database:
     def create(self, host: Host) -> None:
         """Start the project on a host."""
         volume = "./data" if self.kind in BOUND else "data"
+        labels = {"ringfleet.managed": "true", "ringfleet.standby": "1m", "ringfleet.standby.failover": FAILOVER[self.kind],
+                  **({"ringfleet.standby.wal": "true"} if self.kind == STREAMED else {})}
         service = {
             "image": databases.NAME, "command": ["database", self.kind, "/data", *OPTIONS.get(self.kind, [])],
-            "labels": {"ringfleet.managed": "true", "ringfleet.standby": "1m"}, "volumes": [f"{volume}:/data"],
+            "labels": labels, "volumes": [f"{volume}:/data"],
+            "environment": _AS_OFFICIAL if self.kind == STREAMED else {},
             "stop_grace_period": "30s", "restart": "unless-stopped"}
         project = {"services": {"db": service}, **({} if self.kind in BOUND else {"volumes": {"data": {}}})}
         host.sh("sh", "-c", f"mkdir -p {self.folder}/data && cat > {self.folder}/compose.yaml", text=json.dumps(project))
@@ -147,6 +157,8 @@ class Database:
 
     def _running_on(self) -> Host | None:
         """Any host on which the container runs: a second copy would accept rows that get lost."""
+        if FAILOVER[self.kind] in ("manual", "immediate") and self.may_run_twice:
+            return self.owner()
         for host in self._fleet.hosts:
             found: dict[str, Any] | None = host.inspect(self.container)
             if found is not None and found["State"]["Running"]:

@@ -24,14 +24,15 @@ STEPS = 9
 # Longer than the period of the copies, and than the time after which a removal counts.
 _STEP_S = 75
 _FAILOVER_S = 200
+_MODES = ("wait", "immediate", "fast", "manual")
 
 
 class DataHistory:
-    """``told``: what has happened so far. Even seeds have standby copies."""
+    """``told``: what has happened so far. Even seeds have standby copies, with each failover mode in turn."""
 
     def __init__(self, seed):
         self._chance = random.Random(seed)
-        self._labels = None if seed % 2 else ledger.STANDBY
+        self._labels = None if seed % 2 else {"db": {**ledger.STANDBY["db"], "ringfleet.standby.failover": _MODES[seed // 2 % len(_MODES)]}}
         self._fleet = ledger.fleet_with_shop(self._labels)
         self._hosts = list(self._fleet.hosts.values())
         self._newest, self._copied, self._has_lost_copy, self._snapshots = 1, 0, False, {}

@@ -112,6 +112,10 @@ def ports(client, _arguments):
 def copies(client, _arguments):
     """Show the copies of data on other hosts, from which an application starts if its host fails."""
     answer = client.call('standby.info')
+    names = {each['name'] for each in answer['copies']}
+    # During an upgrade, the watcher may still be older than this command.
+    plans = client.call('failover.plan')['hosts'] if names else ()
+    answer['costs'] = [cost for each in plans for cost in each.get('costs', ()) if cost['name'] in names]
     return answer, tables.copies(answer), not answer['problems'] and all(each['usable'] for each in answer['copies'])
 
 

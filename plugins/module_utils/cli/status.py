@@ -31,6 +31,7 @@ def status(client: Client, arguments: Namespace) -> tuple[dict[str, Any], str, b
     lines = [answer['headline'], answer['summary'], *_lines(answer), answer['remedy'],
              *('UNDER WAY: %s' % each['text'] for each in answer.get('under_way', ())),
              *('NOTE: %s' % each for each in answer.get('remarks', ())),
+             tables.costs(answer.get('costs', ())),
              tables.dependencies(answer.get('dependencies', {})),
              answer.get('drill', {}).get('summary'), _seen_by(answer)]
     return answer, '\n'.join(filter(None, lines)), is_well

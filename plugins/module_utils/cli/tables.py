@@ -61,8 +61,18 @@ def copies(answer):
     if not rows:
         return 'There are no copies. The label ringfleet.standby=15m on an application asks for them.'
     stretched = {each['name']: each['stretched_s'] for each in answer['copies'] if each.get('stretched_s')}
-    return Table(('APPLICATION', 'COPY ON', 'AGE', 'MB', 'PAUSED FOR', 'FOLDER', 'USABLE'), rows, after='\n'.join(
-        '%s is copied only every %d s, so that pauses take at most 2 %% of its time.' % each for each in sorted(stretched.items())))
+    notes = ['%s is copied only every %d s, so that pauses take at most 2 %% of its time.' % each for each in sorted(stretched.items())]
+    return Table(('APPLICATION', 'COPY ON', 'AGE', 'MB', 'PAUSED FOR', 'FOLDER', 'USABLE'), rows,
+                 after='\n'.join(filter(None, (costs(answer.get('costs', ())), *notes))))
+
+
+def costs(found):
+    """The lines about the ``costs`` of failover.plan, or ''. Applications with the same cost share a line."""
+    alike = {}
+    for each in sorted(found, key=lambda each: each['name']):
+        alike.setdefault(each['text'], []).append(each['name'])
+    lines = ['  %s: %s' % (', '.join(names), text) for text, names in alike.items()]
+    return '\n'.join(['A failure of its host would now cost:', *lines]) if lines else ''
 
 
 def ports(answer):

@@ -12,6 +12,8 @@ from ..cluster.arming import Arming
 from ..cluster.config import ClusterConfig
 from ..cluster.detector.detector import FailureDetector
 from ..cluster.detector.fault_tolerance import no_majority
+from ..cluster.detector.heartbeats import Heartbeats
+from ..cluster.detector.liveness import HEARTBEAT
 from ..cluster.detector.range_quorum import Quorums
 from ..cluster.host_states import NORMAL
 from ..cluster.leases import lease_rules
@@ -19,12 +21,15 @@ from ..cluster.membership import Membership
 from ..cluster.scheduler.evacuate import BY_HAND, Leaver, pinned
 from ..cluster.scheduler.rehearse import Rehearsal
 from ..cluster.standby_copies import StandbyCopies, all_copies
-from ..model import RUNNING, HostRow, WorkloadRow
+from ..engine.failover_label import mode_in_force
+from ..lib.clock import Clock
+from ..model import RUNNING, HostLoad, HostRow, WorkloadRow
 from ..moves.migration.cluster_snapshot import ClusterSnapshot, need_of
 from ..names import DRILL
 from ..settings import Settings
 from ..store.interface import Store
 from ..store.partitioner import token_of
+from .cost import Exposure, cost_of
 from .obstacles import NO_PLACE, UNDER_WAY, obstacle
 from .pending import NO_LEASE, STOPPED_BY_USER
 from .rehearsal.refusals import FleetRefusals
@@ -55,7 +60,10 @@ class Forecast:
     """
 
     def __init__(self, accept, *, arming: Arming, config: ClusterConfig, detector: FailureDetector, is_spare_replica: Callable[..., bool], members: Membership,
-                 refusals: FleetRefusals, scheduler: ClusterSnapshot, settings: Settings, store: Store):
+                 refusals: FleetRefusals, scheduler: ClusterSnapshot, settings: Settings, store: Store, clock: Clock, heartbeats: Heartbeats):
+        self._clock = clock
+        self._heartbeats = heartbeats
+        self._members = members
         self._config = config
         self._is_spare_replica = is_spare_replica
         self._refusals = refusals
@@ -91,8 +99,37 @@ class Forecast:
             before = {name: rehearsal.before[name] for name in shown if name != host}
             waits = [self._wait(each, reports[host].get(each.name), copies.get(each.name, StandbyCopies()), refusals) for each in departures
                      if not each.target and not self._is_spare_replica(each.name)]
-            found.append(dict(self._of(host, departures, waits), before=before, after=dict(before, **after)))
+            plan, refused = self._of(host, departures, waits), {each.need.name: each.need.refused for each in leavers}
+            is_possible = not (self.reason or self._majority_without(host) or plan['rows']['reason'])
+            costs = [self._cost(self._rows[each.name], reports[host].get(each.name), copies.get(each.name, StandbyCopies()), refused[each.name],
+                                is_possible and bool(each.target)) for each in sorted(departures, key=lambda each: each.name)]
+            found.append(dict(plan, costs=costs, before=before, after=dict(before, **after)))
         return found
+
+    def _cost(self, row, report, copies, refused, can_start):
+        """The Cost of a workload as a plain object. :param refused: the hosts that could not start it."""
+        others = _with_copies(row, self._hosts, copies)
+        # A failover takes the first usable copy, and "ringfleet use-copy" the newest of all.
+        hosts = [host for host in copies.usable(others, report) if host not in refused] or sorted(
+            (each.host for each in others), key=lambda host: -copies.hosts[host].number)
+        copy = copies.hosts[hosts[0]] if hosts else None
+        load, silent_s = self._last_load(row.owner)
+        # The log of any host serves, if it continues the same copy.
+        lags = [lag_ms / 1000.0 + silent_s for host, lag_ms in load.log_lag_ms.get(row.name, {}).items()
+                if host in hosts and copies.hosts[host].generation == copy.generation]
+        exposure = Exposure(
+            mode=mode_in_force(row, copies.failover) if copy else '', has_lease=row.exclusive, has_data=bool(report and report.data), copy=copy,
+            log_lag_s=min(lags, default=None), is_ahead_of_files=row.name in load.ahead_of_files, can_start=can_start,
+            is_spare=self._is_spare_replica(row.name), maintenance_s=self._members.maintenance_left_s(self._hosts[row.owner]))
+        cost = cost_of(exposure, self._settings, self._clock.wall())
+        return dict(cost.to_dict(), name=row.name, host=row.owner, text=str(cost))
+
+    def _last_load(self, host):
+        """(the HostLoad of a host, its age in seconds if the heartbeats have stopped). A watcher that is down streams no log."""
+        heartbeat = self._heartbeats.heartbeat_of(host)
+        if heartbeat is None:
+            return HostLoad(), 0.0
+        return heartbeat.load, (self._heartbeats.ages_of(host)[0] or 0.0) if HEARTBEAT in self._heartbeats.stalled(host) else 0.0
 
     def _of(self, host, departures, waits):
         (share, keys, no_quorum, unknown), waits = self._quorums.without(host), self._waits(host, waits)

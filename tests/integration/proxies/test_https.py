@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import json
 import ssl
+import time
 from contextlib import ExitStack
 from functools import partial
 
@@ -150,7 +151,16 @@ def test_one_proxy_moves_and_fails_over_with_its_certificate(fleet, examples, wi
     assert certificate() == first
     fleet.until(lambda: {each["host"] for each in fleet[1].call("standby.info")["copies"] if each["name"] == proxy}
                 >= {fleet[1].name, fleet[2].name}, "copies of the certificate")
+    fleet.until(lambda: any(each["name"] == proxy and each["failover"] == "immediate" and each["downtime_s"]
+                            for each in fleet[1].call("fleet.status")["costs"]), "a possible failover")
+    assert not fleet.row(proxy)["exclusive"]
+    began = time.monotonic()
     with fleet.without(fleet[3]):
-        fleet.until(lambda: fleet.row(proxy)["owner"] != fleet[3].name, "the failover", 400)
+        answers_at([hosts.VIRTUAL_IP])
+        print(f"{program}: the site answers with its certificate {time.monotonic() - began:.1f} s after the power cut (goal: 20 s)")
+        assert fleet.row(proxy)["owner"] != fleet[3].name
+        # The coordinator records each wait as a decision.
+        reasons = [each["reason"] for each in fleet[1].call("decision.info", name=proxy)["decisions"]]
+        assert reasons and not [each for each in reasons if "its lease" in each or "newer data" in each]
         answers_at([each for each in everywhere if each != hosts.address(3)])
         assert certificate() == first

@@ -7,8 +7,10 @@ from __future__ import annotations
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
 from ansible_collections.ringfleet.core.plugins.module_utils.version import VERSION
+from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.exclusive import cut_off, power_off, power_on, reconnect
 from simulator.fixtures.host_down import ALWAYS
+from simulator.fixtures.metrics import number
 from simulator.fixtures.standby import LABELS, VOLUME, copies, fail_over, new_fleet, read, state, write
 
 LABEL = "ringfleet.standby.failover"
@@ -62,6 +64,12 @@ def problems(fleet):
 def test_when_the_copy_starts(mode, has_lease, least_s, most_s):
     fleet = fleet_in(mode)
     assert (lease(fleet), problems(fleet)) == (has_lease, "")
+    number(fleet, "h2", "problem")
+    fleet.run(10)
+    (cost,) = fleet["h2"].call("fleet.status")["costs"]
+    assert cost["failover"] == mode and cost["lost_s"] - copies(fleet)[0]["age_s"] in (0, 1)
+    assert least_s < cost["downtime_s"] == number(fleet, "h2", "failure_downtime_seconds", workload="db") < most_s
+    assert all(f"  db: {cost['text']}" in ringfleet(fleet["h2"], command) for command in ("status", "copies"))
     began = fleet.time.now
     power_off(fleet["h1"])
     assert read(fail_over(fleet)) == "row 1"

@@ -48,6 +48,7 @@ class Setup:
     has_data: bool
     is_pinned: bool
     has_offsite: bool
+    failover: str = "wait"
 
 
 @dataclass(frozen=True)
@@ -200,6 +201,7 @@ class Site(Fleet):
             binds = [f"{CONF}:/site.conf:ro"] + [f"{_SOCKET}:{_SOCKET}:ro"] * self.setup.is_pinned
         elif self.setup.has_data:
             binds, labels["ringfleet.standby"] = [f"{VOLUME}:/var/lib/db"], f"{PERIOD_S}s"
+            labels["ringfleet.standby.failover"] = self.setup.failover
         if service.rule:
             labels[RULE] = service.rule
         check = dict(HEALTH, Test=["CMD", "false" if service.is_broken else "true"])

@@ -50,7 +50,8 @@ def plot_of(seed: int) -> tuple[Setup, list[str]]:
     steps[at:at] = losses
     is_large = "exit" in losses or "fire" in losses and chance.random() < 0.2
     setup = Setup(size=5 if is_large else 3, has_data=chance.random() < 0.85, is_pinned=chance.random() < 0.2,
-                  has_offsite=bool({"fire", "deploy_after_fire", "trial"} & set(losses)) or chance.random() < 0.2)
+                  has_offsite=bool({"fire", "deploy_after_fire", "trial"} & set(losses)) or chance.random() < 0.2,
+                  failover=chance.choice(("manual", "wait", "fast", "immediate")))
     steps = [each if setup.has_data or each not in _NEED_DATA else "rollback" for each in steps]
     return setup, [each for each in steps if not (setup.is_pinned and each in ("move", "lose_host"))]
 
@@ -343,6 +344,10 @@ class Story:
         self._judge.write()
         power_off(lost)
         self._model.has_rows(copied)
+        if self._setup.has_data and self._setup.failover == "manual":
+            site.run(70)
+            require(site.home() is lost, "it has failed over without use-copy")
+            require("warning" in site.ringfleet(site.living()[0], "use-copy", "shop").answer, "use-copy does not warn of the original")
         self._judge.until(lambda: site.home() is not lost and site.runs() and not site.open_moves(), 300, "it has not failed over")
         self._pause()
 

@@ -9,6 +9,7 @@ services:
     labels:
       ringfleet.managed: "true"
       ringfleet.standby: 1h
+      ringfleet.standby.failover: immediate
     volumes:
       - ./Caddyfile:/etc/caddy/Caddyfile:ro
       - certificates:/data

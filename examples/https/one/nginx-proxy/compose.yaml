@@ -10,6 +10,7 @@ services:
     labels:
       ringfleet.managed: "true"
       ringfleet.standby: 1h
+      ringfleet.standby.failover: immediate
       ringfleet.docker: any
     volumes:
       - /var/run/docker.sock:/tmp/docker.sock:ro

@@ -9,6 +9,7 @@ services:
     labels:
       ringfleet.managed: "true"
       ringfleet.standby: 1h
+      ringfleet.standby.failover: immediate
       ringfleet.docker: any
     environment:
       TRAEFIK_PROVIDERS_DOCKER_EXPOSEDBYDEFAULT: "false"

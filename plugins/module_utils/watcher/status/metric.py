@@ -1,11 +1,13 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The metric ringfleet_problem."""
+"""The metrics that come from "ringfleet status": its problems, and the costs of a failure."""
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator
+from typing import Any
 
 from ...errors import RingfleetError
 from ...lib.clock import Clock
@@ -20,6 +22,13 @@ from .problems import examine, while_unknown
 # computes it, and spends at most this share of its time on that.
 _PERIOD_S, _SHARE = 30.0, 0.01
 _SCRAPED_S = 600.0
+_COSTS = (
+    ('ringfleet_failure_lost_writes_seconds', 'lost_s',
+     'Writes that a workload would lose if its host failed now.'),
+    ('ringfleet_failure_lost_files_seconds', 'files_lost_s',
+     'The same for its data beside a streamed database.'),
+    ('ringfleet_failure_downtime_seconds', 'downtime_s',
+     'Estimated downtime of a workload if its host failed now.'))
 
 
 class ProblemMetric:
@@ -36,6 +45,7 @@ class ProblemMetric:
         self._scrapes = metrics.scrapes
         self._due = self._wanted_until = 0.0
         self._found: list[Problem] | None = None
+        self._costs: list[dict[str, Any]] = []
 
     def gauges(self) -> Iterator[Gauge]:
         """Does not block."""
@@ -43,7 +53,7 @@ class ProblemMetric:
         if self._scrapes != self._metrics.scrapes:
             self._scrapes, self._wanted_until = self._metrics.scrapes, now + _SCRAPED_S
         if now >= self._wanted_until:
-            self._found = None
+            self._found, self._costs = None, []
         elif now >= self._due:
             self._due = now + _PERIOD_S
             self._jobs.start('examine', self._examine)
@@ -55,13 +65,20 @@ class ProblemMetric:
         yield Gauge('ringfleet_problem', 'A problem that "ringfleet status" shows.',
                     ('code', 'severity', 'host', 'workload', 'cause'),
                     tuple((each, 1) for each in sorted(labels)))
+        for name, key, about in _COSTS:
+            yield Gauge(name, about, ('workload',), tuple(
+                ((each['name'],), math.inf if each[key] is None else each[key])
+                for each in self._costs))
 
     def _examine(self) -> None:
         began = self._clock.monotonic()
         try:
-            self._found = list(map(Problem.from_dict, examine(self._api)['problem_details']))
+            status = examine(self._api)
         except RingfleetError as exc:
+            self._costs = []
             self._found = while_unknown(self._api.call('watcher.status'), [str(exc)])
         else:
+            self._found = list(map(Problem.from_dict, status['problem_details']))
+            self._costs = status['costs']
             pause_s = (self._clock.monotonic() - began) / _SHARE
             self._due = max(self._due, began + min(pause_s, 4 * _PERIOD_S))

@@ -32,13 +32,13 @@ class AskedOnce:
 def examine(api, accept=()):
     """The answer of watcher.status with more keys: ``headline``, what is down and what is done about it; ``problem_details`` and ``under_way``, Problems
     as dictionaries; ``problems``, the texts of the first; ``risks``, those of them that only the loss of another host would cause; ``summary`` and
-    ``remedy`` about that loss; ``tolerance`` as in fleet.info; ``drill``, the ``outcome`` and the ``summary`` of the last one; ``dependencies`` as in
-    failover.plan.
+    ``remedy`` about that loss; ``tolerance`` as in fleet.info; ``drill``, the ``outcome`` and the ``summary`` of the last one; ``dependencies`` and
+    ``costs`` as in failover.plan.
 
     :param api: rpc.registry.Registry, or an object with the same ``call``. :param accept: as in failover.plan.
     """
     watcher = api.call('watcher.status')
-    found = dict(watcher, summary='', remedy='', tolerance=None, drill={'outcome': '', 'summary': ''}, dependencies={})
+    found = dict(watcher, summary='', remedy='', tolerance=None, drill={'outcome': '', 'summary': ''}, dependencies={}, costs=[])
     if watcher['failures']:
         found.update(_lists(while_unknown(watcher, watcher['failures'].values())), headline=_unknown(watcher))
         return dict(found, problems=['%s: %s' % item for item in sorted(watcher['failures'].items())] + [
@@ -52,6 +52,7 @@ def examine(api, accept=()):
     problems = causes.with_causes(problems + losses.problems(tolerance, plan, unprotected))
     drill = {key: value for key, value in api.call('drill.info').items() if key in found['drill']}
     return dict(found, **_lists(problems), headline=_headline(hosts, workloads, fleet, problems, drill), drill=drill,
+                costs=[cost for each in plan['hosts'] for cost in each['costs']],
                 summary=losses.summary(tolerance, plan), remedy=losses.remedy(problems), tolerance=tolerance, dependencies=plan['dependencies'])
 
 
