@@ -29,6 +29,7 @@ from ..names import DRILL
 from ..settings import Settings
 from ..store.interface import Store
 from ..store.partitioner import token_of
+from ..workloads.data import has_local_data
 from .cost import Exposure, cost_of
 from .obstacles import NO_PLACE, UNDER_WAY, obstacle
 from .pending import NO_LEASE, STOPPED_BY_USER
@@ -118,7 +119,8 @@ class Forecast:
         lags = [lag_ms / 1000.0 + silent_s for host, lag_ms in load.log_lag_ms.get(row.name, {}).items()
                 if host in hosts and copies.hosts[host].generation == copy.generation]
         exposure = Exposure(
-            mode=mode_in_force(row, copies.failover) if copy else '', has_lease=row.exclusive, has_data=bool(report and report.data), copy=copy,
+            mode=mode_in_force(row, copies.failover) if copy else '', has_lease=row.exclusive, copy=copy,
+            has_data=report is not None and has_local_data(report.data),
             log_lag_s=min(lags, default=None), is_ahead_of_files=row.name in load.ahead_of_files, can_start=can_start,
             is_spare=self._is_spare_replica(row.name), maintenance_s=self._members.maintenance_left_s(self._hosts[row.owner]))
         cost = cost_of(exposure, self._settings, self._clock.wall())

@@ -78,7 +78,8 @@ def test_why_shows_the_decision_and_its_candidates(fleet, ask):
 
 def test_the_status_shows_how_many_hosts_can_be_lost(fleet, ask):
     assert ask('status') == (
-        0, 'All is well: 1 application on 3 hosts.\nCan tolerate the loss of 1 more host.\nSeen by h1, version %s: 1 application here\n' % VERSION)
+        0, 'All is well: 1 application on 3 hosts.\nCan tolerate the loss of 1 more host.\n'
+        'A failure of its host would now cost:\n  web: no writes and about 10 s of downtime\nSeen by h1, version %s: 1 application here\n' % VERSION)
     assert json.loads(ask('--json', 'status')[1])['tolerance']['hosts'] == 1
     fleet['h3'].alive = False
     fleet.run(60)
@@ -122,7 +123,8 @@ def test_if_no_failover_is_possible_the_status_shows_only_that(fleet, ask):
     fleet.run(20)
     fleet['h2'].call('fleet.pause', reason='new switches')
     code, text = ask('status')
-    assert (code, 'pinned' in text, text.count('PROBLEM: ')) == (1, False, 1)
+    assert (code, 'application pinned' in text, text.count('PROBLEM: ')) == (1, False, 1)
+    assert 'downtime until the host returns' in text and 's of downtime' not in text
     assert 'Cannot tolerate the loss of another host.' in text
 
 

@@ -189,3 +189,31 @@ def test_a_lost_disk(mode):
         assert fleet.row("db").owner == "h1"
         assert "warning" not in host.call("standby.use", name="db")
     assert read(fail_over(fleet)) == "row 1"
+
+
+@pytest.mark.parametrize(("before", "after"), [("wait", "manual"), ("manual", "fast")])
+def test_a_copy_from_before_a_changed_label_gets_the_lease_of_its_own_label(before, after):
+    fleet = fleet_in(before)
+    fleet["h1"].watcher.standby.end()
+    deploy(fleet, after)
+    fleet.run(20)
+    power_off(fleet["h1"])
+    fleet.run(20)
+    fleet["h2"].call("standby.use", name="db")
+    assert read(fail_over(fleet)) == "row 1"
+    fleet.run(30)
+    assert lease(fleet) == (before == "wait")
+
+
+def test_a_host_that_returns_before_the_commit_keeps_its_application():
+    fleet = fleet_in("immediate")
+    write(fleet["h1"], "row 2")
+    for name in ("h2", "h3"):
+        fleet[name].watcher.migrations._target._act["commit"] = lambda *_arguments: "the test"
+    isolate(fleet["h1"])
+    fleet.run_until(lambda: fleet.row("db").move)
+    fleet.run(5)
+    rejoin(fleet["h1"])
+    fleet.run_until(lambda: not fleet.open_moves())
+    assert ([each[:2] for each in fleet.copies("db")], read(fleet["h1"])) == ([("h1", "running")], "row 2")
+    assert "its host is back" in fleet["h1"].call("move.info")["moves"][0]["source_note"]
