@@ -195,6 +195,10 @@ class NoRepository(HistoryError):
     """There is no repository of restic at a location."""
 
 
+class ReplayFailed(HistoryError):
+    """The streamed log of a database cannot be replayed onto its copy."""
+
+
 class ExitRefused(RingfleetError):
     """A host cannot leave the fleet, because it still has workloads or the others cannot work without it."""
 

@@ -75,6 +75,8 @@ ALIAS = 'ringfleet-image'
 REHEARSAL = 'rehearsal'
 # Its value on the container that serves in place of a service during a start-first deployment.
 TWIN = 'twin'
+# Its value on the container that replays the log of a database.
+REPLAY = 'replay'
 # On a twin: the application that it serves. Its Compose project has another name.
 LABEL_TWIN_FOR = 'ringfleet.twin_for'
 

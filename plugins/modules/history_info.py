@@ -53,6 +53,11 @@ applications:
       description: Why a person must choose between two branches of its history, or empty.
       type: str
       version_added: 1.12.0
+    exact:
+      description: The ranges of time for an exact restore, with C(first_at) and C(last_at).
+      type: list
+      elements: dict
+      version_added: 1.15.0
     trial:
       description: Its last trial with C(point), C(at), C(outcome) and C(reason), or none.
       type: dict

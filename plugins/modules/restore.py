@@ -27,6 +27,14 @@ options:
       - Times are in UTC, unless they end with an offset, or with V(local) for the zone of the host.
     type: str
     required: true
+  exact:
+    description:
+      - Replay the streamed log of its PostgreSQL up to the time in O(to), or to its end with
+        V(latest). Other data is that of the last point before.
+      - Needs the label C(ringfleet.standby.wal). Does not work with O(into) or O(trial).
+    type: bool
+    default: false
+    version_added: 1.15.0
   copy:
     description: Start the point under this name, cut off from everything.
     type: str
@@ -60,6 +68,13 @@ EXAMPLES = r"""
   ringfleet.core.restore:
     name: shop
     to: 2 hours ago
+  run_once: true
+
+- name: Take its database back to the second before a mistake
+  ringfleet.core.restore:
+    name: shop
+    to: "14:03:27"
+    exact: true
   run_once: true
 
 - name: Open the shop of yesterday beside it
@@ -101,7 +116,8 @@ def restore(module: AnsibleModule, client: Client) -> dict[str, Any]:
     options = {'copy': params['copy'] or '', 'folder': params['into'] or '',
                'is_trial': params['trial']}
     in_place = not any(options.values())
-    found = history.plan(client, name, module.check_mode, to=params['to'], in_place=in_place)
+    found = history.plan(client, name, module.check_mode, to=params['to'], in_place=in_place,
+                         exact=params['exact'])
     result = history.for_module(client, found, module.check_mode, in_place, **options)
     return dict(result, changed=not params['trial'])
 
@@ -110,7 +126,8 @@ def main() -> None:
     flag = {'type': 'bool', 'default': False}
     module = AnsibleModule(
         argument_spec(name={'type': 'str', 'required': True}, to={'type': 'str', 'required': True},
-                      copy={'type': 'str'}, into={'type': 'path'}, trial=flag, if_absent=flag),
+                      copy={'type': 'str'}, into={'type': 'path'}, trial=flag, if_absent=flag,
+                      exact=flag),
         supports_check_mode=True, mutually_exclusive=[('copy', 'into')])
     run(module, lambda client: restore(module, client))
 

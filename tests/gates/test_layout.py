@@ -129,7 +129,8 @@ def test_only_these_files_delete_or_replace_what_may_be_data() -> None:
     call = re.compile(r"(files|records)\.(delete|rename|unpack)\(|\.copy_back\(|remove_volume")
     assert files_with(call) == [
         "data/api.py", "data/history/fetch.py", "data/history/holds.py", "data/history/keeper.py", "data/history/manifest.py",
-        "data/standby/quiesce.py", "data/standby/received.py", "engine/docker.py", "engine/interface.py", "failover/drill/traces.py",
+        "data/standby/quiesce.py", "data/standby/received.py", "data/wal/replay/replayer.py",
+        "engine/docker.py", "engine/interface.py", "failover/drill/traces.py",
         "host_state/placeholders.py", "runner/restore/former_data.py", "runner/restore/former_files.py", "runner/restore/journal.py",
         "runner/restore/places.py", "runner/restore/restorer.py", "runner/restore/switch.py", "runner/restore/trials.py",
         "watcher/compose/files.py", "workloads/aside.py", "workloads/configuration.py", "workloads/local_data.py",
@@ -137,8 +138,9 @@ def test_only_these_files_delete_or_replace_what_may_be_data() -> None:
 
 
 def test_only_the_starter_starts_containers_of_users() -> None:
-    """The other two start containers of the fleet itself: the client of a drill, and helpers."""
-    assert files_with(re.compile(r"engine\.(start|restart)\b")) == ["failover/drill/participant.py", "network/shared/arrangement.py", "runner/starter.py"]
+    """The others start containers of the fleet itself: replays, the client of a drill, and helpers."""
+    assert files_with(re.compile(r"engine\.(start|restart)\b")) == [
+        "data/wal/replay/replayer.py", "failover/drill/participant.py", "network/shared/arrangement.py", "runner/starter.py"]
 
 
 def test_only_the_sender_sends_data() -> None:

@@ -203,6 +203,7 @@ class SimulatedHost:
             disk=FakeDisk(self.host_files),
             busybox=lambda: self.drill.files, http_get=self.drill.get, restic=Guarded(self.restic, self.fuse), offsite=self.offsite,
             keepalived=self.keepalived,
+            sleep=lambda _seconds: None,
             compose=lambda arguments: fake_compose.config(self.host_files, arguments), receivers=self.receivers, courier=FakeCourier(self, self.fleet.services))
 
     def probe(self, address, port):

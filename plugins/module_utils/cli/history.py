@@ -10,6 +10,7 @@ from argparse import Namespace
 
 from ..errors import HistoryError
 from ..lib.texts import age, size_text
+from ..lib.timestamps import time_of
 from ..rpc import history as operations
 from ..rpc.client import Client
 from .data import Answer, confirm
@@ -38,6 +39,8 @@ def history(client: Client, arguments: Namespace) -> Answer:
     if not arguments.name:
         return answer, Table(('APPLICATION', 'POINTS', 'NEWEST', 'OLDEST', 'DEPLOYMENTS', 'TRIAL'),
                              [_summary(each, now) for each in found], (), '\n'.join(notes)), is_well
+    notes[:0] = ['--exact restores any second from %s to %s.' % (
+        time_of(each['first_at']), time_of(each['last_at'])) for each in found[0].get('exact', ())]
     trial = found[0]['trial']
     if trial:
         notes.insert(0, 'Point %s was tried %s: %s.' % (trial['point'], _ago(trial['at'], now), (
@@ -95,7 +98,7 @@ def restore(client: Client, arguments: Namespace) -> Answer:
         raise HistoryError('Say to which point %s should go back' % arguments.name,
                            'Add for example --to "2 hours ago", or --to latest.')
     found = operations.plan(client, arguments.name, arguments.dry_run, arguments.say,
-                            to=' '.join(arguments.to), in_place=in_place)
+                            to=' '.join(arguments.to), in_place=in_place, exact=arguments.exact)
     if found.get('to_means'):
         arguments.say(found['to_means'])
     if in_place:

@@ -97,6 +97,7 @@ COMMANDS = {
     'backup': (history.backup, [_NAME]),
     'restore': (history.restore, [
         _NAME, _YES, _DRY_RUN, _option('--to', nargs='+', default=[], metavar='WHEN', help='a point, "latest", "copy", or a time such as "2 hours ago" (UTC)'),
+        _option('--exact', action='store_true', help='replay the streamed log of its PostgreSQL up to that second'),
         _option('--as', dest='copy', default='', metavar='NAME', help='start it on this host beside the application, cut off from everything'),
         _option('--into', default='', metavar='FOLDER', help='only write its files into a new folder of this host'),
         _option('--try', dest='is_trial', action='store_true', help='start it cut off, wait until it is healthy, and remove it')]),

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from typing import Any
 
 from ..from_dict import FromDict
 
@@ -32,13 +33,27 @@ class Place(FromDict):
 
 
 @dataclass(frozen=True)
+class Replay(FromDict):
+    """What a failover has made of the streamed logs. Times are wall-clock milliseconds.
+
+    ``reached_at``: the state of the databases, or 0 after a ``failure``. ``has_other_data``: the
+    application also has files, which are as old as the copy.
+    """
+
+    copied_at: int = 0
+    reached_at: int = 0
+    has_other_data: bool = False
+    failure: str = ''
+
+
+@dataclass(frozen=True)
 class Holding:
     """The record of a host about the data that an application last used there.
 
     ``instance``: the id of that copy of the application. ``places``: by part. ``number``: None
     until the ledger has given the generation one; 0 if it never will. ``history``: the ids of the
-    moves and failovers from which all parts descend, oldest first. ``forks``: as in Entry, until
-    the ledger has them.
+    moves and failovers from which all parts descend, oldest first. ``forks`` and ``replays``: as
+    in Entry, until the ledger has them.
     """
 
     identity: str
@@ -48,6 +63,7 @@ class Holding:
     number: int | None = None
     history: tuple[str, ...] = ()
     forks: Mapping[str, int] = field(default_factory=dict)
+    replays: Mapping[str, dict[str, Any]] = field(default_factory=dict)
 
     @property
     def lasting(self) -> tuple[str, ...]:
@@ -62,6 +78,7 @@ class Entry(FromDict):
     It ends when ``parts`` is empty, and a person who releases the application also clears
     ``host``. The rest stays, so that numbers never begin again. ``forks``: {host that may have
     writes which a failover did not get: when its last copy was taken, in wall-clock milliseconds}.
+    ``replays``: {such a host: the Replay of its last failover}.
     """
 
     identity: str = ''
@@ -70,3 +87,14 @@ class Entry(FromDict):
     host: str = ''
     parts: tuple[str, ...] = ()
     forks: Mapping[str, int] = field(default_factory=dict)
+    replays: Mapping[str, dict[str, Any]] = field(default_factory=dict)
+
+    def replay_of(self, host: str) -> Replay:
+        """The Replay after the last failure of a host; an empty one if there was none."""
+        return Replay.from_dict(self.replays.get(host, {}))
+
+    def replayed_to(self, host: str) -> int:
+        """Up to when the databases have all that they wrote on a host in ``forks``."""
+        replay = self.replay_of(host)
+        # The fork of an earlier failover from that host may still be open.
+        return replay.copied_at == self.forks[host] and replay.reached_at or self.forks[host]

@@ -70,7 +70,8 @@ class Holdings:
 def _parsed(known: Mapping[str, Any]) -> Holding:
     places = {part: Place.from_dict(each) for part, each in known['places'].items()}
     return Holding(known['identity'], known['instance'], places, known['generation'],
-                   known['number'], tuple(known['history']), known['forks'])
+                   known['number'], tuple(known['history']), known['forks'],
+                   known.get('replays', {}))
 
 
 def _converted(known: Mapping[str, Any], ancestry: Mapping[str, Any] | None) -> Holding:

@@ -173,7 +173,7 @@ class Ledger:
         for name in self.holdings.names():
             holding = self.holdings.of(name)
             if holding is not None and holding.forks and holding.generation == generation:
-                self.holdings.put(name, replace(holding, forks={}))
+                self.holdings.put(name, replace(holding, forks={}, replays={}))
 
     def advance(self, name: str) -> int:
         """Begin the generation of a copy that was just taken. Returns its number, or 0 if the
@@ -240,7 +240,7 @@ class Ledger:
             self._store.swap(read.stored, FleetRow(_KEY + name, value))
         # A full disk must not fail a move. The id of the generation is enough to recognise it.
         with contextlib.suppress(FilesError):
-            self.holdings.put(name, replace(holding, number=entry.number, forks={}))
+            self.holdings.put(name, replace(holding, number=entry.number, forks={}, replays={}))
         return entry
 
     def _may_tell(self, read: _Read, holding: Holding, verdict: Verdict, is_deployed: bool,
@@ -326,5 +326,6 @@ def _following(before: Entry, holding: Holding, host: str, parts: tuple[str, ...
     if holding.forks and before.host:
         # The failed host may itself have got the data just now, and not have told the ledger.
         forks.setdefault(before.host, min(holding.forks.values()))
+    replays = {host: each for host, each in before.replays.items() if host in before.forks}
     return Entry(holding.identity, holding.generation, number, host, parts,
-                 {**holding.forks, **forks})
+                 {**holding.forks, **forks}, {**replays, **holding.replays})

@@ -5,11 +5,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-
 from ..lib.problems import kinds
 from ..lib.problems.problem import Problem
 from ..lib.timestamps import time_of
+from .entries import Entry
 from .verdict import Kind, Verdict
 
 
@@ -78,14 +77,26 @@ def against_move(verdict: Verdict, name: str) -> str:
             'To leave it here: ringfleet accept-data %s' % (', '.join(verdict.unused), name))
 
 
-def left_behind(name: str, forks: Mapping[str, int]) -> Problem:
-    """The problem of an application whose failover may have left writes behind.
+def lost_since(entry: Entry, *hosts: str) -> str:
+    """The times after which writes on these hosts of ``entry.forks`` are missing."""
+    files, database = min(entry.forks[each] for each in hosts), min(map(entry.replayed_to, hosts))
+    if database != files and any(entry.replay_of(each).has_other_data for each in hosts):
+        return '%s (database) and %s (other files)' % (time_of(database), time_of(files))
+    return str(time_of(database))
 
-    :param forks: as in data.entries.Entry.
-    """
-    hosts = tuple(sorted(forks))
-    text = ('application %s lacks what it wrote on %s after %s, because a failover started its '
-            'copy' % (name, ' and '.join(hosts), time_of(min(forks.values()))))
+
+def left_behind(name: str, entry: Entry) -> list[Problem]:
+    """The problems of an application whose failovers may have left writes behind."""
+    hosts = tuple(sorted(entry.forks))
+    if not hosts:
+        return []
+    is_replayed = all(entry.replay_of(each).reached_at for each in hosts)
+    text = 'application %s lacks what it wrote on %s after %s, because %s' % (
+        name, ' and '.join(hosts), lost_since(entry, *hosts),
+        'of a failover' if is_replayed else 'a failover started its copy')
     remedy = ('If the disk there has survived, "ringfleet data" shows that data. Once you have '
               'it, or if it is lost, run: ringfleet accept-data %s' % name)
-    return Problem(kinds.DATA_LEFT_BEHIND, text, remedy, name, peers=hosts)
+    return [Problem(kinds.DATA_LEFT_BEHIND, text, remedy, name, peers=hosts), *(
+        Problem(kinds.REPLAY_FAILED, 'application %s has started from its plain copy. %s' % (
+            name, failure), 'To dismiss this: ringfleet accept-data %s' % name, name, subject=each)
+        for each in hosts if (failure := entry.replay_of(each).failure))]

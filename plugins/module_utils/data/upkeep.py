@@ -40,19 +40,19 @@ class Upkeep:
         self._last_pass = last_pass
         # {application: its circumstances when it was last in order}
         self._settled: dict[str, object] = {}
-        self._problems: dict[str, Problem] = {}
+        self._problems: list[Problem] = []
         # {application: (what its present parts were found from, the parts)}
         self._present: dict[str, tuple[object, tuple[str, ...]]] = {}
 
     def problems(self) -> list[Problem]:
         """What a person should know about data that was left behind."""
-        return list(self._problems.values())
+        return list(self._problems)
 
     def run(self) -> None:
         """Slow when a failed host has returned. Raises as store and engine do."""
         if self._last_pass.last_run_at is None:
             return
-        view, problems = self._last_pass.view, {}
+        view, problems = self._last_pass.view, []
         rows, here = view.rows, {each.name for each in view.managed}
         up = {each.name for each in view.managed if each.state in UP}
         for name in self._ledger.holdings.names():
@@ -68,9 +68,8 @@ class Upkeep:
                    is_deployed or self._parts_of(name, holding))
             if self._settled.get(name) == now:
                 continue
-            problem = self._sync(holding, row, is_deployed, name in here)
-            if problem:
-                problems[name] = problem
+            if found := self._sync(holding, row, is_deployed, name in here):
+                problems += found
             else:
                 self._settled[name] = now
         self._problems = problems
@@ -85,21 +84,21 @@ class Upkeep:
         return self._present[name][1]
 
     def _sync(self, holding: Holding, row: WorkloadRow, is_deployed: bool,
-              is_here: bool) -> Problem | None:
-        """Returns the problem of an application, if it has one."""
+              is_here: bool) -> list[Problem]:
+        """Returns the problems of an application."""
         ledger, name = self._ledger, row.name
-        forks = ledger.sync(name, is_deployed).forks
+        entry = ledger.sync(name, is_deployed)
         if is_deployed:
-            return texts.left_behind(name, forks) if forks else None
-        present = ledger.observer.present(holding)
+            return texts.left_behind(name, entry)
+        present, forks = ledger.observer.present(holding), entry.forks
         if not present or ledger.check(name, holding.instance).kind is not Kind.OLDER:
-            return None
+            return []
         if self._host in forks and not ledger.observer.has_changed(
                 holding, self._flushed_before(name, forks[self._host])):
             ledger.dismiss(name, [self._host])
         used = [part for part in present if self._local.is_used(holding.places[part].path)]
         is_stale = used and row.owner and holding.number and not is_here
         if not is_stale:
-            return None
-        return Problem(kinds.OLD_DATA_IN_USE, _STILL_USED % (name, row.owner, ', '.join(used)),
-                       'Remove that container, and rename or delete the old data', name)
+            return []
+        return [Problem(kinds.OLD_DATA_IN_USE, _STILL_USED % (name, row.owner, ', '.join(used)),
+                        'Remove that container, and rename or delete the old data', name)]

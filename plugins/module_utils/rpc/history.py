@@ -59,7 +59,7 @@ def info(client: Client, name: str) -> Answer:
                        every_s=1.0, name=name) if found['pending'] else found
 
 
-def plan(client: Client, name: str, check: bool = False, say: Say = bool,
+def plan(client: Client, name: str, check: bool = False, say: Say = bool, exact: bool = False,
          **options: object) -> Answer:
     """``history.plan``, after the fleet has recorded the application as it is now.
 
@@ -73,7 +73,7 @@ def plan(client: Client, name: str, check: bool = False, say: Say = bool,
     if is_new and options.get('in_place', True):
         raise HistoryError('The fleet has not recorded the last deployment of %s' % name,
                            '"ringfleet status" on its host shows why.')
-    if to == COPY and not check:
+    if to == COPY and not check and not exact:
         options['to'] = client.call('history.keep_copy', name=name)['point']
     if _has_timelines(client, name):
         _await_points(client, name, to, say,
@@ -82,6 +82,9 @@ def plan(client: Client, name: str, check: bool = False, say: Say = bool,
         raise HistoryError('This host cannot roll back to a chosen version', 'Upgrade it first.')
     else:
         info(client, name)
+    if exact:
+        # Watchers before 1.15 refuse the parameter.
+        options['exact'] = True
     found: Answer = patient(client, _RECALL_S).call('history.plan', name=name, **options)
     return found
 
@@ -179,6 +182,8 @@ def restore(client: Client, found: Answer, show: Show = bool, **options: object)
     # Only a watcher that knows the parameter has this key in its plans.
     if found.get('is_rollback'):
         options['rollback'] = True
+    if found.get('until'):
+        options['until'] = found['until']
     begun = client.call('history.restore', name=found['name'], point=found['point']['id'],
                         host=found['host'], version=found['version'], **options)
     if options.get('check'):
@@ -216,6 +221,9 @@ def alternatives(found: Answer) -> list[str]:
         each['version'], each['id'], ago(each['taken_at']))
         for each in found.get('passed_over', ())]
     lines += _lacks(found['point'])
+    if found.get('until') and found['has_other_data']:
+        lines.append('Its other files are those of the point (%s), so rows may name files that are '
+                     'missing.' % ago(found['point']['taken_at']))
     if found.get('copy_at'):
         lines.append('A standby copy is newer (%s). "--to copy" takes it.' % ago(found['copy_at']))
     if found.get('other'):
@@ -223,6 +231,10 @@ def alternatives(found: Answer) -> list[str]:
             found['other']['id'], ago(found['other']['taken_at'])))
     return lines + ['The points on %s are unknown: %s.' % each
                     for each in sorted(found['silent'].items())]
+
+
+def _exact_time(found: Answer) -> str:
+    return time.strftime('%Y-%m-%d %H:%M:%S UTC', time.gmtime(found['until'] // 1000))
 
 
 def effects(found: Answer) -> list[str]:
@@ -242,6 +254,8 @@ def effects(found: Answer) -> list[str]:
         lines.append('It gets the data (%s) that was copied %s %s.' % (
             size_text(point['size']), age(found['lost_s']),
             'before the deployment' if found['deployed_at'] else 'ago'))
+        if found.get('until'):
+            lines.append('The log then takes its database to %s.' % _exact_time(found))
         if found.get('has_data', found['exists']):
             lines.append('It stops for a moment. Its present data is put aside, and becomes a '
                          'point.' if found['exists'] else
@@ -263,5 +277,7 @@ def for_module(client: Client, found: Answer, check: bool, in_place: bool,
     if ended['message'] or not in_place:
         result['msg'] = ' '.join((result['msg'], *alternatives(found)))
     after = '%s\n%s' % (point['version'], 'data of %s\n' % point['taken_at'] * point['has_data'])
+    if found.get('until'):
+        after += 'database of %s\n' % _exact_time(found)
     diff = {'before': found['present'] and found['present'] + '\n', 'after': after}
     return dict(result, diff=diff) if in_place else result

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import threading
+import time
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from logging import Logger
@@ -86,5 +87,6 @@ class Outside:
     keepalived: Keepalived = field(default_factory=Keepalived)
     disk: Disk = field(default_factory=Disk)
     offsite: Offsite | None = None
+    sleep: Callable[[float], None] = time.sleep
     receivers: Receivers = Receivers()
     courier: Courier = field(default_factory=Courier)

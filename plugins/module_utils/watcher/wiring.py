@@ -94,6 +94,7 @@ from ..data.standby.quiesce import Quiescer
 from ..data.standby.received import ReceivedCopies
 from ..data.upkeep import Upkeep
 from ..data.wal.logs import FleetLogs
+from ..data.wal.replay.replayer import Replayer
 from ..data.wal.retention import LogRetention
 from ..data.wal.sources import Sources
 from ..data.wal.stored import StoredLogs
@@ -174,6 +175,7 @@ from ..moves.migration.data.arriving import ArrivingData
 from ..moves.migration.data.creation import Creation
 from ..moves.migration.data.last_copy import LastCopies
 from ..moves.migration.data.project_folder import ProjectFolders
+from ..moves.migration.data.replay import FailoverData
 from ..moves.migration.planner import Planner
 from ..moves.migration.request import readable_plan
 from ..moves.migration.source import Source
@@ -333,7 +335,7 @@ class Watcher:
         self._build_data(outside)
         self._build_history(outside)
         self._build_starts()
-        self._build_moves()
+        self._build_moves(outside)
         self._build_runner()
         self._build_failover(outside)
         self._build_replicas()
@@ -545,6 +547,8 @@ class Watcher:
             lock=self.new_lock(), transfers=self.sender.transfers.all, clock=self.clock,
             host=self.host, hurry=self.hurry, log=self.log, new_pool=self.new_pool,
             records=self.records, store=self.store)
+        self.replayer = Replayer(engine=self.engine, lock=self.new_lock(), new_id=self.new_id,
+                                 records=self.records, wal_logs=self.wal_logs)
         self.received = ReceivedCopies(
             before_write=self._before_copy,
             clock=self.clock, engine=self.engine, free_disk=self.free_disk, host=self.host,
@@ -610,7 +614,7 @@ class Watcher:
         self.keeper = Keeper(
             outside.restic, history=self.catalogue.read, new_id_of=self.new_id, access=self.access,
             is_read=lambda: bool(self.operations.claims(READING_POINTS) or self.fetcher.sending()),
-            last_pass=self.last_pass, new_pool=self.new_pool,
+            last_pass=self.last_pass, new_pool=self.new_pool, spans=self.stored_logs.spans,
             clock=self.clock, engine=self.engine, holds=self.holds, host=self.host, key=self.key,
             log=self.log, received=self.received, records=self.records, settings=self.settings,
             timelines=self.timelines, space=self.space, store=self.store)
@@ -642,7 +646,7 @@ class Watcher:
             self.host, self.store, self.engine, self.workloads, self.records, self.ledger,
             self.start_gate, self.stops, self.for_each)
 
-    def _build_moves(self) -> None:
+    def _build_moves(self, outside: Outside) -> None:
         self.scheduler = ClusterSnapshot(
             self.store, self.members, self.heartbeats, self.config.weights, self.clock)
         self.decisions = DecisionLog(
@@ -702,6 +706,9 @@ class Watcher:
                 'target', store=store, clock=self.clock, host=self.host, members=self.members),
             admission=self._new_admission(self.engine, self.workloads),
             creation=Creation(
+                failover_data=FailoverData(
+                    arriving=self.arriving, log=self.log, replayer=self.replayer,
+                    sleep=outside.sleep, workloads=self.workloads),
                 store=store, arriving=self.arriving, host=self.host, ledger=self.ledger,
                 projects=self.projects, requests=self.requests, workloads=self.workloads),
             arriving=self.arriving, clock=self.clock, engine=self.engine, events=self.events,
@@ -1009,7 +1016,7 @@ class Watcher:
             holds=self.holds, host=self.host, key=self.key, log=self.log, records=self.records,
             store=self.store, transfer=self.transfer)
         self.restorer = Restorer(
-            announce=self._announce_restore,
+            announce=self._announce_restore, replayer=self.replayer,
             switch=Switch(
                 is_starting=self.runner.is_starting,
                 is_watching=self._is_watching,
@@ -1045,7 +1052,7 @@ class Watcher:
         self.history = HistoryApi(
             self.new_pool('history of the page', 1), of_replicas=rollback.present,
             best_host=self.arrivals.best_host, check_restore=self._check_restore,
-            is_watching=self._is_watching,
+            is_watching=self._is_watching, wal_logs=self.wal_logs,
             backups=Backups(
                 catalogue=self.catalogue, clock=self.clock, host=self.host, hurry=self.hurry,
                 last_pass=self.last_pass, ledger=self.ledger, new_id=self.new_id,

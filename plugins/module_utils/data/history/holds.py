@@ -30,7 +30,16 @@ from ...workloads.host_files import FOLDER, MISSING, HostFiles
 from ..standby.received import arrived_at, folder_of
 from ..transfer.ssh import SshTransfer
 from .manifest import described
-from .points import BEFORE_DEPLOYMENT, BEFORE_OTHER_DATA, LAST_COPY, MANUAL, PERIODIC, Point, new_id
+from .points import (
+    BEFORE_DEPLOYMENT,
+    BEFORE_OTHER_DATA,
+    LAST_COPY,
+    MANUAL,
+    PERIODIC,
+    Point,
+    new_id,
+    streams_text,
+)
 
 _RECORD = 'history-holds'
 # While no point can be stored, each deployment would otherwise keep one more copy.
@@ -60,7 +69,7 @@ def point_of(name: str, copy: StandbyCopy, why: str) -> Point:
     """The point of a standby copy, without what follows from its specification."""
     return Point.from_dict({
         **copy.position, 'id': point_id(name, copy, why), 'name': name, 'why': why,
-        'taken_at': copy.copied_at, 'size': copy.size,
+        'taken_at': copy.copied_at, 'size': copy.size, 'streams': streams_text(copy.streams),
         'generation': copy.generation if copy.position else 0})
 
 

@@ -15,6 +15,7 @@ from logging import Logger
 from ...cluster.last_pass import LastPass
 from ...cluster.spec_store import Spec, kept, kept_if_any
 from ...cluster.standby_copies import all_copies
+from ...cluster.streams import Span
 from ...engine import images
 from ...engine.interface import Engine
 from ...errors import EngineUnavailable, HistoryError, RingfleetError, StoreError
@@ -56,14 +57,14 @@ class Keeper:
     separate jobs, so that none waits for another. ``room``: as Listing.room.
 
     :param history: returns the History of the fleet. :param is_read: whether a restore is under
-        way on this host.
+        way on this host. :param spans: as StoredLogs.spans.
     """
 
     def __init__(self, restic: Restic, *, access: Access, clock: Clock, engine: Engine,
                  history: Callable[[], History], holds: Holds, host: str,
                  is_read: Callable[[], bool], key: bytes, last_pass: LastPass, log: Logger,
                  new_id_of: Callable[[], str], new_pool: Callable[[str, int], Workers],
-                 received: ReceivedCopies, records: HostFiles,
+                 received: ReceivedCopies, records: HostFiles, spans: Callable[[str], list[Span]],
                  settings: Settings, timelines: Timelines, space: Space, store: Store) -> None:
         self._restic = restic
         self._access = access
@@ -81,6 +82,7 @@ class Keeper:
         self._settings = settings
         self._timelines = timelines
         self._space = space
+        self._spans = spans
         self._store = store
         self.writer = Writer(restic, access=access, new_id=new_id_of, records=records, space=space)
         self.repository = self.writer.repository
@@ -291,8 +293,9 @@ class Keeper:
             is_held = any(each.point.name == name for each in self._holds.all())
             is_outdated = bool(reason_to_keep(copies, copy))
             if self.repository.is_listed and not (is_held or is_outdated or copy.is_asked):
-                self._holds.take(name, copy, PERIODIC, partial(is_due, stored=stored,
-                                                               now=self._clock.wall()))
+                self._holds.take(name, copy, PERIODIC, partial(
+                    is_due, stored=stored, now=self._clock.wall(),
+                    spans=self._spans(name) if copy.streams else ()))
             row = self._last_pass.view.rows.get(name)
             should_run = row is not None and row.owner and row.desired_state == RUNNING
             if self._holds.is_off(name, copy) or not should_run or (

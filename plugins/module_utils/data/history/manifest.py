@@ -16,15 +16,17 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from ...cluster.spec_store import Spec, new_spec
+from ...cluster.streams import Stream
+from ...engine import wal_label
 from ...engine.history_label import rule_of
 from ...engine.images import ImageIdentity
-from ...errors import FilesError, HistoryError
+from ...errors import FilesError, HistoryError, LabelError
 from ...workloads.data import data_in
 from ...workloads.host_files import HostFiles
 from ...workloads.idle import idle_at_start
 from ...workloads.pinned import unsaved
 from ..version import release_of
-from .points import Point, image_key
+from .points import Point, image_key, streams_of
 from .start_script import start_script
 
 FOLDER = 'application'
@@ -46,7 +48,17 @@ def described(point: Point, key: bytes, spec: Spec) -> Point:
         version=', '.join(sorted(each.partition('@')[0] for each in spec.images)),
         images=tuple(sorted(image_key(name, each.layers) for name, each in spec.images.items())),
         policy=rule_of(each.get('Labels') or {} for each in spec.configs),
+        log_keep_s=max((_log_keep_s(spec, each) for each in streams_of(point)), default=0),
         needs_data=bool(data_in(spec.request)), unsaved=', '.join(unsaved(spec.request)))
+
+
+def _log_keep_s(spec: Spec, stream: Stream) -> int:
+    labels = {each['name']: each['config'].get('Labels') for each in spec.request['containers']}
+    try:
+        return wal_label.keep_s(labels.get(stream.container) or {})
+    except LabelError:
+        # The database's host reports it.
+        return wal_label.USUAL_KEEP_S
 
 
 def files_in(folder: str) -> str:

@@ -11,6 +11,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, fields
 from typing import Any
 
+from ...cluster.streams import Span, Stream, continuation
 from ...from_dict import FromDict
 
 # Why a point was made. These have data:
@@ -59,6 +60,9 @@ class Point(FromDict):
     sets_policy: bool = False
     # For people: the mounted folders that it lacks, although they may have its data.
     unsaved: str = ''
+    # As ``streams_of`` reads them, and for how long their logs are kept.
+    streams: str = ''
+    log_keep_s: int = 0
 
     # The other fields are from the timeline (timeline.py). Points before 1.12 have none of them.
 
@@ -101,6 +105,16 @@ class Point(FromDict):
     def is_complete(self) -> bool:
         """Whether it is enough to bring its application back."""
         return self.has_data or bool(self.release) and not self.needs_data
+
+
+def streams_text(streams: Sequence[Stream]) -> str:
+    """The value of Point.streams."""
+    return json.dumps([vars(each) for each in streams], separators=(',', ':')) if streams else ''
+
+
+def streams_of(point: Point) -> list[Stream]:
+    """The Streams that continue the databases of a point."""
+    return [Stream.from_dict(each) for each in json.loads(point.streams or '[]')]
 
 
 def new_id(*parts: object) -> str:
@@ -173,10 +187,20 @@ def _is_same_deployment(before: Point, point: Point) -> bool:
     return before.deployment == point.deployment and before.branch in (point.branch, point.parent)
 
 
-def is_due(copy: Point, stored: Iterable[Point], now: int) -> bool:
+def _needs_base(stream: Stream, last: Point, spans: Sequence[Span]) -> bool:
+    """Whether the stream of a copy is new since the last point, or has had a gap."""
+    before = next((each for each in streams_of(last) if each.id == stream.id), None)
+    if before is None:
+        return True
+    former, present = continuation(before, spans), continuation(stream, spans)
+    # Without a former log, room may be short, and more points would make that worse.
+    return bool(former and present) and former[-1] != present[-1]
+
+
+def is_due(copy: Point, stored: Iterable[Point], now: int, spans: Sequence[Span] = ()) -> bool:
     """Whether a standby copy becomes a periodic point.
 
-    :param stored: of its application. :param now: wall-clock milliseconds.
+    :param stored, spans: of its application. :param now: wall-clock milliseconds.
     """
     before = in_order(each for each in stored if each.has_data and each.branch == copy.branch)
     if not before:
@@ -187,6 +211,8 @@ def is_due(copy: Point, stored: Iterable[Point], now: int) -> bool:
     # After a change of version or data, the newest point must not be the state before that.
     is_continued = last.why in (PERIODIC, MANUAL) and last.release == copy.release and (
         (last.active_since, last.data_since) == (copy.active_since, copy.data_since))
+    if any(_needs_base(each, last, spans) for each in streams_of(copy)):
+        return True
     # If the application was stopped, no copy follows in the next hour.
     is_last = now - copy.taken_at > 2 * _HOUR_MS and order_of(copy) > order_of(last)
     return not is_continued or is_last or last.taken_at // _HOUR_MS != copy.taken_at // _HOUR_MS

@@ -68,7 +68,7 @@ def _of_family(points: Sequence[Point], past: Sequence[Point], now: int,
     found = last_ones(points) | {each.id for each in points
                                  if each.why not in (PERIODIC, VERSION, REMOVAL)
                                  if each.taken_at >= since}
-    found |= _evidence(past, now)
+    found |= _evidence(past, now) | _bases(points, now)
     periodic = [each for each in points if each.why == PERIODIC]
     for last in _ruling(past, now):
         policy = _policy(last)
@@ -81,6 +81,13 @@ def _of_family(points: Sequence[Point], past: Sequence[Point], now: int,
         found.add(last_good.id)
     return found | _versions(points, [each for each in points
                                       if each.id in found and each.has_data], since)
+
+
+def _bases(points: Sequence[Point], now: int) -> set[str]:
+    """The ids of the points that exact restores need. Each serves the time up to the next one."""
+    with_data, end = [each for each in points if each.has_data], min(now, points[-1].taken_at)
+    return {each.id for each, following in zip(with_data, with_data[1:])
+            if each.streams and following.taken_at > end - each.log_keep_s * 1000}
 
 
 def _versions(points: Sequence[Point], with_data: Sequence[Point], since: int) -> set[str]:

@@ -266,7 +266,8 @@ def restored(line: Timeline, at: int, branch: str, point: Point, restore: str) -
     is_foreign = point.has_data and last.origin == FRESH and point.branch != last.branch
     if is_foreign or not last.deployment:
         # The application goes on where the point was taken.
-        line = Timeline(replace(point, why=VERSION, size=0, generation=0), point.spec_hash)
+        line = Timeline(replace(point, why=VERSION, size=0, generation=0, streams='', log_keep_s=0),
+                        point.spec_hash)
         if not point.deployment:
             line = Timeline(Point('', point.name, VERSION))
         if branch:

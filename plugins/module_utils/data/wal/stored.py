@@ -85,13 +85,16 @@ class StoredLogs:
         """The applications with a log here."""
         return self._disk.names(self.root)
 
+    def spans(self, name: str) -> list[Span]:
+        """What this host has of all streams of an application."""
+        return [Span(self._host, note.stream, first, note.end, note.complete_at)
+                for first, note in self._spans(name)]
+
     def answer(self, source: str, request: dict[str, Any], data: bytes) -> Message:
         """Serve a request that the host ``source`` has sent on a Channel."""
         verb, name = request.get('verb'), check_workload_name(request.get('name'))
         if verb == 'spans':
-            return {'spans': [Span(self._host, note.stream, first, note.end,
-                                   note.complete_at).to_dict()
-                              for first, note in self._spans(name)]}, b''
+            return {'spans': [each.to_dict() for each in self.spans(name)]}, b''
         if verb == 'last':
             notes = [note for _first, note in self._spans(name, request['stream'])]
             return max(notes, key=lambda each: each.read_at, default=Note()).to_dict(), b''

@@ -116,6 +116,7 @@ SHARED_NETWORK_FAILED = _kind('shared-network-failed', WARNING)
 # Data
 WRONG_DATA = _kind('wrong-data', CRITICAL)
 DATA_LEFT_BEHIND = _kind('data-left-behind', WARNING)
+REPLAY_FAILED = _kind('replay-failed', WARNING)
 OLD_DATA_IN_USE = _kind('old-data-in-use', WARNING)
 COPY_FAILED = _kind('copy-failed', WARNING)
 COPY_CHANGED = _kind('copy-changed', WARNING)

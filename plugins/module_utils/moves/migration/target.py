@@ -121,11 +121,11 @@ class Target:
         return state_machine.Action(state_machine.WAIT, waits) if waits else action
 
     def makes_progress(self, ident):
-        """Whether a move is getting its images, or has restored data since the last call. The engine ends a pull or load that hangs."""
+        """Whether a move is getting its images, is replaying a log, or has restored data since the last call. The engine ends a pull or load that hangs."""
         acting = self._acting.get(ident, ['', None])
         name, before = acting
         acting[1] = self._transfer.local_progress()
-        return name == state_machine.GET_IMAGE or name == state_machine.CREATE and acting[1] != before
+        return name == state_machine.GET_IMAGE or name == state_machine.CREATE and (acting[1] != before or self._creation.is_replaying(ident))
 
     def _handle_failure(self, plan, row, move, copy, why):
         """Handle a failed action: before the commit the move fails; after it, a workload that has never run here is returned to the source.

@@ -14,7 +14,7 @@ from typing import Any
 
 from ...engine.interface import Summary, architecture_of
 from ...errors import NoSuchImage
-from ...names import LABEL_HELPER, REHEARSAL, TWIN, UP
+from ...names import LABEL_HELPER, REHEARSAL, REPLAY, TWIN, UP
 from .endpoints import address_of
 from .image import archive
 from .way import Rules
@@ -90,7 +90,7 @@ class Arrangement:
         :param reserved: addresses that containers get when they start here.
         """
         there = {each.name: each for each in self._engine.helpers()
-                 if each.labels[LABEL_HELPER] not in (REHEARSAL, TWIN)}
+                 if each.labels[LABEL_HELPER] not in (REHEARSAL, REPLAY, TWIN)}
         wanted = {each.request['name']: each for each in _with_spares(helpers, there)}
         self._taken &= {each.address for each in wanted.values()}
         # Clients need their rules before they meet a new helper.

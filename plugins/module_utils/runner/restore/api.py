@@ -30,9 +30,11 @@ from ...data.history.points import (
     deployments,
     in_order,
     is_same_version,
+    streams_of,
 )
 from ...data.ledger import Ledger
 from ...data.transfer.ssh import SshTransfer
+from ...data.wal.logs import FleetLogs
 from ...engine.history_label import policy_in_force
 from ...engine.labels import standby_s
 from ...errors import EngineError, HistoryError, ProtocolError, RingfleetError
@@ -54,12 +56,15 @@ from ...settings import Settings
 from ...store.interface import Store
 from . import choice
 from .backups import Backups, shown_point
+from .exact import choose as choose_exact
+from .exact import ranges
 from .present import Present
 from .restorer import Restorer
 from .trials import Trials, copy_name
 
 # The first version with a history.
 SINCE = '1.9.0'
+_EXACT_SINCE = '1.15.0'
 _RECENT_S = 30.0
 Answer = dict[str, Any]
 
@@ -79,7 +84,9 @@ class HistoryApi:
                  restorer: Restorer, settings: Settings, backups: Backups, store: Store,
                  transfer: SshTransfer, trials: Trials, present: Present,
                  best_host: Callable[[str], str], for_each: ForEach,
-                 check_restore: Callable[[str], None], is_watching: Callable[[str], bool]) -> None:
+                 check_restore: Callable[[str], None], is_watching: Callable[[str], bool],
+                 wal_logs: FleetLogs) -> None:
+        self._wal_logs = wal_logs
         self._is_watching = is_watching
         self._check_restore = check_restore
         self._jobs = jobs
@@ -130,8 +137,12 @@ class HistoryApi:
                 'has_unlisted': bool(history.archivist),
                 'pending': history.is_pending, 'applications': [
                     _application(points, branch_of(points, heads.get(each), self._clock.wall()),
-                                 history, each in owned)
+                                 history, each in owned, [] if recent else self._ranges(points))
                     for each, points in sorted(history.by_name().items())]}
+
+    def _ranges(self, points: Sequence[Point]) -> list[tuple[int, int]]:
+        has_streams = any(each.streams for each in points)
+        return ranges(points, self._wal_logs.spans(points[0].name)) if has_streams else []
 
     def _at_risk(self, history: History, heads: dict[str, Point], names: set[str]) -> str:
         points = history.pasts(heads)
@@ -271,20 +282,27 @@ class HistoryApi:
 
     @query('history.plan')
     def plan(self, name: str, to: str = '', rollback: bool = False, with_data: bool = False,
-             in_place: bool = True) -> Answer:
+             in_place: bool = True, exact: bool = False) -> Answer:
         """What a restore or rollback would do. ``present``: the images that run now, or ''.
 
         ``lost_s``: how long before now, or before the deployment, its data was copied.
         ``changes``: what differs from the present version. ``copy_at``: when a newer standby copy
         was taken, or 0. ``health``, ``passed_over`` and ``other``: as in choice.Choice.
+        ``until``: the wall-clock millisecond of an ``exact`` restore, or 0.
         """
         now = self._clock.wall()
         history = self._catalogue.read_for(_checked(name), to, now, self._clock.zone())
         row = self._store.read(WorkloadRow, name) or WorkloadRow(name)
         spec = self._spec_of(name, row)
         head, copy = self._present.head(name, spec), self._present.newest_copy(name, history.points)
+        until = 0
         try:
-            if to.strip().lower() == COPY and not rollback:
+            if exact:
+                self._check_versions(_EXACT_SINCE)
+                base, until = choose_exact(name, history.points, self._wal_logs.spans(name), to,
+                                           now, self._clock.zone())
+                found, copy = self._choose(name, history, head, None, base.id, False, True), None
+            elif to.strip().lower() == COPY and not rollback:
                 found = choice.Choice(self._newest_copy(name, history))
             else:
                 found = self._choose(name, history, head, copy, to, rollback, with_data)
@@ -311,7 +329,8 @@ class HistoryApi:
                 'passed_over': [shown_point(each, history) for each in found.passed_over],
                 'other': found.other and shown_point(found.other, history),
                 'copy_at': offered.taken_at if offered and offered.why == PERIODIC else 0,
-                'deployed_at': found.deployed_at,
+                'deployed_at': found.deployed_at, 'until': until,
+                'has_other_data': any(each.has_other_data for each in streams_of(point)),
                 'lost_s': max(0, (found.deployed_at or now) - point.taken_at) // 1000}
 
     def _choose(self, name: str, history: History, head: Point | None, copy: Point | None, to: str,
@@ -376,15 +395,15 @@ class HistoryApi:
         """``is_watching``: a lock is that of a deployment of this host that only watches."""
         return {'is_watching': self._is_watching(locked_by)}
 
-    def _check_versions(self) -> None:
-        if self._host_versions.has_older(SINCE):
-            raise HistoryError('A host has a version of ringfleet before %s' % SINCE,
+    def _check_versions(self, since: str = SINCE) -> None:
+        if self._host_versions.has_older(since):
+            raise HistoryError('A host has a version of ringfleet before %s' % since,
                                'Upgrade it first.')
 
     @method('history.restore')
     def restore(self, name: str, point: str, host: str, version: str = '', copy: str = '',
                 folder: str = '', is_trial: bool = False, check: bool = False,
-                rollback: bool = False) -> Answer:
+                rollback: bool = False, until: int = 0) -> Answer:
         """Begin what ``plan`` has answered: in place, under the name ``copy``, into a ``folder``,
         or as a trial. Returns ``host`` and ``id`` of the operation, which ``rollback`` names.
         """
@@ -392,17 +411,20 @@ class HistoryApi:
             more = {'rollback': True} if rollback and self._host_versions.all_have('1.13.0') else {}
             return self._ask(host, 'history.restore', name=name, point=point, host=host,
                              version=version, copy=copy, folder=folder, is_trial=is_trial,
-                             check=check, **more)
+                             check=check, **more, **({'until': until} if until else {}))
         if bool(copy) + bool(folder) + is_trial > 1:
             raise HistoryError('A restore cannot be a copy, a folder and a trial at once',
                                'Choose one of them.')
+        if until and (folder or is_trial):
+            raise HistoryError('An exact restore works only in place or as a copy',
+                               'Use --as NAME, or leave out --exact.')
         if not self._settings.docker_url:
             raise HistoryError('Host %s is a witness' % host, 'Run this on a host with Docker.')
         ident, name, restorer = self._new_id(), _checked(name), self._restorer
         steps: Steps[str | Ending]
         if copy:
             restorer.check_copy(copy)
-            kind, claim, steps = record.RESTORE_AS, copy, restorer.beside(name, point, copy)
+            kind, claim, steps = record.RESTORE_AS, copy, restorer.beside(name, point, copy, until)
         elif folder:
             restorer.check_folder(folder)
             kind, claim, steps = record.RESTORE_INTO, folder, restorer.into(name, point, folder)
@@ -412,7 +434,7 @@ class HistoryApi:
             self._check_restore(name)
             restorer.resume()
             kind, claim = record.ROLLBACK if rollback else record.RESTORE, name
-            steps = self._recorded(name, restorer.in_place(ident, name, point, version))
+            steps = self._recorded(name, restorer.in_place(ident, name, point, version, until))
         if not check:
             self._operations.start(Operation(ident, kind, name, can_cancel=True), steps, claim,
                                    copy=copy, folder=folder)
@@ -457,7 +479,7 @@ def _is_due(copy: Point | None, history: History) -> bool:
 
 
 def _application(points: Sequence[Point], branch: Branch, history: History,
-                 exists: bool) -> Answer:
+                 exists: bool, exact: Sequence[tuple[int, int]]) -> Answer:
     """``next_version``: the images that have replaced those of a point before a deployment."""
     name, own = branch.head.name, {each.id for each in branch.past}
     runs = {(as_deployed(run) if run[0].step else run[0]).id: run for run in deployments(points)}
@@ -476,4 +498,5 @@ def _application(points: Sequence[Point], branch: Branch, history: History,
         'is_removed': branch.head.why == REMOVAL and not (exists or branch.is_in_doubt),
         'can_be_restored': any(can_replace(each, branch.head) for each in points),
         'doubt': '. '.join(filter(None, choice.doubt_of(branch))),
+        'exact': [{'first_at': first, 'last_at': last} for first, last in exact],
         'trial': trial and trial.to_dict(), 'points': shown}

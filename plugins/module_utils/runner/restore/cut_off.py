@@ -10,18 +10,15 @@ from __future__ import annotations
 
 import copy
 import posixpath
-from collections.abc import Callable, Iterator, Mapping
-from typing import Any
+from collections.abc import Callable, Mapping
 
 from ...data.history.manifest import files_in
 from ...data.standby.received import name_of
 from ...names import LABEL_CONFIG_HASH, LABEL_DEPENDS_ON, LABEL_ONEOFF, LABEL_PROJECT, LABEL_SERVICE
-from ...workloads.data import VOLUME, data_in, project_in
-from ...workloads.file_versions import is_below
+from ...workloads.data import Data
 from ...workloads.pinned import left_out
+from ...workloads.relocated import Request, relocated_mounts
 
-# As workloads.workloads.Workloads.request returns it, and the parts of Docker's API in it.
-Request = dict[str, Any]
 _NUMBER = 'com.docker.compose.container-number'
 # All other options are dropped, so that an option of a newer Docker opens nothing.
 _KEPT = ('Memory', 'MemoryReservation', 'MemorySwap', 'NanoCpus', 'CpuShares', 'CpuPeriod',
@@ -70,6 +67,10 @@ def cut_off(request: Request, name: str, folder: str, images: Mapping[str, Reque
     :param folder: has the restore point. :param images: {name: the engine's inspect}.
     :param resolved: returns a path in that folder without links; '' if it has no such file.
     """
+    def source_of(data: Data | None, below: str) -> str:
+        top = posixpath.join(folder, name_of(data)) if data else files_in(folder)
+        return resolved(posixpath.normpath(top + below))
+
     network, names = name + '_default', names_in(request, name)
     containers = []
     for each in request['containers']:
@@ -83,7 +84,7 @@ def cut_off(request: Request, name: str, folder: str, images: Mapping[str, Reque
         has_network = host.setdefault('NetworkMode', network) == network
         host.update(CapAdd=list(filter(_is_usual, before.get('CapAdd') or ())),
                     LogConfig={'Type': 'json-file', 'Config': {}},
-                    Mounts=list(_mounts(request, each, folder, resolved)))
+                    Mounts=list(relocated_mounts(request, each, source_of)))
         config.pop('MacAddress', None)
         config.update(
             Image=image['Id'], HostConfig=host,
@@ -129,42 +130,3 @@ def _labels(container: Request, name: str, of_image: Mapping[str, str]) -> dict[
             LABEL_SERVICE: own.get(LABEL_SERVICE, container['name']), LABEL_ONEOFF: 'False',
             _NUMBER: own.get(_NUMBER, '1'), LABEL_CONFIG_HASH: 'restored',
             **{key: own[key] for key in (LABEL_DEPENDS_ON,) if key in own}}
-
-
-def _wanted_mounts(container: Request) -> Iterator[Request]:
-    host = container['config']['HostConfig']
-    for bind in host.get('Binds') or ():
-        source, target, options = (*bind.split(':'), '')[:3] if ':' in bind else ('', bind, '')
-        yield {'Type': 'bind' if source.startswith('/') else 'volume', 'Source': source,
-               'Target': target, 'ReadOnly': 'ro' in options.split(',')}
-    yield from host.get('Mounts') or ()
-
-
-def _mounts(request: Request, container: Request, folder: str,
-            resolved: Callable[[str], str]) -> Iterator[Request]:
-    data = (*data_in(request), *project_in(request))
-    devices = {each['Name']: (each['DriverOpts'] or {}).get('device', '')
-               for each in request['volumes']}
-    anonymous = {each.path: each for each in data
-                 if each.kind == VOLUME and not each.volume and each.container == container['name']}
-    mounts = {path: {'Type': 'volume', 'Target': path} for path in anonymous}
-    mounts.update((posixpath.normpath(each['Target']), each) for each in _wanted_mounts(container))
-    for target, mount in mounts.items():
-        source, found = mount.get('Source') or '', ''
-        path = posixpath.normpath(source) if mount['Type'] == 'bind' else devices.get(source, '')
-        volume = anonymous.get(target) or next(
-            (each for each in data if source and each.volume == source), None)
-        if mount['Type'] == 'volume' and volume is not None:
-            found = posixpath.join(folder, name_of(volume),
-                                   (mount.get('VolumeOptions') or {}).get('Subpath', ''))
-        elif path.startswith('/') and path not in left_out(request):
-            found = next((posixpath.join(folder, name_of(each)) + path[len(each.path):]
-                          for each in data if each.kind != VOLUME and is_below(path, (each.path,))),
-                         files_in(folder) + path)
-        if found and (real := resolved(posixpath.normpath(found))):
-            yield {'Type': 'bind', 'Source': real, 'Target': target,
-                   'ReadOnly': bool(mount.get('ReadOnly'))}
-        elif mount['Type'] == 'tmpfs':
-            yield mount
-        elif mount['Type'] == 'volume':
-            yield {'Type': 'volume', 'Target': target}

@@ -79,6 +79,8 @@ class Restore(FromDict):
     staying: Mapping[str, str] = field(default_factory=dict)
     running: tuple[str, ...] = ()
     present_hash: str = ''
+    # The wall-clock millisecond up to which the log of its database was replayed, or 0.
+    until: int = 0
 
 
 class Journal:

@@ -18,9 +18,11 @@ from ...data.history.branches import with_compose_files
 from ...data.history.catalogue import Catalogue, History
 from ...data.history.fetch import Fetcher
 from ...data.history.manifest import Manifest
-from ...data.history.points import VERSION, Point
+from ...data.history.points import VERSION, Point, streams_of
 from ...data.history.timelines import Timelines
 from ...data.history.version_reader import VersionReader
+from ...data.standby.received import name_of
+from ...data.wal.replay.replayer import Duplicate, Replayer
 from ...engine import images
 from ...engine.interface import Engine
 from ...errors import HistoryError, OperationRefused, RingfleetError
@@ -81,7 +83,9 @@ class Restorer:
                  engine: Engine, fetcher: Fetcher, host: str, reader: VersionReader,
                  journal: Journal, key: bytes, operations: OperationRunner,
                  former_files: FormerFiles, records: HostFiles, replicas: ReplicaRollback,
-                 sandbox: Sandbox, store: Store, switch: Switch, timelines: Timelines) -> None:
+                 sandbox: Sandbox, store: Store, switch: Switch, timelines: Timelines,
+                 replayer: Replayer) -> None:
+        self._replayer = replayer
         self._announce = announce
         self._catalogue = catalogue
         self._engine = engine
@@ -134,14 +138,30 @@ class Restorer:
             found.spec.images, history, posixpath.join(posixpath.dirname(folder), 'image'))
         return found
 
-    def in_place(self, ident: str, name: str, point_id: str, version_id: str) -> Steps[Ending]:
-        """Replace an application. :param version_id: the point with its files, or ''."""
+    def replay(self, point: Point, spec: Spec, folder: str, until: int = 0) -> Steps[int]:
+        """Replay the logs of a fetched point. Arguments, result and errors: as Replayer.replay."""
+        duplicate, times = Duplicate(point.name, spec.request, spec.images,
+                                     lambda data: posixpath.join(folder, name_of(data))), []
+        if until and not point.streams:
+            raise HistoryError('No log continues point %s of %s' % (point.id, point.name))
+        for stream in streams_of(point):
+            times.append((yield from self._replayer.replay(duplicate, stream, until)))
+        return min(times, default=0)
+
+    def in_place(self, ident: str, name: str, point_id: str, version_id: str,
+                 until: int = 0) -> Steps[Ending]:
+        """Replace an application. :param version_id: the point with its files, or ''.
+
+        :param until: the wall-clock millisecond of an exact restore.
+        """
         point, history = yield from self.find(name, point_id)
         before = self._row(name)
         version = point
         if version_id not in ('', point_id):
             version, _history = yield from self.find(name, version_id)
         found = yield from self.fetch(point, history, self.point_folder(ident))
+        if until:
+            yield from self.replay(point, found.spec, self.point_folder(ident), until)
         restored = replace(point, spec_hash=found.spec.digest, digest=version.digest)
         if self._replicas.has_replicas(name):
             yield Progress('replacing its replicas one after the other')
@@ -165,9 +185,10 @@ class Restorer:
             found = replace(found, idle=tuple(each for each in found.idle if each in row.stopped))
         position = self._timelines.read(name).head.position
         entry = Restore(
-            ident, name, point.id, with_data=point.has_data, restored=restored.to_dict(),
+            ident, name, point.id, with_data=point.has_data, restored=restored.to_dict(), until=until,
             old_position=position and {**position, 'generation': _AFTER_ALL_COPIES})
-        return (yield from self._announced(name, self._switch.begin(entry, found, files), point))
+        return (yield from self._announced(name, self._switch.begin(entry, found, files),
+                                           None if until else point))
 
     def resume_in_place(self, operation: Operation, state: State) -> Steps[Ending]:
         """Go on after a restart. A restore that has changed nothing does not begin again: its host
@@ -265,11 +286,13 @@ class Restorer:
         if is_here or row is not None:
             raise HistoryError('The name %s is in use' % name, 'Choose another one.')
 
-    def beside(self, name: str, point_id: str, copy: str) -> Steps[str]:
-        """Start a point under the name ``copy``, cut off."""
+    def beside(self, name: str, point_id: str, copy: str, until: int = 0) -> Steps[str]:
+        """Start a point under the name ``copy``, cut off. :param until: as for ``in_place``."""
         point, history = yield from self.find(name, point_id)
         self._files.delete(posixpath.dirname(self.copy_folder(copy)))
         found = yield from self.fetch(point, history, self.copy_folder(copy))
+        if until:
+            yield from self.replay(point, found.spec, self.copy_folder(copy), until)
         lines = ['%s runs on %s as in point %s, without ports and without a way out.' % (
             copy, self._host, point.id)]
         try:
@@ -281,6 +304,8 @@ class Restorer:
         except (RingfleetError, Cancelled):
             self._sandbox.remove(copy)
             raise
+        if until:
+            lines.append('Its database is as it was at %s.' % time_of(until))
         if lacks := needs(found.spec.request):
             lines.append('Unlike %s, it has no %s.' % (name, listed(lacks)))
         return '\n'.join([
@@ -343,6 +368,7 @@ class Restorer:
 
     def tidy(self) -> None:
         """Delete the restored files that nothing needs any more. Their points still exist."""
+        self._replayer.tidy()
         for path in self._files.children(self._fetcher.folder()):
             name = posixpath.basename(path)
             open_now = self._operations.claims((*READING_POINTS, DEPLOYMENT, SUPERVISION))

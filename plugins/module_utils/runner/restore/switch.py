@@ -40,6 +40,7 @@ from ...lib.clock import Clock
 from ...lib.notes import Notes
 from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
+from ...lib.timestamps import time_of
 from ...model import RUNNING, Placement, WorkloadRow
 from ...names import LABEL_MOVE, UP, leftover_name
 from ...operations.runner import OperationRunner
@@ -441,6 +442,8 @@ def _ending(entry: Restore, host: str, owner: str, readers: Iterable[str]) -> En
         return Ending('Application %s is back on %s, but %s. It may need another application.' % (
             entry.name, host, failure), FAILED)
     lines = ['%s runs on %s as in point %s.' % (entry.name, host, entry.point)]
+    if entry.until:
+        lines[0] += ' Its database is as it was at %s.' % time_of(entry.until)
     if entry.with_data and entry.former:
         lines.append('Its former data is put aside there ("ringfleet data"), and becomes a point.')
     if entry.kept:

@@ -29,6 +29,7 @@ from ...lib.files.record import Record
 from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
 from ...lib.texts import listed
+from ...lib.timestamps import time_of
 from ...operations.runner import OperationRunner
 from ...operations.steps import Steps
 from ...rpc import operation_record
@@ -153,7 +154,11 @@ class Trials:
             found = yield from self._restorer.fetch(point, history, folder)
             yield from self._read_images(found, history, posixpath.dirname(folder) + '/image')
             was_read = True
+            reached_at = yield from self._restorer.replay(point, found.spec, folder)
             outcome, reason = yield from self._outcome(point, found, copy, folder)
+            if point.streams and not reason:
+                reason = ('its log was replayed up to %s' % time_of(reached_at) if reached_at else
+                          'no stored log continues it, so none was replayed')
         except (StoreError, EngineUnavailable):
             # That says nothing about the point.
             raise

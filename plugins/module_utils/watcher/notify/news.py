@@ -12,9 +12,9 @@ from dataclasses import dataclass
 from ...cluster.events import MOVED, RESTORED
 from ...cluster.scheduler.cooldown import DOWN
 from ...data.entries import Entry
+from ...data.texts import lost_since
 from ...errors import StoreError
 from ...lib.clock import Clock
-from ...lib.timestamps import time_of
 from ...model import FAILOVER, ClusterEvent
 from ...moves.migration.request import readable_plan
 from ...names import DRILL
@@ -76,8 +76,8 @@ class Reporter:
         if plan is None or plan.name == DRILL or plan.mode != FAILOVER and plan.trigger != DOWN:
             return None
         text = '%s went from %s to %s' % (plan.name, plan.source, plan.target)
-        if plan.data and (copied_at := self._entry_of(plan.name).forks.get(plan.source)):
-            text += ', without what it wrote after %s' % time_of(copied_at)
+        if plan.data and (entry := self._entry_of(plan.name)).forks.get(plan.source):
+            text += ', without what it wrote after %s' % lost_since(entry, plan.source)
         elif plan.data:
             text += ', with the last copy of its data'
         return News(FAILOVER, event.sent_at, plan.name, plan.source, text, plan.target)

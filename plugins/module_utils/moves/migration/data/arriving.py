@@ -143,13 +143,14 @@ class ArrivingData:
 
         :raises EngineError: there is no complete and unchanged copy here, or a folder was replaced.
         """
-        def filled(path: str) -> None:
-            self._note(plan.id, path)
-            self.folders.check(plan.id)
-
         self._watch(plan, instance)
         self.folders.check(plan.id)
-        self._received.restore(plan.name, request, instance, filled)
+        self._received.restore(plan.name, request, instance, partial(self.note_filled, plan.id))
+
+    def note_filled(self, ident: str, path: str) -> None:
+        """A failover has written to a path. :raises EngineError: a folder was replaced."""
+        self._note(ident, path)
+        self.folders.check(ident)
 
     def checked(self, plan: MovePlan, row: WorkloadRow, move: MoveRow, copy: Copy) -> Copy:
         """The Copy of a move, which has run if another container has started with its data."""

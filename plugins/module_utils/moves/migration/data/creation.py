@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from ....cluster.standby_copies import StandbyCopy, copies_of
-from ....data.entries import Holding, Place
+from ....data.entries import Holding, Place, Replay
 from ....data.ledger import Ledger
 from ....data.standby.received import is_copied
 from ....engine.images import ImageIdentity
@@ -18,6 +18,7 @@ from ..context import Requests
 from ..state_machine import CREATED, committed
 from .arriving import ArrivingData
 from .project_folder import ProjectFolders
+from .replay import FailoverData
 
 
 class Creation:
@@ -25,7 +26,8 @@ class Creation:
 
     def __init__(self, *, arriving: ArrivingData, host: str, ledger: Ledger,
                  projects: ProjectFolders, requests: Requests, store: RecentRows,
-                 workloads: Workloads) -> None:
+                 workloads: Workloads, failover_data: FailoverData) -> None:
+        self._failover_data = failover_data
         self._arriving = arriving
         self._host = host
         self._ledger = ledger
@@ -61,24 +63,30 @@ class Creation:
         self._projects.expect(plan.id, project)
         if is_committed:
             return instance
+        copy, replay = StandbyCopy(), None
         if plan.data and not is_copied(plan):
-            self._arriving.restore(plan, request, instance)
+            copy = copies_of(self._store, plan.name).hosts.get(self._host, copy)
+            replay = self._failover_data.fill(plan, request, instance, copy)
         if data := data_in(request):
             local.written.record([each.path for each in data
                                   if each.kind != VOLUME and not each.read_only])
             places = self._ledger.observer.places(data, workloads.inspect(instance))
-            self._ledger.arrive(plan.name, self._arrived(plan, instance, places))
+            self._ledger.arrive(plan.name, self._arrived(plan, instance, places, copy, replay))
         # From here on, the recorded places show a disk that is mounted.
         self._arriving.folders.check(plan.id)
         return instance
 
-    def _arrived(self, plan: MovePlan, instance: str, places: dict[str, Place]) -> Holding:
+    def is_replaying(self, ident: str) -> bool:
+        """Whether a failover is fetching or replaying a log."""
+        return bool(self._failover_data.replaying.get(ident))
+
+    def _arrived(self, plan: MovePlan, instance: str, places: dict[str, Place],
+                 copy: StandbyCopy, replay: Replay | None) -> Holding:
         """The Holding of the data that a move brings. Data without an identity gets a new one."""
         if is_copied(plan):
             return Holding(plan.lineage or instance, instance, places, plan.id,
                            history=(*plan.seals, plan.id))
-        # The copy is gone if a person has deleted it since it was restored.
-        copy = copies_of(self._store, plan.name).hosts.get(self._host, StandbyCopy())
         identity = copy.lineage or self._ledger.entry(plan.name).identity or instance
         return Holding(identity, instance, places, plan.id, history=(*copy.seals, plan.id),
-                       forks={plan.source: copy.taken_at})
+                       forks={plan.source: copy.taken_at},
+                       replays={plan.source: replay.to_dict()} if replay else {})

@@ -1,0 +1,83 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Brings the databases of a failover from the time of their copy to the end of their logs."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from logging import Logger
+from typing import Any
+
+from ....cluster.standby_copies import StandbyCopy
+from ....cluster.streams import Stream
+from ....data.entries import Replay
+from ....data.wal.replay.replayer import Duplicate, Replayer
+from ....engine.images import ImageIdentity
+from ....errors import EngineUnavailable, RingfleetError, StoreError
+from ....lib.notes import Notes
+from ....model import MovePlan
+from ....operations.steps import Wait
+from ....workloads.data import data_in
+from ....workloads.workloads import Workloads
+from .arriving import ArrivingData
+
+
+class FailoverData:
+    """``replaying``: {id of a move: True}. The Replayer itself ends a replay that hangs."""
+
+    def __init__(self, *, arriving: ArrivingData, log: Logger, replayer: Replayer,
+                 sleep: Callable[[float], None], workloads: Workloads) -> None:
+        self._arriving = arriving
+        self._log = log
+        self._replayer = replayer
+        self._sleep = sleep
+        self._workloads = workloads
+        self.replaying = Notes()
+
+    def fill(self, plan: MovePlan, request: dict[str, Any], instance: str,
+             copy: StandbyCopy) -> Replay | None:
+        """Give new containers the copy on this host, with its logs if possible. Can be repeated
+        after a crash. None if the copy has no streams. Raises as ArrivingData.restore.
+        """
+        self._restore(plan, request, instance)
+        if not copy.streams:
+            return None
+        containers = self._workloads.inspect(instance)
+        duplicate = Duplicate(
+            plan.name, request,
+            {name: ImageIdentity.from_dict(each) for name, each in plan.images.items()},
+            lambda data: data.on_host(containers))
+        self.replaying.put(plan.id, True)
+        try:
+            times = [self._replay(plan, duplicate, each) for each in copy.streams]
+            paths = [duplicate.place(each) for each in data_in(request)]
+            self._workloads.data.flush()
+        except (StoreError, EngineUnavailable):
+            # The next pass begins again, and loses nothing.
+            raise
+        except RingfleetError as exc:
+            self._log.warning('application %s: its plain copy starts: %s', plan.name, exc)
+            self._restore(plan, request, instance)
+            return Replay(copy.taken_at, failure=exc.message[:200])
+        finally:
+            self.replaying.drop(plan.id)
+        for path in paths:
+            self._arriving.note_filled(plan.id, path)
+        lacking = ', '.join(each.container for each, at in zip(copy.streams, times) if not at)
+        return Replay(copy.taken_at, min(times), any(each.has_other_data for each in copy.streams),
+                      lacking and 'No host had a log of %s that continues the copy' % lacking)
+
+    def _restore(self, plan: MovePlan, request: dict[str, Any], instance: str) -> None:
+        # A former replay may still be writing to the volumes.
+        self._replayer.tidy()
+        self._arriving.restore(plan, request, instance)
+
+    def _replay(self, plan: MovePlan, duplicate: Duplicate, stream: Stream) -> int:
+        steps = self._replayer.replay(duplicate, stream, without=(plan.source,))
+        try:
+            while True:
+                if isinstance(step := next(steps), Wait):
+                    self._sleep(step.seconds)
+        except StopIteration as end:
+            return int(end.value)

@@ -1,0 +1,71 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""To which seconds can an application be restored, and from which point? Pure.
+
+``points`` are those of the application, in order. ``spans`` are its stored logs. Times are
+wall-clock milliseconds.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from datetime import tzinfo
+
+from ...cluster.streams import Span, continuation
+from ...data.history.points import Point, streams_of
+from ...errors import HistoryError
+from ...lib.moments import moment_of
+from ...lib.timestamps import time_of
+from ...names import LABEL_WAL
+from ...notation import point_id_in
+from ...rpc.history import COPY
+from .choice import is_latest
+
+
+def _bases(points: Sequence[Point], spans: Sequence[Span]) -> Iterator[tuple[int, int, Point]]:
+    """The first and the last time that all databases of a point can reach."""
+    for point in points:
+        streams = streams_of(point)
+        chains = [continuation(each, spans) for each in streams]
+        if chains and all(chains):
+            first, last = max(each.at for each in streams), min(
+                each[-1].complete_at for each in chains)
+            if first <= last:
+                yield first, last, point
+
+
+def ranges(points: Sequence[Point], spans: Sequence[Span]) -> list[tuple[int, int]]:
+    """The first and the last time of each range without a gap, oldest first."""
+    found: list[tuple[int, int]] = []
+    for first, last in sorted(each[:2] for each in _bases(points, spans)):
+        if found and first <= found[-1][1]:
+            found[-1] = (found[-1][0], max(found[-1][1], last))
+        else:
+            found.append((first, last))
+    return found
+
+
+def choose(name: str, points: Sequence[Point], spans: Sequence[Span], to: str, now: int,
+           zone: tzinfo) -> tuple[Point, int]:
+    """The newest point whose log reaches a time, and that time. :raises HistoryError: none does."""
+    if point_id_in(to) or to.strip().lower() == COPY:
+        raise HistoryError('An exact restore needs a time, not a point',
+                           'Write for example "14:03:27", or "latest" for the end of the log.')
+    bases = list(_bases(points, spans))
+    if not bases:
+        raise HistoryError('Application %s has no restore point that a stored log continues' % name,
+                           'A PostgreSQL needs the label %s; "ringfleet status" shows what else is '
+                           'missing. Without --exact, a point is restored.' % LABEL_WAL)
+    moment = bases[-1][1] if is_latest(to) else moment_of(to, now, zone)
+    for first, last, point in reversed(bases):
+        # The last second of a range is incomplete, but "history" shows it.
+        if first <= moment and moment // 1000 <= last // 1000:
+            return point, min(moment, last)
+    before = max((last for _first, last, _point in bases if last < moment), default=0)
+    after = min((first for first, _last, _point in bases if first > moment), default=0)
+    cause = ('has a gap between %s and %s' % (time_of(before), time_of(after)) if before and after
+             else 'ends at %s' % time_of(before) if before else 'begins at %s' % time_of(after))
+    raise HistoryError(
+        'Application %s cannot be restored to %s: its log %s' % (name, time_of(moment), cause),
+        'Choose a time that "ringfleet history %s" shows, or leave out --exact.' % name)
