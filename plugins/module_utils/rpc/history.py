@@ -13,6 +13,7 @@ from typing import Any
 
 from ..errors import HistoryError, ProtocolError
 from ..former_texts import obstacles_to_point
+from ..lib.timestamps import time_of
 from ..notation import age, point_id_in, size_text
 from .client import Client
 from .operation_record import (
@@ -233,10 +234,6 @@ def alternatives(found: Answer) -> list[str]:
                     for each in sorted(found['silent'].items())]
 
 
-def _exact_time(found: Answer) -> str:
-    return time.strftime('%Y-%m-%d %H:%M:%S UTC', time.gmtime(found['until'] // 1000))
-
-
 def effects(found: Answer) -> list[str]:
     """What a restore in place will do, in sentences."""
     name, point = found['name'], found['point']
@@ -255,7 +252,7 @@ def effects(found: Answer) -> list[str]:
             size_text(point['size']), age(found['lost_s']),
             'before the deployment' if found['deployed_at'] else 'ago'))
         if found.get('until'):
-            lines.append('The log then takes its database to %s.' % _exact_time(found))
+            lines.append('The log then takes its database to %s.' % time_of(found['until']))
         if found.get('has_data', found['exists']):
             lines.append('It stops for a moment. Its present data is put aside, and becomes a '
                          'point.' if found['exists'] else
@@ -278,6 +275,6 @@ def for_module(client: Client, found: Answer, check: bool, in_place: bool,
         result['msg'] = ' '.join((result['msg'], *alternatives(found)))
     after = '%s\n%s' % (point['version'], 'data of %s\n' % point['taken_at'] * point['has_data'])
     if found.get('until'):
-        after += 'database of %s\n' % _exact_time(found)
+        after += 'database of %s\n' % time_of(found['until'])
     diff = {'before': found['present'] and found['present'] + '\n', 'after': after}
     return dict(result, diff=diff) if in_place else result

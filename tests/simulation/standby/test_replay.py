@@ -6,11 +6,12 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_copies import copies_of
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.timestamps import time_of
 from simulator import fake_replay
 from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.exclusive import power_off
-from simulator.fixtures.standby import copies, fail_over
+from simulator.fixtures.standby import fail_over
 from simulator.fixtures.streaming import database, fleet_with
 
 ROWS = [f"row {number}" for number in range(40)]
@@ -34,7 +35,7 @@ def status(host):
 
 def test_all_rows_arrive_and_status_gives_both_times():
     fleet = failed_fleet("uploads:/uploads", **{"ringfleet.standby.wal": "ahead-of-files"})
-    copied_at, complete_at = copies(fleet)[0]["taken_at"], max(each.complete_at for each in fleet["h2"].watcher.wal_logs.spans("db"))
+    copied_at, complete_at = copies_of(fleet["h2"].store, "db").newest.taken_at, max(each.complete_at for each in fleet["h2"].watcher.wal_logs.spans("db"))
     host = fail_over(fleet)
     assert database(host).rows() == ROWS
     assert f"on h1 after {time_of(complete_at)} (database) and {time_of(copied_at)} (other files)" in status(host)
@@ -75,5 +76,5 @@ def test_a_replay_begins_again_after_a_crash_and_counts_as_progress(monkeypatch)
 def test_use_copy_replays_too():
     fleet = failed_fleet(**{"ringfleet.standby.failover": "manual"})
     fleet.run(20)
-    ringfleet(fleet["h2"], "use-copy", "db", "--yes")
+    ringfleet(fleet["h2"], "use-copy", "db")
     assert database(fail_over(fleet)).rows() == ROWS
