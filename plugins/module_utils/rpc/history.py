@@ -183,8 +183,8 @@ def restore(client: Client, found: Answer, show: Show = bool, **options: object)
     # Only a watcher that knows the parameter has this key in its plans.
     if found.get('is_rollback'):
         options['rollback'] = True
-    if found.get('until'):
-        options['until'] = found['until']
+    if found.get('until_ms'):
+        options['until'] = found['until_ms']
     begun = client.call('history.restore', name=found['name'], point=found['point']['id'],
                         host=found['host'], version=found['version'], **options)
     if options.get('check'):
@@ -222,7 +222,7 @@ def alternatives(found: Answer) -> list[str]:
         each['version'], each['id'], ago(each['taken_at']))
         for each in found.get('passed_over', ())]
     lines += _lacks(found['point'])
-    if found.get('until') and found['has_other_data']:
+    if found.get('until_ms') and found['has_other_data']:
         lines.append('Its other files are those of the point (%s), so rows may name files that are '
                      'missing.' % ago(found['point']['taken_at']))
     if found.get('copy_at'):
@@ -251,8 +251,8 @@ def effects(found: Answer) -> list[str]:
         lines.append('It gets the data (%s) that was copied %s %s.' % (
             size_text(point['size']), age(found['lost_s']),
             'before the deployment' if found['deployed_at'] else 'ago'))
-        if found.get('until'):
-            lines.append('The log then takes its database to %s.' % time_of(found['until']))
+        if found.get('until_ms'):
+            lines.append('The log then takes its database to %s.' % time_of(found['until_ms']))
         if found.get('has_data', found['exists']):
             lines.append('It stops for a moment. Its present data is put aside, and becomes a '
                          'point.' if found['exists'] else
@@ -274,7 +274,7 @@ def for_module(client: Client, found: Answer, check: bool, in_place: bool,
     if ended['message'] or not in_place:
         result['msg'] = ' '.join((result['msg'], *alternatives(found)))
     after = '%s\n%s' % (point['version'], 'data of %s\n' % point['taken_at'] * point['has_data'])
-    if found.get('until'):
-        after += 'database of %s\n' % time_of(found['until'])
+    if found.get('until_ms'):
+        after += 'database of %s\n' % time_of(found['until_ms'])
     diff = {'before': found['present'] and found['present'] + '\n', 'after': after}
     return dict(result, diff=diff) if in_place else result

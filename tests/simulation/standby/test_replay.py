@@ -13,13 +13,16 @@ from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.exclusive import power_off
 from simulator.fixtures.standby import fail_over
 from simulator.fixtures.streaming import database, fleet_with
+from simulator.fleet import Fleet
 
 ROWS = [f"row {number}" for number in range(40)]
 
 
 def failed_fleet(*binds, **labels):
     """h1 has lost its power, and only the logs have its rows."""
-    fleet = fleet_with(*binds, **{"ringfleet.standby.failover": "fast", **labels})
+    fleet = Fleet()
+    fleet["h1"].host_files.write("/var/lib/docker/volumes/uploads/_data/picture", "old")
+    fleet_with(*binds, fleet=fleet, **{"ringfleet.standby.failover": "fast", **labels})
     database(fleet["h1"]).commit(*ROWS)
     fleet.run(3)
     power_off(fleet["h1"])

@@ -288,7 +288,7 @@ class HistoryApi:
         ``lost_s``: how long before now, or before the deployment, its data was copied.
         ``changes``: what differs from the present version. ``copy_at``: when a newer standby copy
         was taken, or 0. ``health``, ``passed_over`` and ``other``: as in choice.Choice.
-        ``until``: the wall-clock millisecond of an ``exact`` restore, or 0.
+        ``until_ms``: the wall-clock millisecond of an ``exact`` restore, or 0.
         """
         now = self._clock.wall()
         history = self._catalogue.read_for(_checked(name), to, now, self._clock.zone())
@@ -329,7 +329,7 @@ class HistoryApi:
                 'passed_over': [shown_point(each, history) for each in found.passed_over],
                 'other': found.other and shown_point(found.other, history),
                 'copy_at': offered.taken_at if offered and offered.why == PERIODIC else 0,
-                'deployed_at': found.deployed_at, 'until': until,
+                'deployed_at': found.deployed_at, 'until_ms': until,
                 'has_other_data': any(each.has_other_data for each in streams_of(point)),
                 'lost_s': max(0, (found.deployed_at or now) - point.taken_at) // 1000}
 

@@ -26,6 +26,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.dat
 from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.data.creation import Creation
 from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.data.last_copy import LastCopies
 from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.data.project_folder import ProjectFolders
+from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.data.replay import FailoverData
 from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.planner import Planner
 from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.request import MoveRequest, plan_of, send
 from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.source import Source
@@ -52,10 +53,10 @@ HOSTS = ('h1', 'h2', 'h3')
 ANSWERS = {'gate': {'ready': '', 'ensure_stopped': ''}, 'transfer': {'copy': 0}, 'mesh': {'programs': (), 'kept_from': {}},
            'surroundings': {'blocking_reasons': (), 'conflicts': ()},
            'shared_networks': {'conflicts': (), 'cut_off': ()}, 'giving_away': {'is_docker_dead': False}}
-OTHERS = ('transfer', 'events', 'ended', 'decisions', 'mesh', 'shared_networks', 'giving_away', 'prepared', 'surroundings')
+OTHERS = ('transfer', 'events', 'ended', 'decisions', 'mesh', 'shared_networks', 'giving_away', 'prepared', 'surroundings', 'log', 'replayer', 'sleep')
 # In the order in which they need each other.
 PARTS = {'requests': Requests, 'projects': ProjectFolders, 'copier': DataCopier, 'arriving': ArrivingData, 'last_copies': LastCopies,
-         'late_changes': LateChanges, 'admission': Admission, 'creation': Creation, 'destinations': Destinations}
+         'late_changes': LateChanges, 'admission': Admission, 'failover_data': FailoverData, 'creation': Creation, 'destinations': Destinations}
 
 
 class Members:
