@@ -1,0 +1,46 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Parts of files, on a real disk and in the simulator."""
+
+from __future__ import annotations
+
+import os
+
+import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.data.wal.disk import Disk
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
+from simulator.clock import VirtualClock, VirtualTime
+from simulator.fake_disk import FakeDisk
+from simulator.fake_host_files import FakeHostFiles
+
+
+@pytest.mark.parametrize('disk', [Disk(), FakeDisk(FakeHostFiles(VirtualClock(VirtualTime())))], ids=['real', 'fake'])
+def test_parts_are_written_and_read(disk, tmp_path):
+    root = str(tmp_path)
+    assert (disk.read(root, 'a/b', 0, 9), disk.names(root, 'a'), disk.inode(root, 'a/b')) == (b'', [], 0)
+    disk.write(root + '/a/b', 3, b'\xffz', True)
+    inode = disk.inode(root, 'a/b')
+    disk.write(root + '/a/b', 1, b'x')
+    assert (disk.read(root, 'a/b', 1, 9), disk.names(root), disk.names(root, 'a'), disk.link(root, 'a')) == (b'x\0\xffz', ['a'], ['b'], '')
+    assert inode == disk.inode(root, 'a/b') != 0
+
+
+def test_links_and_pipes_are_not_read(tmp_path):
+    disk, volume = Disk(), tmp_path / 'volume'
+    volume.mkdir()
+    (tmp_path / 'outside').write_text('text')
+    (volume / 'file').symlink_to(tmp_path / 'outside')
+    (volume / 'folder').symlink_to(tmp_path)
+    os.mkfifo(volume / 'pipe')
+    assert not any(disk.read(str(volume), each, 0, 9) for each in ('file', 'folder/outside', 'pipe'))
+    assert not disk.names(str(volume), 'folder') and disk.link(str(volume), 'folder') == str(tmp_path)
+    # The source of a mount may be a link.
+    assert disk.read(str(volume / 'folder'), 'outside', 0, 9) == b'text'
+
+
+def test_written_files_are_private_and_a_failure_names_its_file(tmp_path):
+    Disk().write(str(tmp_path / 'a/b/c'), 0, b'x')
+    assert {each.stat().st_mode & 0o077 for each in tmp_path.rglob('*')} == {0}
+    with pytest.raises(FilesError, match='a/b/c/d cannot be written'):
+        Disk().write(str(tmp_path / 'a/b/c/d'), 0, b'x')
