@@ -21,6 +21,7 @@ from .stored import Note
 PERIOD_S, _IDLE_MS, _AGAIN_S = 0.1, 400, 2.0
 # The log of a server that has shut down is read for this long. Later, it may be other data.
 _AFTER_SHUTDOWN_S = 2.0
+_SENT = 8
 
 
 @dataclass(eq=False)
@@ -49,7 +50,9 @@ class Progress:
     note: Note | None = None
     cursor: tail.Cursor = tail.Cursor(0)
     last_page: bytes = b''
+    # The times of the last read that it has confirmed, and of the last few that were sent.
     read_at: int = 0
+    sent: tuple[int, ...] = ()
     # Monotonic seconds.
     due: float = 0.0
     seen_running: float = -math.inf
@@ -85,9 +88,10 @@ class Shipper:
         """Returns whether there is more."""
         stream = source.database.stream
         last, now = progress.note or self._resume(source, progress), self._clock.wall()
-        if not last.read_at <= progress.read_at <= now:
+        is_ours = last.read_at <= progress.read_at or last.read_at in progress.sent
+        if not is_ours or now < progress.read_at:
             raise tail.Diverged('This host or its clock was set back')
-        progress.read_at = now
+        progress.read_at = max(progress.read_at, last.read_at)
         last, chunk = _next_chunk(source.database, last, progress.cursor)
         # After the read, so that no page of another run is ever shipped.
         if not self._is_same_run(source.database, progress):
@@ -101,8 +105,9 @@ class Shipper:
                        complete_at=now if chunk.is_last else last.complete_at)
         request = {'verb': 'append', 'name': source.name, 'note': note.to_dict(),
                    'after': last.read_at}
+        progress.sent = (*progress.sent[-_SENT:], now)
         progress.first = self.channel.ask(request, data)[0]['first']
-        progress.note, progress.cursor = note, chunk.following
+        progress.note, progress.cursor, progress.read_at = note, chunk.following, now
         progress.complete_at, progress.error = note.complete_at, ''
         progress.last_page = chunk.data[-PAGE:]
         return not chunk.is_last
