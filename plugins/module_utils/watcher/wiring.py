@@ -1589,9 +1589,10 @@ class Watcher:
     def _is_served(self, name: str) -> bool:
         """Whether an application is settled on another host, and that host is up."""
         row = self._view().rows.get(name)
-        return bool(row and not row.move and row.owner not in (self.host, *self.detector.suspects())
-                    and any(each.host == row.owner and each.state == NORMAL
-                            and not each.lease_expired for each in self.members.hosts()))
+        if row is None or row.move or row.owner in (self.host, *self.detector.suspects()):
+            return False
+        return any(each.host == row.owner and each.state == NORMAL and not each.lease_expired
+                   for each in self.members.hosts())
 
     def _notices(self) -> dict[str, Content]:
         return {host: verified(self.key, host, self.routes.answers_of(host).notice)

@@ -32,6 +32,9 @@ from integration.fleet import Fleet, sh
 
 until = Fleet([]).until
 SMALL = ("-e", "POSTGRES_INITDB_ARGS=-N --wal-segsize=1")
+ARCHIVE = "cp %p /archive/part && mv /archive/part /archive/%f"
+# A segment is recycled only after it was archived. So a slow test causes no gap.
+AFTER_SHIPPING = "until test ! -e /archive/shipped || expr x%f '<' x$(cat /archive/shipped); do sleep 0.05; done > /dev/null; " + ARCHIVE
 ROWS = "create table if not exists t (x text); insert into t select repeat('x', 500) from generate_series(1, %d)"
 
 
@@ -51,7 +54,7 @@ class Server:
     def start(self, options=SMALL, **settings):
         (self.folder / "archive").mkdir()
         (self.folder / "archive").chmod(0o777)
-        settings = {"archive_mode": "on", "archive_command": "cp %p /archive/part && mv /archive/part /archive/%f", **settings}
+        settings = {"archive_mode": "on", "archive_command": ARCHIVE, **settings}
         sh("docker", "run", "-d", "--name", self.name, "--network", "none", "-e", "PGUSER=postgres", "-e", "PGHOST=127.0.0.1",
            "-v", f"{self.folder}/archive:/archive", *options, postgres.ensure(self.major), *(f"--{key}={value}" for key, value in settings.items()))
         found = until(self.database, "the start")
@@ -73,6 +76,7 @@ class Server:
         while not self.shipper.run([self.source]):
             pass
         assert not self.source.flaw and not self.source.progress["h2"].error
+        (self.folder / "archive/shipped").write_text(self.stream.segment_name(self.source.progress["h2"].cursor.position))
 
     def ship_during(self, script):
         """Reads far more often than a watcher, to meet pages while they are written."""
@@ -104,7 +108,7 @@ def server(request, tmp_path):
 
 @pytest.mark.parametrize("options, settings", [
     (("-e", "POSTGRES_INITDB_ARGS=-N"), {}),
-    (SMALL, {"min_wal_size": "16MB", "max_wal_size": "16MB", "wal_buffers": "64kB", "archive_timeout": 1}),
+    (SMALL, {"min_wal_size": "16MB", "max_wal_size": "16MB", "wal_buffers": "64kB", "archive_timeout": 1, "archive_command": AFTER_SHIPPING}),
     ((*SMALL, "-v", "/wal", "-e", "POSTGRES_INITDB_WALDIR=/wal/log"), {"wal_init_zero": "off", "wal_recycle": "off", "wal_level": "logical"}),
 ], ids=["usual", "recycling", "own-folder"])
 def test_under_load(server, options, settings):

@@ -75,7 +75,7 @@ class FleetLogs:
                 self._log.warning('application %s: its log on %s is unknown: %s', name, host, exc)
 
         hosts = [row.host for row in self._members.hosts() if row.host not in without
-                 and row.state not in (DOWN, LEFT) and WITNESS not in row.facts]
+                 if row.state not in (DOWN, LEFT) and WITNESS not in row.facts]
         for at in range(0, len(hosts), _AT_ONCE):
             self._for_each(add, hosts[at:at + _AT_ONCE])
         return sorted(found, key=lambda each: (each.host != self._host, each.host))
@@ -140,4 +140,4 @@ class FleetLogs:
 def _best_for(stream: Stream, start: int, spans: list[Span], longest: Span) -> Span:
     """The first span that has all of a segment. The last segment comes from the longest log."""
     return next((each for each in spans if each.stream == stream.id
-                 and each.first <= start < each.end - stream.segment_size), longest)
+                 if each.first <= start < each.end - stream.segment_size), longest)

@@ -111,7 +111,7 @@ class Sources:
         other = sorted('%s in %s' % (mount['Destination'], name_of(each))
                        for each in containers for mount in each.get('Mounts') or ()
                        if mount.get('RW', True) and is_below(mount.get('Source', ''), copied)
-                       and (each['Id'], mount['Source']) not in logged)
+                       if (each['Id'], mount['Source']) not in logged)
         accepts = [wal_label.accepts_older_files(labels_of(each)) for each, _folders in wanted]
         if other and not all(accepts):
             raise StateRefused('after a failover, its rows would be newer than the files at %s'

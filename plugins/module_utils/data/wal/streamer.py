@@ -121,8 +121,8 @@ class Streamer:
 
     def needs_copy(self, name: str, host: str) -> bool:
         """Whether the logs arrive on a host, but do not continue its copy."""
-        return (self._copies.get(name) is not None and bool(self._of(name))
-                and self._lag_ms(name, host) < _BEHIND_MS and not self._continues(name, host))
+        arrives = self._lag_ms(name, host) < _BEHIND_MS
+        return arrives and self._copies.get(name) is not None and not self._continues(name, host)
 
     # -- for people -------------------------------------------------------------------------------
 

@@ -102,8 +102,8 @@ def _is_finished(database: Database, start: int) -> bool:
     stream = database.stream
     end = start + stream.segment_size
     # In this order, because the next segment may be recycled too.
-    return (_origin(database, stream.segment_name(end)) == (stream.timeline, end)
-            or control_in(database.data).redo > end)
+    has_next = _origin(database, stream.segment_name(end)) == (stream.timeline, end)
+    return has_next or control_in(database.data).redo > end
 
 
 def _origin(database: Database, name: str) -> tuple[int, int]:
