@@ -23,6 +23,7 @@ from simulator.seeded.random_scenario import scenario_of
 from simulator.seeded.replica_history import ReplicaHistory
 from simulator.seeded.undisturbed_move import move_undisturbed
 from simulator.seeded.world import SeededFleet
+from simulator.stream_history import StreamHistory
 from simulator.way_back.story import Story
 
 # The fleet must settle within this many virtual seconds after the last fault, and stay settled for a while.
@@ -47,14 +48,14 @@ def simulate(seed, verbose=False, about=()):
     """Run a seed. Returns its Outcome, which is the same on every machine.
 
     :param about: see random_scenario.scenario_of; with 'replicas' or 'power', see replica_history.py and power_history.py; with 'ledger', see
-        simulator/data_history.py; with 'history', see simulator/way_back/.
+        simulator/data_history.py; with 'wal', see simulator/stream_history.py; with 'history', see simulator/way_back/.
     """
     if 'history' in about:
         story = Story(seed)
         problem = story.problem()
         return Outcome(seed, problem, '', story.seconds, (('steps', len(story.steps)),), tuple(story.told))
-    if 'ledger' in about:
-        history = DataHistory(seed)
+    if 'ledger' in about or 'wal' in about:
+        history = DataHistory(seed) if 'ledger' in about else StreamHistory(seed)
         problem = history.problem()
         return Outcome(seed, problem, '', history.seconds, (('steps', len(history.told)),), tuple(history.told))
     with mock.patch.multiple(deadlines, **_SOURCE_WAITS), mock.patch.multiple(reschedule, _AGAIN_S=8.0):
