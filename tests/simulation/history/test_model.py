@@ -11,8 +11,8 @@ from simulator.fixtures.variants import variants
 from simulator.seeded.run import simulate
 from simulator.way_back.story import STEPS, plot_of
 
-# The last ones: a duplicate after a clock was set back; a rename, and deployments, right after a move; a point of another branch.
-SEEDS = (*range(1, 61), 11885, 20634, 30688, 31087)
+# The last ones: a manual failover; a duplicate after a clock was set back; a rename, and deployments, right after a move; a point of another branch.
+SEEDS = (*range(1, 61), 79, 11885, 20634, 30688, 31087)
 
 
 @variants("seed", SEEDS, regular=range(6))
