@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Streams of PostgreSQL's log, as copies and hosts name them (docs/contributing/wal.md).
 
-Positions are PostgreSQL's LSNs as numbers. Times are wall-clock milliseconds of the database's host.
+Positions are LSNs as numbers. Times are wall-clock milliseconds of the database's host.
 """
 
 from __future__ import annotations

@@ -73,7 +73,7 @@ def to_delete(segments: list[Segment], now: int, room: int, lacking: int) -> lis
 
 
 class LogRetention:
-    """:param lacking: as in ``to_delete``. :param is_served: whether an application's host is up."""
+    """:param lacking: as in ``to_delete``. :param is_served: whether its owner is up."""
 
     def __init__(self, stored: StoredLogs, *, clock: Clock, host: str, lacking: Callable[[], int],
                  is_served: Callable[[str], bool], log: Logger, space: Space, store: Store) -> None:
