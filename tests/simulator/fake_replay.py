@@ -32,6 +32,6 @@ def replay(files, box):
     end = next((at for at in range(0, len(text), PAGE) if origin(text[at:at + PAGE].encode('latin-1'))[1] != first + at), len(text))
     later = [text.index('<row %d ' % at) - 4 for at, _row in commits_in(files, log) if '' < variables['UNTIL'] < script.log_time(at)]
     reached = min([end, *later])
-    for at, path in zip(range(0, reached, size), files.children(log)):
+    for at, path in zip(range(0, reached, size), files.children(log), strict=False):
         files.edit(wal + path[len(log):], text[at:min(reached, at + size)].ljust(size, '\0'))
     return ['cut %d' % (first + reached)] * (reached < end) + ['reached %d' % (first + reached)]

@@ -185,8 +185,8 @@ class Restorer:
             found = replace(found, idle=tuple(each for each in found.idle if each in row.stopped))
         position = self._timelines.read(name).head.position
         entry = Restore(
-            ident, name, point.id, with_data=point.has_data, restored=restored.to_dict(), until=until,
-            old_position=position and {**position, 'generation': _AFTER_ALL_COPIES})
+            ident, name, point.id, with_data=point.has_data, restored=restored.to_dict(),
+            old_position=position and {**position, 'generation': _AFTER_ALL_COPIES}, until=until)
         return (yield from self._announced(name, self._switch.begin(entry, found, files),
                                            None if until else point))
 

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from datetime import timezone
+from datetime import UTC
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.streams import Span, Stream
@@ -38,7 +38,7 @@ def test_a_range_begins_with_a_point_whose_log_is_still_there():
 @pytest.mark.parametrize(("to", "base", "until"), [
     ("00:10:00", 10, 10 * MINUTE + 999), ("00:19:59", 10, 20 * MINUTE - 1), ("00:30:00", 20, 30 * MINUTE), ("latest", 40, 50 * MINUTE)])
 def test_the_newest_point_before_a_time_is_its_base(to, base, until):
-    found, at = choose("shop", POINTS, SPANS, to, 60 * MINUTE, timezone.utc)
+    found, at = choose("shop", POINTS, SPANS, to, 60 * MINUTE, UTC)
     assert (found.id, at) == (f"at {base}", until)
 
 
@@ -47,7 +47,7 @@ def test_the_newest_point_before_a_time_is_its_base(to, base, until):
     ("9d41c07e", SPANS, "needs a time"), ("copy", SPANS, "needs a time"), ("latest", [], "needs the label")])
 def test_other_requests_are_refused(to, spans, cause):
     with pytest.raises(HistoryError, match=cause):
-        choose("shop", POINTS, spans, to, 60 * MINUTE, timezone.utc)
+        choose("shop", POINTS, spans, to, 60 * MINUTE, UTC)
 
 
 @pytest.mark.parametrize(("stream", "spans", "expected"), [
