@@ -158,7 +158,7 @@ hosts:
           type: str
           version_added: 1.13.0
         accepted:
-          description: Whether it matches O(accept).
+          description: Whether it matches O(accept), or has a usable copy and a manual failover.
           type: bool
     rows:
       description: Rows of the fleet's tables that would have no quorum, counting the ring nodes that are already down.

@@ -52,10 +52,10 @@ class Cost(FromDict):
     def __str__(self) -> str:
         lost = 'no writes'
         if self.lost_s is None:
-            lost = 'its only copy of the data'
+            lost = 'all data that only its host has'
         elif self.lost_s:
             lost = '%s of writes' % age(self.lost_s)
-        if self.files_lost_s != self.lost_s:
+        if self.files_lost_s and self.files_lost_s != self.lost_s:
             lost += ' to the database, %s to its files,' % age(self.files_lost_s)
         if self.downtime_s is None:
             until = '"ringfleet use-copy"' if self.failover == MANUAL else 'the host returns'

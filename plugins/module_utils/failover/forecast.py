@@ -18,10 +18,10 @@ from ..cluster.detector.range_quorum import Quorums
 from ..cluster.host_states import NORMAL
 from ..cluster.leases import lease_rules
 from ..cluster.membership import Membership
-from ..cluster.scheduler.evacuate import BY_HAND, Leaver, pinned
+from ..cluster.scheduler.evacuate import Leaver, pinned
 from ..cluster.scheduler.rehearse import Rehearsal
 from ..cluster.standby_copies import StandbyCopies, all_copies
-from ..engine.failover_label import mode_in_force
+from ..engine.failover_label import MANUAL, mode_in_force
 from ..lib.clock import Clock
 from ..model import RUNNING, HostLoad, HostRow, WorkloadRow
 from ..moves.migration.cluster_snapshot import ClusterSnapshot, need_of
@@ -29,7 +29,6 @@ from ..names import DRILL
 from ..settings import Settings
 from ..store.interface import Store
 from ..store.partitioner import token_of
-from ..workloads.data import has_local_data
 from .cost import Exposure, cost_of
 from .obstacles import NO_PLACE, UNDER_WAY, obstacle
 from .pending import NO_LEASE, STOPPED_BY_USER
@@ -119,8 +118,7 @@ class Forecast:
         lags = [lag_ms / 1000.0 + silent_s for host, lag_ms in load.log_lag_ms.get(row.name, {}).items()
                 if host in hosts and copies.hosts[host].generation == copy.generation]
         exposure = Exposure(
-            mode=mode_in_force(row, copies.failover) if copy else '', has_lease=row.exclusive, copy=copy,
-            has_data=report is not None and has_local_data(report.data),
+            mode=mode_in_force(row, copies.failover) if copy else '', has_lease=row.exclusive, has_data=bool(report and report.data), copy=copy,
             log_lag_s=min(lags, default=None), is_ahead_of_files=row.name in load.ahead_of_files, can_start=can_start,
             is_spare=self._is_spare_replica(row.name), maintenance_s=self._members.maintenance_left_s(self._hosts[row.owner]))
         cost = cost_of(exposure, self._settings, self._clock.wall())
@@ -152,12 +150,13 @@ class Forecast:
             kind = NO_PLACE
         if report is not None and report.standby and report.data and not report.pinned and not copies.hosts:
             reason = 'no other host has a copy of its data yet'
-        return {'name': row.name, 'reason': reason, 'stopped': False, 'obstacle': kind}
+        is_chosen = copies.failover == MANUAL and bool(copies.usable(others, report))
+        return {'name': row.name, 'reason': reason, 'stopped': False, 'obstacle': kind, 'accepted': is_chosen}
 
     def _waits(self, host, running):
         found = running + [{'name': row.name, 'reason': STOPPED_BY_USER, 'stopped': True, 'obstacle': ''}
                            for row in self._owned.get(host, ()) if row.desired_state != RUNNING]
-        return [dict(each, accepted=each['reason'] == BY_HAND or any(fnmatchcase(each['name'], glob) for glob in self._accept))
+        return [dict(each, accepted=each.get('accepted') or any(fnmatchcase(each['name'], glob) for glob in self._accept))
                 for each in sorted(found, key=lambda each: each['name'])]
 
     def _after(self, host, name):

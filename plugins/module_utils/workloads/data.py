@@ -20,7 +20,6 @@ VOLUME = 'volume'
 LAYER, LOG = 'writable layer', 'log'
 # Those of Docker's own image store and of containerd's. Both use overlayfs, so a layer can be copied from one to the other.
 _LAYER_DRIVERS = ('overlay2', 'overlayfs')
-_ONLY_HERE = 'only its host has'
 
 
 @dataclass(frozen=True)
@@ -77,15 +76,10 @@ def bound_to_host(request, exclusive):
     """Why a workload cannot start elsewhere while its host is down; () if it can. :param request: its stored creation request."""
     data = ', '.join(str(each) for each in data_in(request))
     has_copies = data and any(LABEL_STANDBY in (each['config'].get('Labels') or {}) for each in request['containers'])
-    found = ['%s %s%s' % (_ONLY_HERE, data, '' if has_copies else ': the label ringfleet.standby=15m keeps copies on other hosts')] if data else []
+    found = ['only its host has %s%s' % (data, '' if has_copies else ': the label ringfleet.standby=15m keeps copies on other hosts')] if data else []
     if request['shared'] and not exclusive:
         found.append('its host may still write to %s: the label ringfleet.exclusive=true allows a failover' % ', '.join(request['shared']))
     return tuple(found)
-
-
-def has_local_data(reasons):
-    """Whether a result of ``bound_to_host`` is about more than network storage."""
-    return any(each.startswith(_ONLY_HERE) for each in reasons)
 
 
 def mode_of(labels, data):

@@ -13,7 +13,7 @@ from . import select_host
 from .cooldown import DRAIN, Cause
 from .host_view import Need, predicted, promised
 
-BY_HAND = 'its failover is manual (to start its copy: ringfleet use-copy)'
+_BY_HAND = 'its failover is manual (to start its copy: ringfleet use-copy)'
 
 
 def pinned(row, report, copies, hosts):
@@ -32,7 +32,7 @@ def pinned(row, report, copies, hosts):
     if reason:
         return reason
     if copies.is_manual(row) and (copies.failover or report is not None and report.data):
-        return BY_HAND
+        return _BY_HAND
     return '' if row.spec_hash else 'its spec is not stored yet'
 
 

@@ -260,7 +260,8 @@ class Planner:
                 now = store.read(WorkloadRow, row.name)
                 if now is not None and now.owner == self._host:
                     self._check_unlocked(now)
-                if now is None or (now.owner, now.epoch, now.instance, now.move, now.exclusive) != (row.owner, row.epoch, row.instance, row.move, row.exclusive):
+                if now is None or (now.owner, now.epoch, now.instance, now.move, now.exclusive) != (
+                        row.owner, row.epoch, row.instance, row.move, row.exclusive):
                     break
                 if row.owner != self._host:
                     self._check_lease(now)

@@ -19,7 +19,7 @@ SHOP = Exposure("wait", has_lease=True, has_data=True, copy=StandbyCopy(taken_at
     (Exposure(), "no writes and about 10 s of downtime"),
     (Exposure(maintenance_s=60), "no writes and about 70 s of downtime"),
     (Exposure(is_spare=True, can_start=False), "no writes and no downtime"),
-    (Exposure(has_data=True, can_start=False), "its only copy of the data and downtime until the host returns"),
+    (Exposure(has_data=True, can_start=False), "all data that only its host has and downtime until the host returns"),
     (SHOP, "9 min of writes and about 161 s of downtime"),
     (replace(SHOP, mode="manual"), '9 min of writes and downtime until "ringfleet use-copy"'),
     (replace(SHOP, mode="immediate", has_lease=False), "9 min of writes and about 13 s of downtime"),
