@@ -13,7 +13,6 @@ from typing import Any
 
 from ..errors import HistoryError, ProtocolError
 from ..former_texts import obstacles_to_point
-from ..lib.timestamps import time_of
 from ..notation import age, point_id_in, size_text
 from .client import Client
 from .operation_record import (
@@ -252,7 +251,7 @@ def effects(found: Answer) -> list[str]:
             size_text(point['size']), age(found['lost_s']),
             'before the deployment' if found['deployed_at'] else 'ago'))
         if found.get('until_ms'):
-            lines.append('The log then takes its database to %s.' % time_of(found['until_ms']))
+            lines.append('The log then takes its database to %s.' % found['until_text'])
         if found.get('has_data', found['exists']):
             lines.append('It stops for a moment. Its present data is put aside, and becomes a '
                          'point.' if found['exists'] else
@@ -275,6 +274,6 @@ def for_module(client: Client, found: Answer, check: bool, in_place: bool,
         result['msg'] = ' '.join((result['msg'], *alternatives(found)))
     after = '%s\n%s' % (point['version'], 'data of %s\n' % point['taken_at'] * point['has_data'])
     if found.get('until_ms'):
-        after += 'database of %s\n' % time_of(found['until_ms'])
+        after += 'database of %s\n' % found['until_text']
     diff = {'before': found['present'] and found['present'] + '\n', 'after': after}
     return dict(result, diff=diff) if in_place else result

@@ -329,7 +329,8 @@ class HistoryApi:
                 'passed_over': [shown_point(each, history) for each in found.passed_over],
                 'other': found.other and shown_point(found.other, history),
                 'copy_at': offered.taken_at if offered and offered.why == PERIODIC else 0,
-                'deployed_at': found.deployed_at, 'until_ms': until,
+                'deployed_at': found.deployed_at,
+                'until_ms': until, 'until_text': time_of(until) if until else '',
                 'has_other_data': any(each.has_other_data for each in streams_of(point)),
                 'lost_s': max(0, (found.deployed_at or now) - point.taken_at) // 1000}
 

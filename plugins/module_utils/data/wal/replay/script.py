@@ -130,7 +130,7 @@ def variables(stream: Stream, fetched: Fetched, until: int) -> list[str]:
 
 def log_time(at: int) -> str:
     """The last microsecond of a wall-clock millisecond, as PostgreSQL prints it."""
-    return '%s.%03d999' % (time_of(at).removesuffix(' UTC'), at % 1000)
+    return '%s.%03d999' % (time_of(at)[:19], at % 1000)
 
 
 def failure_in(output: Sequence[str], fetched: Fetched, until: int) -> str:
