@@ -92,8 +92,3 @@ def _parts(secret: str) -> Iterator[bytes]:
                      *(word for word in each.split() if len(word) >= _SHORT)}:
             plain = bytes(byte for byte, _span in _unescaped(form)).lower()
             yield from (plain[at:at + _RUN] for at in range(max(1, len(plain) - _RUN + 1)))
-
-
-def without_arguments(text: str, command: Iterable[str]) -> str:
-    """The output of a user's command, without the arguments that may be secret."""
-    return redacted(text, [part for word in ' '.join(command).split() for part in parts_of(word)])

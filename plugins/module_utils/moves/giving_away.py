@@ -10,6 +10,7 @@ brought up to date from here. If no host has a copy, everything comes from here,
 from __future__ import annotations
 
 import contextlib
+from collections.abc import Callable
 from logging import Logger
 from typing import Any
 
@@ -48,7 +49,8 @@ class GivingAway:
                  engine_watch: EngineWatch, host: str, key: bytes, lease: Lease, ledger: Ledger,
                  log: Logger, members: Membership, records: HostFiles, sender: Sender,
                  settings: Settings, start_gate: StartGate, store: Store,
-                 workloads: Workloads) -> None:
+                 workloads: Workloads, flushed_before: Callable[[str, int], int]) -> None:
+        self._flushed_before = flushed_before
         self._clock = clock
         self._engine = engine
         self._engine_watch = engine_watch
@@ -234,7 +236,7 @@ class GivingAway:
         verdict = self._ledger.check_content(plan.name, plan.instance, None, self._size(found))
         if not verdict.is_right:
             raise MoveRefused(texts.reason(verdict) or _UNKNOWN)
-        return found, 0 if plan.lineage else copy.taken_at * 10 ** 6
+        return found, 0 if plan.lineage else self._flushed_before(plan.name, copy.taken_at) * 10 ** 6
 
     def _send(self, plan: MovePlan, paths: dict[int, str], since_ns: int) -> None:
         """Make the data of the target equal to that of this host.

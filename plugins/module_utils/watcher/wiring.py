@@ -653,6 +653,7 @@ class Watcher:
             self.store, self.clock, self.new_id, self.host, self.new_pool('decisions', 2))
         self.giving_away = GivingAway(
             self.without_docker, clock=self.clock, engine=self.engine,
+            flushed_before=self.standby.flushed_before,
             engine_watch=self.engine_watch, host=self.host, key=self.key, lease=self.lease,
             ledger=self.ledger, log=self.log, members=self.members, records=self.records,
             sender=self.sender, settings=self.settings, start_gate=self.start_gate,

@@ -54,7 +54,7 @@ def provider(fleet):
     with HTTPServer((GATEWAY, 0), Provider) as server:
         server.claims, server.status = [], 200
         server.variables = {"ringfleet_virtual_ip_unicast": True, "ringfleet_virtual_ip_command": [
-            "/usr/bin/curl", "-fsS", "-X", "POST", f"http://{GATEWAY}:{server.server_port}/{{{{ inventory_hostname }}}}"]}
+            "/bin/sh", "-c", f"host=$RINGFLEET_HOST; sudo -u nobody curl -fsS -X POST http://{GATEWAY}:{server.server_port}/${{host}}"]}
         threading.Thread(target=server.serve_forever, daemon=True).start()
         try:
             play(fleet, "join", server.variables)
@@ -83,7 +83,7 @@ def test_a_failing_claim_is_a_problem(fleet, provider):
     provider.status = 503
     fleet.until(lambda: "[address-unclaimed]" in fleet[1].sh("ringfleet", "status", check=False), "the problem")
     provider.status = 200
-    assert "503" in claimed(fleet, provider).sh("journalctl", "-u", "ringfleet-watcher", "-g", "virtual_ip")
+    assert "error: 503" in claimed(fleet, provider).sh("sh", "-c", "journalctl -n 200 | grep ringfleet-claim")
     fleet.until(lambda: "[address-" not in fleet[1].sh("ringfleet", "status", check=False), "its end")
 
 

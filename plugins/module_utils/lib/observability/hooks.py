@@ -14,7 +14,7 @@ from dataclasses import asdict, dataclass
 
 from ..commands import execute
 from ..fingerprint import without_figures
-from ..redaction import without_arguments
+from ..redaction import parts_of, redacted
 from ...names import DRILL
 
 HOST_DOWN = 'host_down'
@@ -116,5 +116,5 @@ class Hooks:
             failure = self._run(self._command, json.dumps(asdict(event)) + '\n', event.environment(), TIMEOUT_S)
             self._ran(event.event, 'failed' if failure else 'done')
             if failure:
-                failure = without_arguments(failure, self._command)
+                failure = redacted(failure, [part for word in ' '.join(self._command).split() for part in parts_of(word)])
                 self._log.warning('the hook for %s of %s %s', event.event, event.container or event.host, failure)

@@ -21,12 +21,11 @@ from ...from_dict import FromDict
 from ...lib.clock import Clock
 from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
-from ...lib.redaction import without_arguments
 from ...lib.workers import ForEach
 from ...model import HostRow
 from ...names import WITNESS
 from ...settings import Settings
-from .keepalived import Keepalived
+from .keepalived import CLAIM_UNIT, Keepalived
 
 _KEY = 'address'
 _REPEAT_S, _RETRY_S = 60.0, 5.0
@@ -106,18 +105,16 @@ class VirtualAddress:
                 kinds.ADDRESS_UNCLAIMED,
                 'it reaches no majority of the hosts, so it does not claim ' + self._address,
                 'Start the other hosts, or assign the address by hand', grace_s=3 * _RETRY_S)
-        command = self._settings.virtual_ip_command
-        failure = self._keepalived.claim(command, {
+        failure = self._keepalived.claim(self._settings.virtual_ip_command, {
             'RINGFLEET_VIRTUAL_IP': self._address, 'RINGFLEET_HOST': self._settings.host,
             'RINGFLEET_ADDRESS': self._settings.address})
         # A command that failed may have taken effect too.
         self._claimed_at = self._clock.wall()
         if not failure:
             return None
-        # Not in the problem, which leaves this host: the command may print a token from a file.
-        self._log.warning('ringfleet_virtual_ip_command %s', without_arguments(failure, command))
+        self._log.warning('%s: systemd-run %s', CLAIM_UNIT, failure)
         return Problem(kinds.ADDRESS_UNCLAIMED, 'the command that claims %s fails' % self._address,
-                       'Read its error there: journalctl -u ringfleet-watcher -g virtual_ip')
+                       'Read its error there: journalctl -n 200 | grep ' + CLAIM_UNIT)
 
     def _reaches_majority(self) -> bool:
         others, answers = self._others(), [True]

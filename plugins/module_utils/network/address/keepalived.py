@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from ...errors import FilesError, NetworkError
-from ...lib.commands import execute, scope
+from ...lib.commands import execute
 from ..kernel.iproute import listed
 
 # The role member includes it in the configuration.
@@ -18,6 +18,11 @@ _PEERS = Path('/var/lib/ringfleet/unicast-peers.conf')
 _RELOAD = ('systemctl', '--no-block', 'try-reload-or-restart', 'ringfleet-address.service')
 _UNIT = Path('/etc/systemd/system/ringfleet-address.service')
 _TIMEOUT_S = 30.0
+CLAIM_UNIT = 'ringfleet-claim'
+# With a user, it gets HOME. The levels keep a success out of the journal.
+_CLAIM = ('Type=oneshot', 'User=root', 'TimeoutStartSec=%d' % _TIMEOUT_S, 'TimeoutStopSec=2',
+          'StandardOutput=null', 'StandardError=journal', 'SyslogIdentifier=' + CLAIM_UNIT,
+          'SyslogLevel=warning', 'LogLevelMax=notice')
 
 
 class Keepalived:
@@ -49,7 +54,10 @@ class Keepalived:
 
     @staticmethod
     def claim(command: Sequence[str], variables: Mapping[str, str]) -> str:
-        """Run the user's command. Returns how it failed, which may contain secrets, or ''."""
-        # The tools of providers need more memory than the watcher has, and their files in HOME.
-        return execute([*scope('claim of the virtual address'), *command], '',
-                       {'HOME': os.path.expanduser('~root'), **variables}, _TIMEOUT_S)[1]
+        """Run the user's command. Returns how it failed, or ''. Its errors go to the journal."""
+        # As a service: sudo, snaps and the tools of providers fail in the watcher's sandbox.
+        return execute([
+            'systemd-run', '--quiet', '--collect', '--unit', CLAIM_UNIT, '--description',
+            'Claim of the virtual IP address (ringfleet)', *('-p' + each for each in _CLAIM),
+            *('--setenv=%s=%s' % each for each in variables.items()), '--',
+            *(word.replace('$', '$$') for word in command)], '', {}, 2 * _TIMEOUT_S)[1]

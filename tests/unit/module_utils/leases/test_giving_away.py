@@ -38,7 +38,7 @@ class Source:
         host.records.write('/srv/db/rows', 'x' * 600)
         self.record()
         self.keep_spec()
-        self.giving = wired(GivingAway, host, self)
+        self.giving = wired(GivingAway, host, self, flushed_before=lambda _name, taken_at: taken_at - 1)
 
     def record(self, folder=None):
         place = Place(DATA.path, self.host.records.identity(DATA.path) if folder is None else folder)

@@ -225,7 +225,7 @@ def test_data_has_vanished_if_its_workload_is_down_and_no_person_has_stepped_in(
             'rename': lambda: engine.rename('web', 'former')}
     for step in steps:
         does[step]()
-    assert wired(GivingAway, h1.parts, Mock(), engine_watch=None, lease=None, log=None).lost_data(ring.row()) == reason
+    assert wired(GivingAway, h1.parts, Mock(), engine_watch=None, lease=None, log=None, flushed_before=None).lost_data(ring.row()) == reason
 
 
 def is_deleted(ring, ident):
