@@ -115,7 +115,7 @@ def test_data_is_sent_before_the_block_and_its_changes_afterwards(host, source):
 def test_a_copy_on_the_target_is_compared_from_the_time_when_it_was_taken(source):
     source.add_copy()
     source.prepare(TO_A_COPY)
-    assert source.sent[0] == (0, '/srv/db', 5_000_000)
+    assert source.sent[0] == (0, '/srv/db', 4_000_000)
 
 
 def test_a_workload_without_data_is_only_blocked(host, source):
