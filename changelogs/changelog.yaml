@@ -576,9 +576,26 @@ releases:
     release_date: '2027-01-02'
   1.15.0:
     changes:
+      minor_changes:
+        - It is a problem in ``ringfleet status`` if several hosts have the virtual
+          address.
+        - On ext4, XFS and Btrfs, the pause of a standby copy no longer waits until
+          the writes of other applications are on the disk.
+        - The commands ``status`` and ``copies``, the page and the metrics show what
+          the failure of its host would cost each application.
+        - The label ``ringfleet.standby.failover`` chooses when an application starts
+          from its copy. Its values are ``manual``, ``wait`` (the default), ``fast``
+          and ``immediate``.
+        - The label ``ringfleet.standby.wal`` streams the log of PostgreSQL 14 to
+          18 to both backup hosts, and a failover replays it.
+        - The variables ``ringfleet_virtual_ip_unicast`` and ``ringfleet_virtual_ip_command``
+          make the virtual address work in clouds.
+        - restore - the option ``exact``, and ``ringfleet restore --exact``, restore
+          a streamed PostgreSQL to a second.
       release_summary: A failed host can cost a second of writes, and seconds of downtime.
     fragments:
       - r.yml
+      - streaming.yml
     release_date: '2027-01-02'
   1.2.0:
     changes:
