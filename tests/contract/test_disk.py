@@ -19,7 +19,9 @@ from simulator.fake_host_files import FakeHostFiles
 def test_parts_are_written_and_read(disk, tmp_path):
     root = str(tmp_path)
     assert (disk.read(root, 'a/b', 0, 9), disk.names(root, 'a'), disk.inode(root, 'a/b')) == (b'', [], 0)
-    disk.write(root + '/a/b', 3, b'\xffz', True)
+    disk.write(root + '/a/b', 3, b'\xffz')
+    for each in ('/a/b', '/a', '/missing'):
+        disk.sync(root + each)
     inode = disk.inode(root, 'a/b')
     disk.write(root + '/a/b', 1, b'x')
     assert (disk.read(root, 'a/b', 1, 9), disk.names(root), disk.names(root, 'a'), disk.link(root, 'a')) == (b'x\0\xffz', ['a'], ['b'], '')

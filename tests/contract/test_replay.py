@@ -99,7 +99,7 @@ class Attempt:
         shutil.rmtree(self.folder, ignore_errors=True)
         run("cp", "-a", str(database.folder / copy), str(self.folder))
 
-    def fetch(self, _name, stream, folder, _without, _until):
+    def fetch(self, _name, stream, folder, _without, _until, _patience):
         Path(folder).mkdir(mode=0o700, parents=True)
         for at in range(stream.needed_from, self.end, SEGMENT):
             content = (self.database.folder / "original/wal" / stream.segment_name(at)).read_bytes()

@@ -26,6 +26,9 @@ class FakeDisk:
     def inode(self, root, path):
         return self._files.created_ns(posixpath.join(root, path))
 
-    def write(self, path, offset, data, is_durable=False):
+    def sync(self, path):
+        """Files in memory need no disk."""
+
+    def write(self, path, offset, data):
         text = self._files.read_text(path).ljust(offset, '\0')
         self._files.edit(path, text[:offset] + data.decode('latin-1') + text[offset + len(data):])

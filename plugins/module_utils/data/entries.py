@@ -44,6 +44,8 @@ class Replay(FromDict):
     reached_at: int = 0
     has_other_data: bool = False
     failure: str = ''
+    # The backup hosts that did not deliver their logs.
+    silent: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)

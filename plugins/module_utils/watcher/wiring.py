@@ -708,6 +708,7 @@ class Watcher:
             admission=self._new_admission(self.engine, self.workloads),
             creation=Creation(
                 failover_data=FailoverData(
+                    clock=self.clock, store=self.store,
                     arriving=self.arriving, log=self.log, replayer=self.replayer,
                     sleep=outside.sleep, workloads=self.workloads),
                 store=store, arriving=self.arriving, host=self.host, ledger=self.ledger,
@@ -1237,6 +1238,7 @@ class Watcher:
         aside(5.0, 'ledger', only(self.upkeep.run))
         if settings.docker_url:
             aside(1.0, 'streams', only(self.streamer.run))
+            aside(1.0, 'arrived logs', self.stored_logs.flush)
             aside(60.0, 'stored logs', only(self.log_retention.run))
         every(lambda: self.standby.period_s, 'standby copies', only(self.standby.run))
         every(300.0, 'old standby copies', only(self.standby.clean), self._copying)

@@ -43,9 +43,11 @@ def relocated_mounts(request: Request, container: Request,
         path = posixpath.normpath(source) if mount['Type'] == 'bind' else devices.get(source, '')
         volume = anonymous.get(target) or next(
             (each for each in data if source and each.volume == source), None)
+        subpath = (mount.get('VolumeOptions') or {}).get('Subpath', '')
         if mount['Type'] == 'volume' and volume is not None:
-            found = source_of(volume, '/' + (mount.get('VolumeOptions') or {}).get('Subpath', ''))
+            found = source_of(volume, '/' + subpath)
         elif path.startswith('/') and path not in left_out(request):
+            path = posixpath.join(path, subpath) if subpath else path
             around = next((each for each in data
                            if each.kind != VOLUME and is_below(path, (each.path,))), None)
             found = source_of(around, path[len(around.path):] if around else path)

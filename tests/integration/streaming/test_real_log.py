@@ -15,7 +15,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.data.wal import tail
-from ansible_collections.ringfleet.core.plugins.module_utils.data.wal.database import NotYet, database_in, folders_of, run_in
+from ansible_collections.ringfleet.core.plugins.module_utils.data.wal.database import NotYet, database_in, folders_of, mounts_of, run_in
 from ansible_collections.ringfleet.core.plugins.module_utils.data.wal.disk import Disk
 from ansible_collections.ringfleet.core.plugins.module_utils.data.wal.logs import FleetLogs
 from ansible_collections.ringfleet.core.plugins.module_utils.data.wal.shipper import Shipper, Source
@@ -66,7 +66,7 @@ class Server:
         self.sql("select 1")
         inspected = DockerEngine("unix:///var/run/docker.sock").inspect(self.name)
         with contextlib.suppress(NotYet):
-            return database_in(inspected, folders_of(Disk(), inspected, [each["Source"] for each in inspected["Mounts"]]))
+            return database_in(inspected, folders_of(Disk(), inspected, mounts_of(inspected, [each["Source"] for each in inspected["Mounts"]], str)))
         return None
 
     def sql(self, *commands):

@@ -9,8 +9,11 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_copies import copies_of
 from ansible_collections.ringfleet.core.plugins.module_utils.data.wal import retention
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, FilesError
-from simulator.fake_postgres import ROWS_IN_A_SEGMENT, rows_in
-from simulator.fixtures.streaming import database, fleet_with, new_fleet, protected_on
+from simulator.fake_postgres import ROWS_IN_A_SEGMENT, FakePostgres, rows_in
+from simulator.fake_transfer import FakeChannel
+from simulator.fixtures.exclusive import power_off
+from simulator.fixtures.standby import fail_over
+from simulator.fixtures.streaming import LABELS, database, fleet_with, new_fleet, protected_on
 from simulator.fleet import Fleet
 
 MANY = ['row %d' % each for each in range(3 * ROWS_IN_A_SEGMENT + 1)]
@@ -235,3 +238,39 @@ def test_other_data_must_be_accepted():
     fleet.run_until(lambda: 'files at /uploads in db. To accept that' in str(fleet['h3'].call('fleet.status')), 30)
     fleet = fleet_with('uploads:/uploads', **{WAL: 'ahead-of-files'})
     assert copy_on(fleet['h2']).streams[0].has_other_data and fleet['h1'].watcher.streamer.ahead_of_files() == ('db',)
+
+
+@pytest.mark.parametrize('options, root', [({}, '/var/lib/docker/volumes/both/_data'), ({'type': 'none', 'o': 'bind', 'device': '/srv/both'}, '/srv/both')])
+def test_subpaths_and_volumes_that_are_folders(options, root):
+    fleet = new_fleet()
+    engine, server = fleet['h1'].engine, FakePostgres(fleet['h1'], root + '/pg')
+    engine.remove_running('db')
+    engine.create_volume({'Name': 'both', 'Driver': 'local', 'DriverOpts': options, 'Labels': {}})
+    engine.run('db', 'db:1', {**LABELS, WAL: 'ahead-of-files'},
+               Mounts=[{'Type': 'volume', 'Source': 'both', 'Target': '/' + each, 'VolumeOptions': {'Subpath': each}} for each in ('pg', 'uploads')])
+    variables('PGDATA=/pg')(fleet['h1'])
+    server.start()
+    server.commit('row')
+    fleet.run(5)
+    # A folder counts as data once its container writes to it.
+    fleet['h1'].host_files.write(root + '/uploads/picture', 'new')
+    until_protected(fleet)
+    assert fetched(fleet['h2']) == ['row'] and copy_on(fleet['h2']).streams[0].has_other_data
+
+
+@pytest.mark.parametrize('failures', [3, 99])
+def test_a_failover_waits_for_the_other_log_or_names_its_host(monkeypatch, failures):
+    fleet, ask, left = fleet_with(**{'ringfleet.standby.failover': 'fast'}), FakeChannel.ask, [failures]
+
+    def failing(*arguments):
+        left[0] -= 1
+        if left[0] >= 0:
+            raise EngineError('no answer')
+        return ask(*arguments)
+
+    commit(fleet, 'row')
+    power_off(fleet['h1'])
+    monkeypatch.setattr(FakeChannel, 'ask', failing)
+    host = fail_over(fleet)
+    fleet.run_until(lambda: 'lacks what it wrote' in str(host.call('fleet.status')), 90)
+    assert database(host).rows() == ['row'] and ('did not answer then' in str(host.call('fleet.status'))) == (failures == 99)

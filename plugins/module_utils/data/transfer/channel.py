@@ -32,9 +32,12 @@ class Channel:
         self._command = command
         self._silent_s = silent_s
         self._process: subprocess.Popen[bytes] | None = None
+        self._has_ended = False
 
     def ask(self, request: dict[str, Any], data: bytes = b'') -> Message:
         """The answer of the other watcher. :raises EngineError: it refuses, or there is none."""
+        if self._has_ended:
+            raise EngineError('The connection to %s is closed' % self._host)
         try:
             with contextlib.ExitStack() as connecting:
                 ssh = self._process = self._process or subprocess.Popen(
@@ -58,7 +61,8 @@ class Channel:
             raise refusal(self._host, errors, 255) from exc
 
     def interrupt(self) -> None:
-        """Let a request fail at once. Only this method is for other threads."""
+        """Let all requests fail at once. Only this method is for other threads."""
+        self._has_ended = True
         if process := self._process:
             process.kill()
 

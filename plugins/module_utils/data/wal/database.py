@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import posixpath
+from collections.abc import Callable
 from dataclasses import dataclass
 
 from ...cluster.streams import Stream
@@ -22,6 +23,17 @@ _PID = 'postmaster.pid'
 
 class NotYet(StateRefused):
     """The server may be starting."""
+
+
+@dataclass(frozen=True)
+class Mount:
+    """``point`` in a container shows ``subpath`` below the folder ``root`` of the host."""
+
+    point: str
+    root: str
+    subpath: str
+    # Whether it is writable, and standby copies contain it.
+    is_copied: bool
 
 
 @dataclass(frozen=True)
@@ -64,30 +76,51 @@ def control_in(data: Folder) -> Control:
     return Control(*CONTROL.unpack(found.ljust(CONTROL.size, b'\0')))
 
 
-def folders_of(disk: Disk, container: Inspected, copied: list[str]) -> dict[str, Folder]:
+def folders_of(disk: Disk, container: Inspected, mounts: list[Mount]) -> dict[str, Folder]:
     """The data directory, and then that of the log, by their paths in the container.
 
-    :param copied: the paths on this host that standby copies contain. :raises StateRefused:
+    :raises StateRefused: standby copies have no such directories.
     """
     variables = dict(each.partition('=')[::2] for each in container['Config'].get('Env') or ())
     if not variables.get('PGDATA', '').startswith('/'):
         raise StateRefused('it lacks the variable PGDATA of the official PostgreSQL image',
                            'Put the label %s on the PostgreSQL service only.' % LABEL_WAL)
     path = posixpath.normpath(variables['PGDATA'])
-    data = _folder(disk, container, path, copied)
+    data = _folder(disk, mounts, path)
     link = disk.link(data.root, posixpath.join(data.path, 'pg_wal'))
     wal_path = posixpath.normpath(posixpath.join(path, link or 'pg_wal'))
-    return {path: data, wal_path: _folder(disk, container, wal_path, copied)}
+    return {path: data, wal_path: _folder(disk, mounts, wal_path)}
 
 
-def _folder(disk: Disk, container: Inspected, path: str, copied: list[str]) -> Folder:
-    mounts = {each['Destination'].rstrip('/'): each.get('Source', '')
-              for each in container.get('Mounts') or ()}
-    point = max((each for each in mounts if is_below(path, (each,))), key=len, default=None)
-    if point is None or not is_below(mounts[point], copied):
+def _folder(disk: Disk, mounts: list[Mount], path: str) -> Folder:
+    mount = mount_with(mounts, path)
+    below = posixpath.join(mount.subpath, path[len(mount.point) + 1:])
+    return Folder(disk, mount.root, below.strip('/'))
+
+
+def mount_with(mounts: list[Mount], path: str) -> Mount:
+    """The mount that has a path of its container. :raises StateRefused: it is not copied."""
+    found = max((each for each in mounts if is_below(path, (each.point,))),
+                key=lambda each: len(each.point), default=None)
+    if found is None or not found.is_copied:
         raise StateRefused('standby copies do not contain its folder %s' % path,
                            'Mount a local volume there.')
-    return Folder(disk, mounts[point], path[len(point) + 1:])
+    return found
+
+
+def mounts_of(container: Inspected, copied: list[str], real: Callable[[str], str]) -> list[Mount]:
+    """:param copied: the paths on this host that standby copies contain.
+    :param real: as workloads.mounts.real_path.
+    """
+    options = {posixpath.normpath(each['Target']): each.get('VolumeOptions') or {}
+               for each in container['HostConfig'].get('Mounts') or ()}
+    found, tops = [], [real(each) for each in copied]
+    for each in container.get('Mounts') or ():
+        point = posixpath.normpath(each['Destination'])
+        root = real(each['Source']) if each.get('Source') else ''
+        found.append(Mount(point, root, options.get(point, {}).get('Subpath', ''),
+                           each.get('RW', True) and is_below(root, tops)))
+    return found
 
 
 def database_in(container: Inspected, folders: dict[str, Folder]) -> Database:

@@ -46,20 +46,25 @@ class Disk:
         with _found(root, path) as file:
             return 0 if file is None else os.fstat(file).st_ino
 
-    def write(self, path: str, offset: int, data: bytes, is_durable: bool = False) -> None:
+    def write(self, path: str, offset: int, data: bytes) -> None:
         """Creates the file and its folders, for root alone."""
         try:
-            is_new = not os.path.exists(path)
-            if is_new:
-                _make_folder(os.path.dirname(path))
+            _make_folder(os.path.dirname(path))
             with open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_NOFOLLOW, 0o600), 'wb') as file:
                 file.seek(offset)
                 file.write(data)
-                file.flush()
-                if is_durable:
-                    os.fdatasync(file.fileno())
-            if is_new and is_durable:
-                _sync_parent(path)
+        except OSError as exc:
+            raise FilesError('%s cannot be written: %s' % (path, exc.strerror)) from exc
+
+    def sync(self, path: str) -> None:
+        """Write a file or a folder to its disk, if it exists."""
+        try:
+            with contextlib.suppress(FileNotFoundError):
+                file = os.open(path, os.O_RDONLY)
+                try:
+                    os.fdatasync(file)
+                finally:
+                    os.close(file)
         except OSError as exc:
             raise FilesError('%s cannot be written: %s' % (path, exc.strerror)) from exc
 
@@ -85,12 +90,3 @@ def _make_folder(path: str) -> None:
     if not os.path.isdir(path):
         _make_folder(os.path.dirname(path))
         os.makedirs(path, 0o700, exist_ok=True)
-        _sync_parent(path)
-
-
-def _sync_parent(path: str) -> None:
-    folder = os.open(os.path.dirname(path), os.O_RDONLY)
-    try:
-        os.fsync(folder)
-    finally:
-        os.close(folder)

@@ -23,6 +23,7 @@ from ..transfer.channel import Message
 from ..transfer.ssh import SshTransfer
 from .disk import Disk
 from .layout import whole_until
+from .patience import Patience
 from .stored import StoredLogs
 
 _Ask = Callable[[dict[str, Any]], Message]
@@ -62,13 +63,14 @@ class FleetLogs:
         self._files = records
         self._transfer = transfer
 
-    def spans(self, name: str, without: tuple[str, ...] = ()) -> list[Span]:
+    def spans(self, name: str, without: tuple[str, ...] = (),
+              patience: Patience | None = None) -> list[Span]:
         """What the hosts that answer have of all streams of an application, this host first."""
         found: list[Span] = []
 
         def add(host: str) -> None:
             try:
-                with self._asking(host) as ask:
+                with self._asking(host, patience) as ask:
                     answer = ask({'verb': 'spans', 'name': name})[0]
                 found.extend([Span.from_dict(each) for each in answer['spans']])
             except RingfleetError as exc:
@@ -81,19 +83,19 @@ class FleetLogs:
         return sorted(found, key=lambda each: (each.host != self._host, each.host))
 
     def fetch(self, name: str, stream: Stream, folder: str, without: tuple[str, ...] = (),
-              until: int = 0) -> Fetched | None:
+              until: int = 0, patience: Patience | None = None) -> Fetched | None:
         """Write the longest log that continues a copy into a folder, as whole segments from the
         last one of the copy on. Returns None if there is no such log.
 
         :param until: what was written long after this time is not needed.
         :raises RingfleetError: no host could deliver it.
         """
-        spans = self.spans(name, without)
+        spans = self.spans(name, without, patience)
         while chain := continuation(stream, spans):
             longest, start, must_reach = chain[-1], stream.needed_from, 0
             try:
                 with contextlib.ExitStack() as opened:
-                    asks = {host: opened.enter_context(self._asking(host))
+                    asks = {host: opened.enter_context(self._asking(host, patience))
                             for host in {each.host for each in spans}}
                     while True:
                         span = _best_for(stream, start, spans, longest)
@@ -128,13 +130,14 @@ class FleetLogs:
                 return Fetched(position, note['complete_at'], must_reach)
 
     @contextlib.contextmanager
-    def _asking(self, host: str) -> Iterator[_Ask]:
+    def _asking(self, host: str, patience: Patience | None) -> Iterator[_Ask]:
         if host == self._host:
             yield lambda request: self._stored.answer(host, request, b'')
         else:
             row = next(each for each in self._members.hosts() if each.host == host)
             with contextlib.closing(self._transfer.channel(row)) as channel:
-                yield channel.ask
+                yield channel.ask if patience is None else (
+                    lambda request: patience.ask(host, lambda: channel.ask(request)))
 
 
 def _best_for(stream: Stream, start: int, spans: list[Span], longest: Span) -> Span:

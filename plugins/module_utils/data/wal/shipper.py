@@ -80,8 +80,6 @@ class Shipper:
             except RingfleetError as exc:
                 progress.error, progress.note = str(exc), None
                 progress.due = self._clock.monotonic() + _AGAIN_S
-                # A silent host would cost each source a timeout.
-                return PERIOD_S
         return 0.0 if has_more else max(0.0, began + PERIOD_S - self._clock.monotonic())
 
     def _ship(self, source: Source, progress: Progress) -> bool:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass, replace
+from functools import partial
 from logging import Logger
 
 from ...cluster.spec_store import kept
@@ -24,10 +25,10 @@ from ...model import WorkloadRow
 from ...names import LABEL_STANDBY, LABEL_WAL
 from ...store.interface import Store
 from ...workloads.data import data_in
-from ...workloads.file_versions import is_below
 from ...workloads.host_files import HostFiles
+from ...workloads.mounts import real_path
 from ...workloads.workload import Workload
-from .database import Database, NotYet, database_in, folders_of, run_in
+from .database import Database, NotYet, database_in, folders_of, mount_with, mounts_of, run_in
 from .disk import Disk
 from .shipper import Source
 
@@ -62,6 +63,7 @@ class Sources:
         self._key = key
         self._log = log
         self._new_id = new_id
+        self._real = partial(real_path, host_files=records, engine=engine)
         self._store = store
         # {container: [its run, the id of the stream]}, with which the next watcher continues.
         self._ids = Record(records, 'streams')
@@ -104,14 +106,13 @@ class Sources:
         containers = workload.inspected(self._engine)
         request = kept(self._store, self._key, row.name, row.spec_hash).request
         copied = [each.on_host(containers) for each in data_in(request)]
-        wanted = [(each, folders_of(self._disk, each, copied))
+        mounts = {name_of(each): mounts_of(each, copied, self._real) for each in containers}
+        wanted = [(each, folders_of(self._disk, each, mounts[name_of(each)]))
                   for each in containers if wal_label.is_wanted(labels_of(each))]
-        logged = {(each['Id'], folder.root)
-                  for each, folders in wanted for folder in folders.values()}
-        other = sorted('%s in %s' % (mount['Destination'], name_of(each))
-                       for each in containers for mount in each.get('Mounts') or ()
-                       if mount.get('RW', True) and is_below(mount.get('Source', ''), copied)
-                       if (each['Id'], mount['Source']) not in logged)
+        logged = {(name_of(each), mount_with(mounts[name_of(each)], path))
+                  for each, folders in wanted for path in folders}
+        other = sorted('%s in %s' % (mount.point, name) for name, own in mounts.items()
+                       for mount in own if mount.is_copied and (name, mount) not in logged)
         accepts = [wal_label.accepts_older_files(labels_of(each)) for each, _folders in wanted]
         if other and not all(accepts):
             raise StateRefused('after a failover, its rows would be newer than the files at %s'

@@ -5,6 +5,7 @@
 
 Each span is a folder APPLICATION/STREAM.ORIGIN with one file for each segment. A file begins with a
 note, which is written after its pages are on the disk. So a power cut can only shorten a span.
+Until then the note is in memory, because a busy disk must not delay the stream.
 """
 
 from __future__ import annotations
@@ -24,6 +25,7 @@ from ...from_dict import FromDict
 from ...lib.clock import Clock
 from ...lib.workers import Lock
 from ...names import check_workload_name
+from ...workloads.file_versions import is_below
 from ...workloads.host_files import HostFiles
 from ..transfer.channel import Message
 from .disk import Disk
@@ -75,6 +77,9 @@ class StoredLogs:
         self._spare = spare
         # {folder of a span: its first position, and its last note}
         self._known: dict[str, tuple[int, Note]] = {}
+        # {path of a segment: its unwritten note}, oldest first; and the paths with new pages.
+        self._pending: dict[str, Note] = {}
+        self._dirty: set[str] = set()
 
     @cached_property
     def root(self) -> str:
@@ -120,26 +125,61 @@ class StoredLogs:
             if note is not None and self._note(path) != note:
                 return
             self._known = {}
+            self._pending = {each: last for each, last in self._pending.items()
+                             if not is_below(each, (path,))}
             self._files.delete(posixpath.join(root, path))
             while (path := posixpath.dirname(path)) and not self._disk.names(root, path):
                 self._files.delete(posixpath.join(root, path))
+
+    def flush(self) -> None:
+        """Make durable what has arrived. For one thread."""
+        if not self._pending:
+            return
+        with self._lock:
+            pending, dirty, self._dirty = dict(self._pending), self._dirty, set()
+        try:
+            for path, note in pending.items():
+                self._flush(path, note, path in dirty)
+        except FilesError:
+            # The kernel may have dropped the pages. The databases' hosts send them again.
+            with self._lock:
+                self._known, self._pending = {}, {}
+            raise
+
+    def _flush(self, path: str, note: Note, is_dirty: bool) -> None:
+        file = folder = posixpath.join(self.root, path)
+        if is_dirty:
+            self._disk.sync(file)
+            is_new = not self._written_note(path).end
+            while is_new and folder.startswith(self.root):
+                folder = posixpath.dirname(folder)
+                self._disk.sync(folder)
+        with self._lock:
+            if path not in self._pending:
+                return
+            self._disk.write(file, 0, json.dumps(note.to_dict()).encode().ljust(_NOTE))
+            if self._pending[path] == note:
+                del self._pending[path]
+        if is_dirty:
+            self._disk.sync(file)
 
     def _append(self, name: str, note: Note, after: int, data: bytes) -> int:
         if not _SPAN.fullmatch(note.span):
             raise ProtocolError('%r is not the id of a stream' % note.stream)
         folder = '%s/%s' % (name, note.span)
-        path = '%s/%s/%016X' % (self.root, folder, note.start)
-        if not self._files.exists(path) and self._spare() <= 0:
+        path = '%s/%016X' % (folder, note.start)
+        file = posixpath.join(self.root, path)
+        if not self._files.exists(file) and self._spare() <= 0:
             raise FilesError('the disk of %s has no room beside its standby copies' % self._host)
         with self._lock:
             first, last = self._state(folder) or (note.origin, Note(following=note.origin))
             if last.read_at != after:
                 raise StateRefused('%s has another end of the log than expected' % self._host)
-            self._known.pop(folder, None)
             if data:
-                self._disk.write(path, _PAGES_AT + last.following - note.start, data, True)
+                self._disk.write(file, _PAGES_AT + last.following - note.start, data)
+                self._dirty.add(path)
             note = replace(note, stored_at=self._clock.wall())
-            self._disk.write(path, 0, json.dumps(note.to_dict()).encode().ljust(_NOTE), bool(data))
+            self._pending[path] = note
             self._known[folder] = first, note
         return first
 
@@ -174,6 +214,9 @@ class StoredLogs:
         return [each for each in self._disk.names(self.root, folder) if _SEGMENT.fullmatch(each)]
 
     def _note(self, path: str) -> Note:
+        return self._pending.get(path) or self._written_note(path)
+
+    def _written_note(self, path: str) -> Note:
         try:
             return Note.from_dict(json.loads(self._disk.read(self.root, path, 0, _NOTE)))
         except ValueError:

@@ -38,9 +38,12 @@ class Pair:
         self.server.start()
         data = Folder(self.disk, '/pg', '')
         self.source = Source('db', Database(STREAM, data, Folder(self.disk, '/pg', 'pg_wal'), run_in(data)), 60, 0)
+        self.boot()
+        self.ship()
+
+    def boot(self):
         self.stored = StoredLogs(clock=self.clock, disk=self.disk, engine=SimpleNamespace(about=lambda: {'root': '/d'}), host='h2', lock=threading.Lock(),
                                  owner_of=lambda _name: 'h1', records=self.host_files, spare=lambda: 1)
-        self.ship()
 
     def ask(self, request, data=b''):
         return self.stored.answer('h1', request, data)
@@ -75,7 +78,7 @@ def test_a_page_beyond_the_end_of_the_log_is_ignored():
     assert tail.end_of_log(pair.source.database) == SEGMENT + PAGE
 
 
-@pytest.mark.parametrize('failing', range(4))
+@pytest.mark.parametrize('failing', range(2))
 def test_a_backup_host_continues_after_a_crash_at_any_write(failing):
     pair = Pair()
     write, numbers = pair.disk.write, iter(range(99))
@@ -88,6 +91,29 @@ def test_a_backup_host_continues_after_a_crash_at_any_write(failing):
     pair.disk.write = crashing
     pair.server.commit(*ROWS)
     assert pair.ship() == ROWS and not pair.source.flaw
+
+
+def test_only_flushed_pages_count_after_a_crash_and_no_reply_waits_for_the_disk():
+    pair = Pair()
+    pair.stored.flush()
+    flushed, synced = pair.stored.spans('db'), []
+    pair.disk.sync = synced.append
+    pair.server.commit(*ROWS)
+    assert pair.ship() == ROWS and not synced
+    pair.boot()
+    assert pair.stored.spans('db') == flushed
+    pair.ship()
+    pair.stored.flush()
+    pair.boot()
+    assert synced and pair.stored.spans('db')[0].end == tail.end_of_log(pair.source.database)
+
+
+def test_a_refused_database_does_not_delay_the_next():
+    pair = Pair()
+    pair.time.pass_(1)
+    refused = Source('no name', pair.source.database, 60, 0)
+    Shipper('h2', pair, pair.clock).run([refused, pair.source])
+    assert refused.progress['h2'].error and pair.source.progress['h2'].complete_at == pair.clock.wall()
 
 
 def test_a_host_that_returns_from_a_snapshot_does_not_overwrite_the_log():

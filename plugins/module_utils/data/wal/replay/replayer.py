@@ -24,6 +24,7 @@ from ....workloads.data import Data, data_in
 from ....workloads.host_files import HostFiles
 from ....workloads.relocated import relocated_mounts
 from ..logs import Fetched, FleetLogs
+from ..patience import Patience
 from . import script
 
 _PREFIX = 'ringfleet-replay-'
@@ -59,7 +60,7 @@ class Replayer:
         self._open = Notes()
 
     def replay(self, duplicate: Duplicate, stream: Stream, until: int = 0,
-               without: tuple[str, ...] = ()) -> Steps[int]:
+               without: tuple[str, ...] = (), patience: Patience | None = None) -> Steps[int]:
         """Leave a cleanly stopped database, which the caller must flush to its disk. Returns the
         wall-clock millisecond of its state; 0 if no log continues it, and nothing was changed.
 
@@ -72,7 +73,8 @@ class Replayer:
         self._open.put(name, True)
         try:
             yield Progress('fetching the log of %s' % stream.container, True)
-            fetched = self._logs.fetch(duplicate.name, stream, self._folder(name), without, until)
+            fetched = self._logs.fetch(duplicate.name, stream, self._folder(name), without, until,
+                                       patience)
             if until and (fetched is None or fetched.complete_at < until):
                 raise _failed(stream, 'no host that answers has it up to %s' % time_of(until))
             if fetched is None:

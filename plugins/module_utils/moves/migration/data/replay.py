@@ -9,15 +9,18 @@ from collections.abc import Callable
 from logging import Logger
 from typing import Any
 
-from ....cluster.standby_copies import StandbyCopy
+from ....cluster.standby_copies import StandbyCopy, copies_of
 from ....cluster.streams import Stream
 from ....data.entries import Replay
+from ....data.wal.patience import Patience
 from ....data.wal.replay.replayer import Duplicate, Replayer
 from ....engine.images import ImageIdentity
 from ....errors import EngineUnavailable, RingfleetError, StoreError
+from ....lib.clock import Clock
 from ....lib.notes import Notes
 from ....model import MovePlan
 from ....operations.steps import Wait
+from ....store.interface import Store
 from ....workloads.data import data_in
 from ....workloads.workloads import Workloads
 from .arriving import ArrivingData
@@ -26,8 +29,10 @@ from .arriving import ArrivingData
 class FailoverData:
     """``replaying``: {id of a move: True}. The Replayer itself ends a replay that hangs."""
 
-    def __init__(self, *, arriving: ArrivingData, log: Logger, replayer: Replayer,
-                 sleep: Callable[[float], None], workloads: Workloads) -> None:
+    def __init__(self, *, arriving: ArrivingData, clock: Clock, log: Logger, replayer: Replayer,
+                 sleep: Callable[[float], None], store: Store, workloads: Workloads) -> None:
+        self._clock = clock
+        self._store = store
         self._arriving = arriving
         self._log = log
         self._replayer = replayer
@@ -48,9 +53,12 @@ class FailoverData:
             plan.name, request,
             {name: ImageIdentity.from_dict(each) for name, each in plan.images.items()},
             lambda data: data.on_host(containers))
+        others = [host for host, each in copies_of(self._store, plan.name).hosts.items()
+                  if host != plan.target and copy.streams[0].id in [one.id for one in each.streams]]
+        patience = Patience(others, self._clock, self._sleep)
         self.replaying.put(plan.id, True)
         try:
-            times = [self._replay(plan, duplicate, each) for each in copy.streams]
+            times = [self._replay(plan, duplicate, each, patience) for each in copy.streams]
             paths = [duplicate.place(each) for each in data_in(request)]
             self._workloads.data.flush()
         except (StoreError, EngineUnavailable):
@@ -66,15 +74,17 @@ class FailoverData:
             self._arriving.note_filled(plan.id, path)
         lacking = ', '.join(each.container for each, at in zip(copy.streams, times) if not at)
         return Replay(copy.taken_at, min(times), any(each.has_other_data for each in copy.streams),
-                      lacking and 'No host had a log of %s that continues the copy' % lacking)
+                      lacking and 'No host had a log of %s that continues the copy' % lacking,
+                      tuple(sorted(patience.silent)))
 
     def _restore(self, plan: MovePlan, request: dict[str, Any], instance: str) -> None:
         # A former replay may still be writing to the volumes.
         self._replayer.tidy()
         self._arriving.restore(plan, request, instance)
 
-    def _replay(self, plan: MovePlan, duplicate: Duplicate, stream: Stream) -> int:
-        steps = self._replayer.replay(duplicate, stream, without=(plan.source,))
+    def _replay(self, plan: MovePlan, duplicate: Duplicate, stream: Stream,
+                patience: Patience) -> int:
+        steps = self._replayer.replay(duplicate, stream, without=(plan.source,), patience=patience)
         try:
             while True:
                 if isinstance(step := next(steps), Wait):
