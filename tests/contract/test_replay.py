@@ -201,6 +201,7 @@ def test_the_configuration_is_neither_used_nor_changed_and_the_user_needs_no_nam
     attempt.replay()
     assert [each.read_text() for each in attempt.folder.glob("data/db/postgresql*.conf")] == [text, text]
     assert {each.name for each in attempt.folder.glob("data/db/*")} == before - {"postmaster.pid"}
+    assert [each.name for each in attempt.folder.glob("wal/archive_status/*.ready")] == ["00000002.history.ready"]
     assert not (attempt.folder / "data/ran").exists()
     assert {(each.lstat().st_uid, each.lstat().st_gid) for each in attempt.folder.rglob("*")} == {(4711, 4712)}
 

@@ -33,6 +33,7 @@ while sleep 2; do
 done 2> /dev/null &
 
 [ -e "$PGDATA/PG_VERSION" ] || fail "$PGDATA is not in a volume or data folder"
+[ -r "$LOG" ] || fail 'it is unreadable. With userns-remap, give the service "userns_mode: host"'
 cd "$PGDATA"
 pg_controldata > /tmp/control
 [ "$(control 'Database system identifier')" = "$SYSTEM_ID" ] || fail 'it is of another database'
@@ -111,6 +112,7 @@ for each in pg_wal/"$(printf %08X "$TIMELINE")"????????????????; do
     [ ! -e "$each" ] || $as touch "pg_wal/archive_status/${each#*/}.done"
 done
 history=$(printf pg_wal/%08X.history "$(control "Latest checkpoint's TimeLineID")")
+$as touch "pg_wal/archive_status/${history#*/}.ready"
 [ "$cut" = "$END" ] || echo "cut $cut"
 sed -n 's/.*last completed transaction was at log time \([^+]*\).*/transaction \1/p' /tmp/output
 echo "reached $(number "$(awk 'NF { at = $2 } END { print at }' "$history")")"
