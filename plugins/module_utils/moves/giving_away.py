@@ -236,7 +236,7 @@ class GivingAway:
         verdict = self._ledger.check_content(plan.name, plan.instance, None, self._size(found))
         if not verdict.is_right:
             raise MoveRefused(texts.reason(verdict) or _UNKNOWN)
-        return found, 0 if plan.lineage else self._flushed_before(plan.name, copy.taken_at) * 10 ** 6
+        return found, 0 if plan.lineage else self._flushed_before(plan.name, copy.taken_at) * 10**6
 
     def _send(self, plan: MovePlan, paths: dict[int, str], since_ns: int) -> None:
         """Make the data of the target equal to that of this host.

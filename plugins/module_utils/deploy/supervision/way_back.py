@@ -225,7 +225,7 @@ class WayBack:
         return (yield from self._restorer.take_back(entry, spec, with_files, announce()))
 
     def _record(self, row: WorkloadRow) -> str:
-        found = self._reconciler.inspected(self._workloads.find(row.instance))
+        found = self._reconciler.inspected(self._workloads.find(row.instance), row)
         self._recorder.record(row.name)
         return str(found.spec_hash)
 
