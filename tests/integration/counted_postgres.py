@@ -22,7 +22,8 @@ _COUNT = r'''seq "$1" inf | sed 's/.*/insert into rows values (&) returning n;\n
 class Database:
     """``host``: where it runs."""
 
-    def __init__(self, fleet, host):
+    def __init__(self, fleet, host, port=PORT):
+        self.port = port
         self.fleet, self.host, self.name, self.image = fleet, host, f"pg-{uuid.uuid4().hex[:8]}", postgres.ensure()
 
     @property
@@ -33,7 +34,8 @@ class Database:
     def running(self, labels, *options):
         """It has the table "rows". :param options: of PostgreSQL."""
         self.fleet.each(lambda host: hosts.load(host.name, self.image))
-        self.host.run(self.name, "--restart=unless-stopped", "-v", f"{self.name}:{postgres.volume()}", "-p", f"{PORT}:5432", "-e", "POSTGRES_PASSWORD=lab",
+        self.host.run(self.name, "--restart=unless-stopped", "-v", f"{self.name}:{postgres.volume()}", "-p", f"{self.port}:5432",
+                      "-e", "POSTGRES_PASSWORD=lab",
                       "-e", "POSTGRES_INITDB_ARGS=--data-checksums", *(f"--label={key}={value}" for key, value in labels.items()),
                       image=self.image, command=options)
         try:
@@ -65,7 +67,7 @@ class Database:
     def client(self, *command):
         """Run a program of PostgreSQL on this machine. Yields a growing list of (line of its output, monotonic second)."""
         name, lines = f"{self.name}-{uuid.uuid4().hex[:4]}", []
-        variables = {"PGHOST": self.address, "PGPORT": PORT, "PGUSER": "postgres", "PGPASSWORD": "lab"}
+        variables = {"PGHOST": self.address, "PGPORT": self.port, "PGUSER": "postgres", "PGPASSWORD": "lab"}
         argv = ["docker", "run", "--rm", "--name", name, "--network", hosts.NETWORK, *(f"-e{key}={value}" for key, value in variables.items())]
         with subprocess.Popen([*argv, self.image, *command], stdout=subprocess.PIPE, text=True) as process:
             def read():

@@ -16,7 +16,7 @@ from integration.fleet import sh
 def started(fleet):
     # Without a lease, so that the database runs on while its watcher is stopped.
     labels = {**STREAMING, "ringfleet.standby": "1h", "ringfleet.standby.failover": "manual"}
-    with Database(fleet, fleet[1]).running(labels, "-c", "max_wal_size=32MB", "-c", "min_wal_size=32MB") as made:
+    with Database(fleet, fleet[1], 15433).running(labels, "-c", "max_wal_size=32MB", "-c", "min_wal_size=32MB") as made:
         made.sql("create table marks (mark text)")
         yield made
     fleet.each(lambda host: host.sh("rm", "-rf", folder(made)))

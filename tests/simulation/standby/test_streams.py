@@ -12,6 +12,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.errors import Engin
 from simulator.fake_postgres import ROWS_IN_A_SEGMENT, FakePostgres, rows_in
 from simulator.fake_transfer import FakeChannel
 from simulator.fixtures.exclusive import power_off
+from simulator.fixtures.project import up
 from simulator.fixtures.standby import fail_over
 from simulator.fixtures.streaming import LABELS, database, fleet_with, new_fleet, protected_on
 from simulator.fleet import Fleet
@@ -231,6 +232,14 @@ def test_a_problem_says_what_is_missing(labels, change, text):
     fleet.run(10)
     assert text in problems(fleet) and not stored(fleet['h2'])
     assert fleet['h1'].engine.inspect('db')['State']['Status'] == 'running'
+
+
+def test_the_label_on_a_service_that_has_ended_is_reported():
+    fleet = Fleet()
+    up(fleet['h1'], {'db': ('db:1', '', {'Binds': ['pg:/data']}), 'migrate': ('db:1', '', {})}, {'db': LABELS, 'migrate': LABELS})
+    fleet.run(10)
+    fleet['h1'].engine.stop('shop-migrate-1', 1)
+    fleet.run_until(lambda: 'shop-migrate-1 does not run' in problems(fleet), 30)
 
 
 def test_other_data_must_be_accepted():

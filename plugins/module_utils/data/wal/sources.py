@@ -73,7 +73,7 @@ class Sources:
         up = {each.id: each.state in ('running', 'paused')
               for each in workload.containers if wal_label.is_wanted(each.labels)}
         basis, now = (row.spec_hash, up), self._clock.monotonic()
-        if not all(up.values()):
+        if not any(up.values()):
             return Found()
         # An inspect of a paused container can hang.
         if workload.state == 'paused':
@@ -103,6 +103,10 @@ class Sources:
             raise (StateRefused if self._host_versions.has_older(_SINCE) else NotYet)(
                 'not all hosts have reported ringfleet %s or newer' % _SINCE,
                 'Upgrade them with the playbook ringfleet.core.join.')
+        for box in workload.containers:
+            if wal_label.is_wanted(box.labels) and box.state != 'running':
+                raise NotYet('container %s does not run' % box.name,
+                             'Start it, or remove its label %s.' % LABEL_WAL)
         containers = workload.inspected(self._engine)
         request = kept(self._store, self._key, row.name, row.spec_hash).request
         copied = [each.on_host(containers) for each in data_in(request)]
