@@ -314,6 +314,12 @@ class Ledger:
         return self._locks.setdefault(name, self._new_lock())
 
 
+def names_with_data(store: Store) -> set[str]:
+    """The applications that have data on some host."""
+    return {row.key[len(_KEY):] for row in store.scan(FleetRow)
+            if row.key.startswith(_KEY) and value_in(row, Entry).parts}
+
+
 def _owns(row: WorkloadRow | None, host: str, instance: str) -> bool:
     return row is not None and (row.owner, row.instance) == (host, instance)
 

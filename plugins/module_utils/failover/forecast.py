@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 from fnmatch import fnmatchcase
+from functools import cached_property
 
 from ..cluster.arming import Arming
 from ..cluster.config import ClusterConfig
@@ -21,6 +22,7 @@ from ..cluster.membership import Membership
 from ..cluster.scheduler.evacuate import Leaver, pinned
 from ..cluster.scheduler.rehearse import Rehearsal
 from ..cluster.standby_copies import StandbyCopies, all_copies
+from ..data.ledger import names_with_data
 from ..engine.failover_label import MANUAL, mode_in_force
 from ..lib.clock import Clock
 from ..model import RUNNING, HostLoad, HostRow, WorkloadRow
@@ -99,30 +101,37 @@ class Forecast:
             before = {name: rehearsal.before[name] for name in shown if name != host}
             waits = [self._wait(each, reports[host].get(each.name), copies.get(each.name, StandbyCopies()), refusals) for each in departures
                      if not each.target and not self._is_spare_replica(each.name)]
-            plan, refused = self._of(host, departures, waits), {each.need.name: each.need.refused for each in leavers}
+            plan = self._of(host, departures, waits)
             is_possible = not (self.reason or self._majority_without(host) or plan['rows']['reason'])
-            costs = [self._cost(self._rows[each.name], reports[host].get(each.name), copies.get(each.name, StandbyCopies()), refused[each.name],
+            costs = [self._cost(self._rows[each.name], reports[host].get(each.name), copies.get(each.name, StandbyCopies()), each.choice,
                                 is_possible and bool(each.target)) for each in sorted(departures, key=lambda each: each.name)]
             found.append(dict(plan, costs=costs, before=before, after=dict(before, **after)))
         return found
 
-    def _cost(self, row, report, copies, refused, can_start):
-        """The Cost of a workload as a plain object. :param refused: the hosts that could not start it."""
+    def _cost(self, row, report, copies, choice, can_start):
+        """The Cost of a workload as a plain object. :param choice: as in its Departure."""
+        able = {each.host for each in choice.scores if not each.excluded} if choice else ()
         others = _with_copies(row, self._hosts, copies)
         # A failover takes the first usable copy, and "ringfleet use-copy" the newest of all.
-        hosts = [host for host in copies.usable(others, report) if host not in refused] or sorted(
+        hosts = [host for host in copies.usable(others, report) if host in able] or sorted(
             (each.host for each in others), key=lambda host: -copies.hosts[host].number)
         copy = copies.hosts[hosts[0]] if hosts else None
         load, silent_s = self._last_load(row.owner)
         # The log of any host serves, if it continues the same copy.
         lags = [lag_ms / 1000.0 + silent_s for host, lag_ms in load.log_lag_ms.get(row.name, {}).items()
                 if host in hosts and copies.hosts[host].generation == copy.generation]
+        # The inspection of a pinned workload may have ended before it came to the data.
+        has_data = bool(report and report.data) or (report is None or bool(report.pinned)) and row.name in self._with_data
         exposure = Exposure(
-            mode=mode_in_force(row, copies.failover) if copy else '', has_lease=row.exclusive, has_data=bool(report and report.data), copy=copy,
-            log_lag_s=min(lags, default=None), is_ahead_of_files=row.name in load.ahead_of_files, can_start=can_start,
+            mode=mode_in_force(row, copies.failover) if copy else '', has_lease=row.exclusive, has_data=has_data, copy=copy,
+            log_lag_s=min(lags, default=None), is_ahead_of_files=row.name in load.ahead_of_files, can_start=can_start and (bool(copy) or not has_data),
             is_spare=self._is_spare_replica(row.name), maintenance_s=self._members.maintenance_left_s(self._hosts[row.owner]))
         cost = cost_of(exposure, self._settings, self._clock.wall())
         return dict(cost.to_dict(), name=row.name, host=row.owner, text=str(cost))
+
+    @cached_property
+    def _with_data(self):
+        return names_with_data(self._store)
 
     def _last_load(self, host):
         """(the HostLoad of a host, its age in seconds if the heartbeats have stopped). A watcher that is down streams no log."""

@@ -23,6 +23,7 @@ from ..names import (
     LABEL_SERVICE,
     LABEL_STANDBY_AFTER,
     LABEL_STANDBY_BEFORE,
+    LABEL_STANDBY_FAILOVER,
     LABEL_VOLUMES,
     LABEL_WAL,
     LABEL_WAL_KEEP,
@@ -112,7 +113,8 @@ def merged_labels(containers):
         labels.update(each)
     for label in USER_LABELS:
         values = {unquoted(each[label]): each.get(LABEL_SERVICE, name) for name, each in containers.items() if label in each}
-        if len(values) < 2 or label in _OF_CONTAINERS:
+        # Different failover modes mean the default (runner/reconcile/failover_modes.py), which must not pin the workload.
+        if len(values) < 2 or label in (*_OF_CONTAINERS, LABEL_STANDBY_FAILOVER):
             continue
         if label in _ANY:
             labels[label] = next((value for value in sorted(values) if is_true(value)), labels[label])

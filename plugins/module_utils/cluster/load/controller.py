@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from ...engine.labels import standby_s
 from ...errors import LabelError
-from ...model import STOPPED, HostLoad
+from ...model import STOPPED, HostLoad, LoadReport
 from ...names import is_replica
 from ..scheduler.cooldown import ANOMALY
 from ..scheduler.placement_labels import move_options
@@ -135,4 +135,9 @@ class LoadMonitor:
 
     def reports_to_share(self, last):
         """The same for other hosts, whose failovers must not take "not inspected" for "no obstacle". :param last: {name: LoadReport} shared before."""
-        return [completed(each, last.get(each.name)) if each.name in self._incomplete else each for each in self._reports]
+        found = {each.name: completed(each, last.get(each.name)) if each.name in self._incomplete else each for each in self._reports}
+        view = self._view()
+        # A workload with an invalid label has no status, and is not sampled.
+        found.update({name: LoadReport(name, view.rows[name].owner, view.rows[name].instance, pinned=reasons, sampled_at=self._clock.wall())
+                      for name, reasons in view.pinned.items() if name not in view.statuses})
+        return list(found.values())

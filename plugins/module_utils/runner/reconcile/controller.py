@@ -157,8 +157,15 @@ class Reconciler:
         self._inspector.retain(managed)
         self._inspector.services.retain({name for name, row in rows.items() if row.owner == self._host}.union(self._arriving))
         inspected = inspected_in(self._last_pass.view, self._inspector, managed, statuses, rows)
+        inspected['pinned'].update(self._unguarded(rows, statuses, problems))
         self._last_pass.view = Snapshot(rows, statuses, tuple(managed), with_unknown(problems, summaries), missing, arriving=tuple(self._arriving),
                                         refused_modes=frozenset(self._refused_modes), **inspected)
+
+    def _unguarded(self, rows, statuses, problems):
+        """Snapshot.pinned of the exclusive workloads that an invalid label hides from the guard and from copies. A failover could run them twice."""
+        return {name: (str(problem).rstrip('.'),) for name, problem in problems.items()
+                if problem.kind == kinds.LABEL_INVALID and name not in statuses and name not in self._arriving
+                if name in rows and rows[name].owner == self._host and rows[name].exclusive}
 
     def _reconcile_one(self, summary, rows, placements, statuses, problems):
         """Bring one workload and its row together. Updates ``rows``, ``statuses`` and ``problems``."""
