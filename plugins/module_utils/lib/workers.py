@@ -4,6 +4,7 @@
 """Runs jobs on thread pools and repeats calls on threads. No exception is lost."""
 from __future__ import annotations
 
+import os
 import threading
 from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
@@ -44,6 +45,14 @@ def for_each(call, items):
         running = [pool.submit(call, each) for each in items]
     for each in running:
         each.result()
+
+
+def leave(status, limit_s):
+    """Exit with a status. Python would wait for all running jobs; this waits only so many seconds."""
+    timer = threading.Timer(limit_s, os._exit, (status,))
+    timer.daemon = True
+    timer.start()
+    raise SystemExit(status)
 
 
 class Workers:

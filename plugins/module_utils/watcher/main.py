@@ -38,7 +38,7 @@ from ..lib.commands import execute
 from ..lib.files.write_watch import WriteWatch
 from ..lib.observability.hooks import run_command
 from ..lib.ssh import USER
-from ..lib.workers import Repeater, Workers, report_bug
+from ..lib.workers import Repeater, Workers, leave, report_bug
 from ..model import HostRow
 from ..network.kernel.filter_cache import FilterCache
 from ..network.mesh.netfilter import Netfilter
@@ -267,4 +267,5 @@ def main(argv=None):
 
 
 if __name__ == '__main__':
-    raise SystemExit(main())
+    # The next watcher resumes each job, and must renew the lease in time.
+    leave(main(), limit_s=4.0)
