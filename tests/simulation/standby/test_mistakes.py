@@ -40,7 +40,7 @@ def test_an_exclusive_application_with_an_invalid_label_waits_for_its_host(typo)
     fleet.run(70)
     assert running(fleet, "db") == ["h1"]
     power_off(fleet["h1"])
-    ringfleet(fleet["h2"], "use-copy", "db")
+    assert "may still run" in fleet["h2"].call("standby.use", name="db")["warning"]
     assert read(fail_over(fleet)) == "row 1"
 
 

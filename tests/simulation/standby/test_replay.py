@@ -55,6 +55,16 @@ def test_the_plain_copy_starts_after_a_replay_that_ends_early_or_hangs(monkeypat
     fleet.run_until(lambda: "plain copy" not in str(host.call("fleet.status")["problems"]), 30)
 
 
+def test_the_log_of_the_other_backup_host_replaces_a_damaged_one(caplog):
+    fleet = failed_fleet()
+    files = fleet["h3"].host_files
+    segment = min(path for path, text in files.content.items() if "/ringfleet/wal/" in path and "<row" in text)
+    files.edit(segment, "\0" * len(files.content[segment]))
+    host = fail_over(fleet)
+    assert database(host).rows() == ROWS
+    assert "it is damaged" in caplog.text and "plain copy" not in status(host)
+
+
 @pytest.mark.extended
 def test_a_replay_begins_again_after_a_crash_and_counts_as_progress(monkeypatch):
     fleet, progress = failed_fleet(), []

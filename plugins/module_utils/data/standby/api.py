@@ -25,7 +25,7 @@ from ..ledger import Ledger
 from .controller import StandbyCopier
 from .received import folder_of
 
-_MAY_RUN = ('Application %s has no lease, so the original may still run if %s is only cut off. Switch that host off if you can. What the original '
+_MAY_RUN = ('Application %s may have no lease, so the original may still run if %s is only cut off. Switch that host off if you can. What the original '
             'writes is missing in the copy.')
 
 
@@ -83,8 +83,10 @@ class StandbyApi:
         if self._witnesses().issuperset(copies.hosts):
             raise MoveRefused('Only a witness has a copy of the data of application %s' % name,
                               'Remove ringfleet_witness for %s, and run the playbook join.' % min(copies.hosts))
-        last = next((each.sampled_at for each in self._store.loads(row.owner) if each.name == name), row.moved_at)
-        answer = {'name': name, 'host': row.owner, **({'warning': _MAY_RUN % (name, row.owner)} if is_lost and not row.exclusive else {})}
+        report = next((each for each in self._store.loads(row.owner) if each.name == name), None)
+        # An invalid label pins an application, and also hides it from the guard.
+        last, may_run = report.sampled_at if report else row.moved_at, not row.exclusive or report and report.pinned
+        answer = {'name': name, 'host': row.owner, **({'warning': _MAY_RUN % (name, row.owner)} if is_lost and may_run else {})}
         if check:
             return dict(answer, needed=not copies.is_forced or is_lost and copies.is_manual(row) and copies.forced_at != last)
         change_copies(self._store, name, lambda found: replace(found, max_age_s=ANY_AGE_S, forced_at=last))

@@ -544,7 +544,7 @@ class StandbyCopier:
 
     def _copy_while_running(self, shipments, row, request, containers, size):
         """Copy the data until little is left for the pause. Returns when the last round began, in nanoseconds since the epoch."""
-        # When each folder received its last copy, if that is known.
+        # When each folder received its last copy. Without one, a power cut may have left right times on wrong bytes.
         doubted = {each.slot: _EVER_NS for each in shipments if self._must_compare(row, each.slot)}
         filled, sender = {**self._filled.entries().get(row.name, {}), **doubted}, self._sender
 
@@ -557,7 +557,7 @@ class StandbyCopier:
 
         def send(since_ns):
             changed, sent = sender.changed(copied_data(request), containers, since_ns), [0]
-            self._to_all(shipments, lambda each: sent.append(sender.send(each.backup, row.instance, changed, since_ns or filled.get(each.slot, 0),
+            self._to_all(shipments, lambda each: sent.append(sender.send(each.backup, row.instance, changed, since_ns or filled.get(each.slot, _EVER_NS),
                                                                          progress=lambda count: note(each, count))))
             return max(sent)
 

@@ -28,27 +28,33 @@ _CLAIM = ('Type=oneshot', 'User=root', 'TimeoutStartSec=%d' % _TIMEOUT_S, 'Timeo
 class Keepalived:
     """Methods raise NetworkError if a program of the host fails."""
 
+    def __init__(self) -> None:
+        self._is_loaded = True
+
     @staticmethod
     def is_master(address: str) -> bool:
         """Whether a device has the address. A bind cannot tell that with ip_nonlocal_bind."""
         return any(any(device.get('addr_info', ()))
                    for device in listed('ip', 'address', 'show', 'to', address))
 
-    @staticmethod
-    def set_peers(own: str, peers: Sequence[str]) -> None:
+    def set_peers(self, own: str, peers: Sequence[str]) -> None:
         """Send VRRP from one address to these. The master keeps the virtual address meanwhile.
 
         :raises FilesError: the configuration cannot be written.
         """
         lines = ['unicast_src_ip ' + own, 'unicast_peer {', *peers, '}'] if peers else []
-        new = _PEERS.with_suffix('.new')
+        new, text = _PEERS.with_suffix('.new'), '\n'.join(['# Written by the watcher', *lines, ''])
         try:
-            new.write_text('\n'.join(['# Written by the watcher', *lines, '']), encoding='utf-8')
+            # A reload during the first election can leave two masters.
+            if self._is_loaded and _PEERS.exists() and _PEERS.read_bytes() == text.encode():
+                return
+            new.write_text(text, encoding='utf-8')
             os.replace(new, _PEERS)
         except OSError as exc:
             raise FilesError('%s cannot be written: %s' % (_PEERS, exc)) from exc
         # A new host gets its watcher first.
         failure = execute(_RELOAD, '', {}, _TIMEOUT_S)[1] if _UNIT.exists() else ''
+        self._is_loaded = not failure
         if failure:
             raise NetworkError('keepalived cannot be reloaded: systemctl ' + failure)
 

@@ -15,7 +15,7 @@ from ....data.entries import Replay
 from ....data.wal.patience import Patience
 from ....data.wal.replay.replayer import Duplicate, Replayer
 from ....engine.images import ImageIdentity
-from ....errors import EngineUnavailable, RingfleetError, StoreError
+from ....errors import EngineUnavailable, ReplayFailed, RingfleetError, StoreError
 from ....lib.clock import Clock
 from ....lib.notes import Notes
 from ....model import MovePlan
@@ -55,39 +55,45 @@ class FailoverData:
             lambda data: data.on_host(containers))
         others = [host for host, each in copies_of(self._store, plan.name).hosts.items()
                   if host != plan.target and copy.streams[0].id in [one.id for one in each.streams]]
-        patience = Patience(others, self._clock, self._sleep)
-        self.replaying.put(plan.id, True)
-        try:
-            times = [self._replay(plan, duplicate, each, patience) for each in copy.streams]
-            paths = [duplicate.place(each) for each in data_in(request)]
-            self._workloads.data.flush()
-        except (StoreError, EngineUnavailable):
-            # The next pass begins again, and loses nothing.
-            raise
-        except RingfleetError as exc:
-            self._log.warning('application %s: its plain copy starts: %s', plan.name, exc)
-            self._restore(plan, request, instance)
-            return Replay(copy.taken_at, failure=exc.message[:200])
-        finally:
-            self.replaying.drop(plan.id)
-        for path in paths:
-            self._arriving.note_filled(plan.id, path)
-        lacking = ', '.join(each.container for each, at in zip(copy.streams, times) if not at)
-        return Replay(copy.taken_at, min(times), any(each.has_other_data for each in copy.streams),
-                      lacking and 'No host had a log of %s that continues the copy' % lacking,
-                      tuple(sorted(patience.silent)))
+        patience, failure = Patience(others, self._clock, self._sleep), ''
+        # The log on this host may be damaged, and that of the other backup host whole.
+        for without in [(plan.source,), *([(plan.source, plan.target)] if others else [])]:
+            self.replaying.put(plan.id, True)
+            try:
+                times = [self._replay(duplicate, each, without, patience) for each in copy.streams]
+                paths = [duplicate.place(each) for each in data_in(request)]
+                self._workloads.data.flush()
+            except (StoreError, EngineUnavailable):
+                # The next pass begins again, and loses nothing.
+                raise
+            except RingfleetError as exc:
+                self._log.warning('application %s: %s', plan.name, exc)
+                failure = failure or exc.message[:200]
+                self._restore(plan, request, instance)
+                continue
+            finally:
+                self.replaying.drop(plan.id)
+            for path in paths:
+                self._arriving.note_filled(plan.id, path)
+            has_files = any(each.has_other_data for each in copy.streams)
+            return Replay(copy.taken_at, min(times), has_files, '', tuple(sorted(patience.silent)))
+        return Replay(copy.taken_at, failure=failure, silent=tuple(sorted(patience.silent)))
 
     def _restore(self, plan: MovePlan, request: dict[str, Any], instance: str) -> None:
         # A former replay may still be writing to the volumes.
         self._replayer.tidy()
         self._arriving.restore(plan, request, instance)
 
-    def _replay(self, plan: MovePlan, duplicate: Duplicate, stream: Stream,
+    def _replay(self, duplicate: Duplicate, stream: Stream, without: tuple[str, ...],
                 patience: Patience) -> int:
-        steps = self._replayer.replay(duplicate, stream, without=(plan.source,), patience=patience)
+        steps = self._replayer.replay(duplicate, stream, without=without, patience=patience)
         try:
             while True:
                 if isinstance(step := next(steps), Wait):
                     self._sleep(step.seconds)
         except StopIteration as end:
+            if not end.value:
+                # The other databases of the application must not be ahead of this one.
+                raise ReplayFailed('No host had a log of %s that continues the copy'
+                                   % stream.container) from None
             return int(end.value)
