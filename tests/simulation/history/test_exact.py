@@ -12,11 +12,11 @@ from ansible_collections.ringfleet.core.plugins.module_utils.lib.timestamps impo
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc.client import ModuleClient
 from ansible_collections.ringfleet.core.plugins.modules import restore
 from simulator import fake_replay
-from simulator.fake_postgres import FakePostgres
+from simulator.fake_postgres import ROWS_IN_A_SEGMENT, FakePostgres
 from simulator.fixtures.command_line import connect, ringfleet
 from simulator.fixtures.exclusive import power_off
 from simulator.fixtures.history import new_fleet
-from simulator.fixtures.streaming import database, fleet_with
+from simulator.fixtures.streaming import LABELS, PGDATA, database, fleet_with
 
 
 def ranges(fleet):
@@ -68,3 +68,40 @@ def test_a_failed_replay_fails_a_trial_and_leaves_the_application_alone(fleet, m
     for words in (["--try"], ["--to", good, "--exact", "--yes"]):
         assert "The log of db cannot be replayed: PANIC" in ringfleet(fleet["h3"], "restore", "db", *words, code=1)
     assert (database(fleet["h1"]).rows(), fleet.row("db").instance) == (["good", "bad"], before)
+
+
+def deploy(host, wal="true"):
+    ident = host.engine.run("db", "db:1", {**LABELS, "ringfleet.standby.wal": wal}, Binds=["pg:" + PGDATA])
+    host.engine.boxes[ident]["Config"]["Env"].append("PGDATA=" + PGDATA)
+
+
+@pytest.mark.parametrize(("wal", "code", "text"), [("true", 0, "Its database is as it was"), ("ture", 2, "is newer")])
+def test_the_end_of_an_old_log_is_not_the_latest_state(fleet, wal, code, text):
+    fleet["h1"].engine.remove_running("db")
+    deploy(fleet["h1"], wal)
+    fleet.run(15)
+    commit(fleet, "new")
+    ringfleet(fleet["h3"], "backup", "db")
+    assert text in ringfleet(fleet["h3"], "restore", "db", "--to", "latest", "--exact", "--yes", code=code)
+    assert database(fleet["h1"]).rows() == ["new"]
+
+
+@pytest.mark.parametrize("hours", [1, 6])
+def test_the_log_is_kept_from_the_point_before_its_oldest_second(hours):
+    fleet = fleet_with(fleet=new_fleet(), **{"ringfleet.standby": f"{hours}h", "ringfleet.standby.wal.keep": "2h"})
+    database(fleet["h1"]).commit(*["row"] * 2 * ROWS_IN_A_SEGMENT)
+    fleet.run(15)
+    for host in fleet.hosts.values():
+        host.clock.jump(hours * 3600_000)
+    fleet.run(5)
+    ringfleet(fleet["h3"], "backup", "db")
+    for host in fleet.hosts.values():
+        host.watcher.log_retention.run()
+    ringfleet(fleet["h3"], "restore", "db", "--to", "10 minutes ago", "--exact", "--dry-run")
+
+
+def test_a_restore_of_the_copy_names_the_log_that_it_leaves_out(fleet):
+    commit(fleet, "new")
+    plain, exact = (ringfleet(fleet["h3"], "restore", "db", "--dry-run", "--to", *words) for words in (["copy"], ["latest", "--exact"]))
+    assert "is not replayed" not in exact
+    assert "is not replayed" in plain

@@ -44,6 +44,17 @@ def test_an_exclusive_application_with_an_invalid_label_waits_for_its_host(typo)
     assert read(fail_over(fleet)) == "row 1"
 
 
+@pytest.mark.parametrize("period", ["15m", "15"])
+def test_an_invalid_label_does_not_let_an_old_copy_start_without_a_lease(period):
+    fleet = fleet_with(**{FAILOVER: "immediate"})
+    fleet.run(10)
+    deploy(fleet, {FAILOVER: "immediate", STANDBY: period})
+    fleet.run(20)
+    power_off(fleet["h1"])
+    fleet.run(30)
+    assert (fleet.row("db").owner == "h1") == (period == "15")
+
+
 def test_a_corrected_label_brings_the_failover_back():
     fleet = fleet_with(**{FAILOVER: "fast"})
     for period in ("15", "15m"):

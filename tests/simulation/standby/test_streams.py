@@ -181,7 +181,8 @@ def test_a_copy_that_is_only_renewed_keeps_its_stream():
 
 @pytest.mark.parametrize('percent, keep, left', [(10, '1d', 4), (10, '1m', 1), (0, '1d', 1)])
 def test_the_log_of_former_copies_stays_for_its_time_and_within_its_room(monkeypatch, percent, keep, left):
-    monkeypatch.setattr(retention, '_BETWEEN_POINTS_S', 0)
+    # No margin, not even the period of the copies.
+    monkeypatch.setattr(retention, '_BETWEEN_POINTS_S', -900)
     fleet = fleet_with(**{WAL + '.keep': keep})
     fleet['h2'].watcher.space.limit = lambda: percent << 30
     commit(fleet, *MANY)

@@ -122,11 +122,11 @@ class Sources:
             raise StateRefused('after a failover, its rows would be newer than the files at %s'
                                % ', '.join(other),
                                'To accept that, set %s=%s.' % (LABEL_WAL, wal_label.AHEAD_OF_FILES))
-        return tuple(self._source(row.name, each, database_in(each, folders), bool(other), former)
+        return tuple(self._source(workload, each, database_in(each, folders), bool(other), former)
                      for each, folders in wanted)
 
-    def _source(self, name: str, container: Inspected, database: Database, has_other_data: bool,
-                former: tuple[Source, ...]) -> Source:
+    def _source(self, workload: Workload, container: Inspected, database: Database,
+                has_other_data: bool, former: tuple[Source, ...]) -> Source:
         run = '%s %s %s' % (container['Id'], container['State'].get('StartedAt'), database.run)
         known, ident = self._ids.entries().get(name_of(container), ('', ''))
         if known != run:
@@ -134,8 +134,10 @@ class Sources:
             self._ids.put(name_of(container), [run, ident])
         stream = replace(database.stream, id=ident, has_other_data=has_other_data)
         progress = next((each.progress for each in former if each.database.stream.id == ident), {})
-        return Source(name, replace(database, stream=stream),
-                      wal_label.keep_s(labels_of(container)), self._clock.wall(), progress=progress)
+        # The point before the oldest second is older by up to one more period of the copies.
+        keep_s = wal_label.keep_s(labels_of(container)) + standby_s(workload.labels)
+        return Source(workload.name, replace(database, stream=stream), keep_s, self._clock.wall(),
+                      progress=progress)
 
 
 def _continue(sources: tuple[Source, ...]) -> bool:

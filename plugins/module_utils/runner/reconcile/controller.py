@@ -15,6 +15,7 @@ from ...cluster.host_states import DRAINED, LEFT
 from ...cluster.name_conflict import advice, has_own_data, is_stray, stray_advice
 from ...cluster.scheduler.placement_labels import priority, replaces
 from ...cluster.snapshot import Snapshot, inspected_in, managed_of, missing_in, with_unknown
+from ...cluster.standby_copies import copies_of
 from ...cluster.workload_status import ADOPT, COPY, DUPLICATE, LEFTOVER, OURS, REFUSED, REPLACES, STRAY, VERSION
 from ...data import texts
 from ...engine.failover_label import has_lease
@@ -162,10 +163,10 @@ class Reconciler:
                                         refused_modes=frozenset(self._refused_modes), **inspected)
 
     def _unguarded(self, rows, statuses, problems):
-        """Snapshot.pinned of the exclusive workloads that an invalid label hides from the guard and from copies. A failover could run them twice."""
+        """Snapshot.pinned of the workloads that an invalid label hides from the guard or from copies. A failover could run them twice, or with old data."""
         return {name: (str(problem).rstrip('.'),) for name, problem in problems.items()
                 if problem.kind == kinds.LABEL_INVALID and name not in statuses and name not in self._arriving
-                if name in rows and rows[name].owner == self._host and rows[name].exclusive}
+                if name in rows and rows[name].owner == self._host and (rows[name].exclusive or copies_of(self._store, name).failover)}
 
     def _reconcile_one(self, summary, rows, placements, statuses, problems):
         """Bring one workload and its row together. Updates ``rows``, ``statuses`` and ``problems``."""

@@ -289,6 +289,7 @@ class HistoryApi:
         ``changes``: what differs from the present version. ``copy_at``: when a newer standby copy
         was taken, or 0. ``health``, ``passed_over`` and ``other``: as in choice.Choice.
         ``until_ms``: the wall-clock millisecond of an ``exact`` restore, or 0.
+        ``log_end_text``: the time that a log would reach if it were exact, or ''.
         """
         now = self._clock.wall()
         history = self._catalogue.read_for(_checked(name), to, now, self._clock.zone())
@@ -316,6 +317,7 @@ class HistoryApi:
         is_other = spec is None or head is None or not is_same_version(head, version)
         offered = copy if not rollback and choice.fits(copy, point, to, now,
                                                        self._clock.zone()) else None
+        unused = self._ranges([point]) if in_place and not (exact or rollback) else []
         return {'name': name, 'now_at': now,
                 'point': dict(shown_point(point, history), version=version.version),
                 'to_means': meaning_of(to, now, self._clock.zone()), 'former_host': point.host,
@@ -331,6 +333,7 @@ class HistoryApi:
                 'copy_at': offered.taken_at if offered and offered.why == PERIODIC else 0,
                 'deployed_at': found.deployed_at,
                 'until_ms': until, 'until_text': time_of(until) if until else '',
+                'log_end_text': time_of(unused[0][1]) if unused else '',
                 'has_other_data': any(each.has_other_data for each in streams_of(point)),
                 'lost_s': max(0, (found.deployed_at or now) - point.taken_at) // 1000}
 

@@ -17,7 +17,7 @@ from ...data.history.points import Point, streams_of
 from ...errors import HistoryError
 from ...lib.moments import moment_of
 from ...lib.timestamps import time_of
-from ...names import LABEL_WAL
+from ...names import LABEL_HISTORY, LABEL_WAL
 from ...notation import point_id_in
 from ...rpc.history import COPY
 from .choice import is_latest
@@ -55,9 +55,16 @@ def choose(name: str, points: Sequence[Point], spans: Sequence[Span], to: str, n
     bases = list(_bases(points, spans))
     if not bases:
         raise HistoryError('Application %s has no restore point that a stored log continues' % name,
-                           'A PostgreSQL needs the label %s; "ringfleet status" shows what else is '
-                           'missing. Without --exact, a point is restored.' % LABEL_WAL)
+                           'A PostgreSQL needs the label %s, without %s=off; "ringfleet status" '
+                           'shows what else is missing. Without --exact, a point is restored.'
+                           % (LABEL_WAL, LABEL_HISTORY))
     moment = bases[-1][1] if is_latest(to) else moment_of(to, now, zone)
+    newest = next(each for each in reversed(points) if each.has_data)
+    if is_latest(to) and newest != bases[-1][2] and newest.taken_at > moment:
+        raise HistoryError(
+            'The log of %s ends at %s, but point %s of %s is newer' % (
+                name, time_of(moment), newest.id, time_of(newest.taken_at)),
+            'Leave out --exact, or write --to "%s".' % time_of(moment))
     for first, last, point in reversed(bases):
         # The last second of a range is incomplete, but "history" shows it.
         if first <= moment and moment // 1000 <= last // 1000:
