@@ -105,3 +105,15 @@ def test_a_restore_of_the_copy_names_the_log_that_it_leaves_out(fleet):
     plain, exact = (ringfleet(fleet["h3"], "restore", "db", "--dry-run", "--to", *words) for words in (["copy"], ["latest", "--exact"]))
     assert "is not replayed" not in exact
     assert "is not replayed" in plain
+
+
+def test_the_end_of_the_log_is_not_the_latest_state_if_a_copy_is_newer():
+    fleet = fleet_with(fleet=new_fleet(), **{"ringfleet.standby": "10s"})
+    fleet.run_until(lambda: ranges(fleet), 60)
+    words = ("restore", "db", "--to", "latest", "--exact", "--dry-run")
+    ringfleet(fleet["h3"], *words)
+    database(fleet["h1"]).stop()
+    fleet.run(5)
+    commit(fleet, "not streamed")
+    fleet.run(12)
+    assert "--to copy" in ringfleet(fleet["h3"], *words, code=2)

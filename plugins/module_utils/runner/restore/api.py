@@ -301,7 +301,7 @@ class HistoryApi:
             if exact:
                 self._check_versions(_EXACT_SINCE)
                 base, until = choose_exact(name, history.points, self._wal_logs.spans(name), to,
-                                           now, self._clock.zone())
+                                           now, self._clock.zone(), copy)
                 found, copy = self._choose(name, history, head, None, base.id, False, True), None
             elif to.strip().lower() == COPY and not rollback:
                 found = choice.Choice(self._newest_copy(name, history))

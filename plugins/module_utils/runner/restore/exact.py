@@ -46,9 +46,18 @@ def ranges(points: Sequence[Point], spans: Sequence[Span]) -> list[tuple[int, in
     return found
 
 
+def _data_at(point: Point) -> int:
+    """An unchanged copy is renewed with a later time, but its streams keep theirs."""
+    return max((each.at for each in streams_of(point)), default=point.taken_at)
+
+
 def choose(name: str, points: Sequence[Point], spans: Sequence[Span], to: str, now: int,
-           zone: tzinfo) -> tuple[Point, int]:
-    """The newest point whose log reaches a time, and that time. :raises HistoryError: none does."""
+           zone: tzinfo, copy: Point | None = None) -> tuple[Point, int]:
+    """The newest point whose log reaches a time, and that time.
+
+    :param copy: the newest standby copy.
+    :raises HistoryError: none does, or "latest" would pass over newer data.
+    """
     if point_id_in(to) or to.strip().lower() == COPY:
         raise HistoryError('An exact restore needs a time, not a point',
                            'Write for example "14:03:27", or "latest" for the end of the log.')
@@ -60,11 +69,12 @@ def choose(name: str, points: Sequence[Point], spans: Sequence[Span], to: str, n
                            % (LABEL_WAL, LABEL_HISTORY))
     moment = bases[-1][1] if is_latest(to) else moment_of(to, now, zone)
     newest = next(each for each in reversed(points) if each.has_data)
-    if is_latest(to) and newest != bases[-1][2] and newest.taken_at > moment:
-        raise HistoryError(
-            'The log of %s ends at %s, but point %s of %s is newer' % (
-                name, time_of(moment), newest.id, time_of(newest.taken_at)),
-            'Leave out --exact, or write --to "%s".' % time_of(moment))
+    for rival, called in ((copy, COPY), (newest, newest.id)):
+        if rival and is_latest(to) and _data_at(rival) > moment:
+            raise HistoryError(
+                'The log of %s ends at %s, but its data of %s is newer' % (
+                    name, time_of(moment), time_of(rival.taken_at)),
+                'Write --to %s without --exact, or --to "%s".' % (called, time_of(moment)))
     for first, last, point in reversed(bases):
         # The last second of a range is incomplete, but "history" shows it.
         if first <= moment and moment // 1000 <= last // 1000:
