@@ -576,6 +576,13 @@ releases:
     release_date: '2027-01-02'
   1.15.0:
     changes:
+      bugfixes:
+        - A power cut of a backup host during one of its first two copies could leave
+          old bytes in later copies.
+        - A restart of the watcher could wait 30 s for a slow job, which stopped exclusive
+          applications.
+        - An exclusive application with an invalid label could run twice if its host
+          was cut off. It now waits for its host.
       minor_changes:
         - It is a problem in ``ringfleet status`` if several hosts have the virtual
           address.
@@ -594,6 +601,7 @@ releases:
           a streamed PostgreSQL to a second.
       release_summary: A failed host can cost a second of writes, and seconds of downtime.
     fragments:
+      - fixes.yml
       - r.yml
       - streaming.yml
     release_date: '2027-01-02'
