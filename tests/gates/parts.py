@@ -88,7 +88,6 @@ SHARES = (
     )),
     Plan("share 4", background=(_variants(3),), setup=(_LAB, _FLEET), on_lab=(
         _on_lab("ring", "hosts reboot and are lost for good; the ring is lost", "tests/integration/ring"),
-        _on_lab("five", "two more hosts join, fail, change their address and leave", "tests/five"),
     )),
     Plan("share 5", setup=(_LAB, Part("join", "bare hosts join after a failure; joining again changes nothing",
                                       lab.molecule("join", "converge", "idempotence"))), on_lab=(
@@ -116,6 +115,9 @@ SHARES = (
     )),
     Plan("share 9", setup=(_LAB_DISKS, _FLEET), on_lab=(
         _on_lab("streaming", "PostgreSQL's log survives power cuts, and is restored to a second", "tests/integration/streaming"),
+    )),
+    Plan("share 10", setup=(_LAB, _FLEET), on_lab=(
+        _on_lab("five", "two more hosts join, fail, change their address and leave", "tests/five"),
     )),
 )
 # The minor version that runs share 1. When you add a share, choose it so that the present version keeps its own.

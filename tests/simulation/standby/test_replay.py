@@ -60,7 +60,8 @@ def test_the_log_of_the_other_backup_host_replaces_a_damaged_one(caplog):
     files = fleet["h3"].host_files
     segment = min(path for path, text in files.content.items() if "/ringfleet/wal/" in path and "<row" in text)
     text = files.content[segment]
-    files.edit(segment, text[:8192] + "x" * 24 + text[8192 + 24:])
+    second_page = 4096 + 8192
+    files.edit(segment, text[:second_page] + "x" * 24 + text[second_page + 24:])
     host = fail_over(fleet)
     assert database(host).rows() == ROWS
     assert "it is damaged" in caplog.text and "plain copy" not in status(host)

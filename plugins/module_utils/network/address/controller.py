@@ -89,9 +89,11 @@ class VirtualAddress:
 
     def problems(self) -> list[Problem]:
         """Why clients may not reach the address."""
+        if not self._is_master:
+            return []
         found = [self._failure] if self._failure else []
         rivals = tuple(host for host, each in self._states().items() if each.is_master)
-        if self._is_master and rivals:
+        if rivals:
             found.append(Problem(
                 kinds.ADDRESS_CONFLICT, 'it has the virtual address %s, and so has %s' % (
                     self._address, ', '.join(rivals)),
