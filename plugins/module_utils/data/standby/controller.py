@@ -466,8 +466,9 @@ class StandbyCopier:
                 must_flush = any(map(self._records.has_late_times, self._sender.changed(copied_data(request), containers, 0).values()))
                 if abs(offset_ms(self._clock) - offset) >= STEP_MS:
                     since_ns = 0
+                paused_at = self._clock.monotonic()
                 with self._quiescer.paused(workload.id) as check:
-                    taken_at, paused_at = self._clock.wall(), self._clock.monotonic()
+                    taken_at = self._clock.wall()
                     # It waits for the writes of all neighbours. On most disks, the flush of the last round suffices to find writes through mmap.
                     if must_flush:
                         self._workloads.data.flush()

@@ -21,7 +21,7 @@ class Disk:
         with _found(root, path) as file:
             if file is None or not stat.S_ISREG(os.fstat(file).st_mode):
                 return b''
-            opened = os.open('/proc/self/fd/%d' % file, os.O_RDONLY)
+            opened = os.open('/proc/self/fd/%s' % file, os.O_RDONLY)
             try:
                 return os.pread(opened, size, offset)
             finally:
@@ -32,7 +32,7 @@ class Disk:
         with _found(root, path) as file:
             if file is None or not stat.S_ISDIR(os.fstat(file).st_mode):
                 return []
-            return sorted(os.listdir('/proc/self/fd/%d' % file))
+            return sorted(os.listdir('/proc/self/fd/%s' % file))
 
     def link(self, root: str, path: str) -> str:
         """Where a symbolic link leads; '' for anything else."""

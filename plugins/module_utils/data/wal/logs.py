@@ -134,7 +134,7 @@ class FleetLogs:
         if host == self._host:
             yield lambda request: self._stored.answer(host, request, b'')
         else:
-            row = next(each for each in self._members.hosts() if each.host == host)
+            row = {each.host: each for each in self._members.hosts()}[host]
             with contextlib.closing(self._transfer.channel(row)) as channel:
                 yield channel.ask if patience is None else (
                     lambda request: patience.ask(host, lambda: channel.ask(request)))

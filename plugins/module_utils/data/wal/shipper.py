@@ -132,7 +132,7 @@ def _next_chunk(database: Database, last: Note, cursor: tail.Cursor) -> tuple[No
             return last, tail.read(database, cursor)
         except tail.Gap as exc:
             if tail.newest_segment(database) <= cursor.position:
-                raise tail.Diverged(str(exc)) from exc
+                raise tail.Diverged(str(exc)) from None
     start = tail.newest_segment(database)
     return (Note(database.stream.id, origin=start, following=start),
             tail.read(database, tail.Cursor(start)))

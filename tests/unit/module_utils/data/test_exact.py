@@ -43,7 +43,8 @@ def test_the_newest_point_before_a_time_is_its_base(to, base, until):
 
 
 @pytest.mark.parametrize(("to", "spans", "cause"), [
-    ("00:09:59", SPANS, "begins at .* 00:10:00"), ("00:30:01", SPANS, "gap between .* 00:30:00 UTC and .* 00:40:00"), ("00:50:01", SPANS, "ends at .* 00:50:00"),
+    ("00:09:59", SPANS, "begins at .* 00:10:00"), ("00:30:01", SPANS, "gap between .* 00:30:00 UTC and .* 00:40:00"),
+    ("00:50:01", SPANS, "ends at .* 00:50:00"),
     ("9d41c07e", SPANS, "needs a time"), ("copy", SPANS, "needs a time"), ("latest", [], "needs the label")])
 def test_other_requests_are_refused(to, spans, cause):
     with pytest.raises(HistoryError, match=cause):
