@@ -96,7 +96,7 @@ def test_the_peers_follow_exit_and_join_and_the_master_stays(fleet, provider):
 
     assert is_peer()
     provider.claims.clear()
-    play(fleet, "exit", {**provider.variables, "ringfleet_target": fleet[number].name})
+    play(fleet, "exit", {**provider.variables, "ringfleet_target": fleet[number].name, "ringfleet_disarm": True})
     fleet.until(lambda: not is_peer(), "the peer to go")
     play(fleet, "join", provider.variables)
     assert is_peer()
