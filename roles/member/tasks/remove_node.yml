@@ -7,6 +7,15 @@
     member_change: lower
     member_change_config: {leaving: "{{ member_leaving }}", dead: "{{ member_leaving_dead | bool }}"}
 
+# The others stop sending to a host that has left. Its keepalived would then take the address.
+- name: Stop keepalived on the host that leaves
+  ringfleet.core.host_state:
+    stopped: [ringfleet-address.service]
+  delegate_to: "{{ member_leaving_host }}"
+  when:
+    - member_virtual_ip_unicast | default(false) | bool
+    - not member_leaving_dead
+
 - name: Remove the node, which hands over its data
   ansible.builtin.command:
     cmd: "{{ member_nodetool }} decommission"
