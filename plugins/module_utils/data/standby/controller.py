@@ -545,7 +545,7 @@ class StandbyCopier:
 
     def _copy_while_running(self, shipments, row, request, containers, size):
         """Copy the data until little is left for the pause. Returns when the last round began, in nanoseconds since the epoch."""
-        # When each folder received its last copy. Without one, a power cut may have left right times on wrong bytes.
+        # When each folder received its last copy, if that is known.
         doubted = {each.slot: _EVER_NS for each in shipments if self._must_compare(row, each.slot)}
         filled, sender = {**self._filled.entries().get(row.name, {}), **doubted}, self._sender
 
@@ -558,12 +558,14 @@ class StandbyCopier:
 
         def send(since_ns):
             changed, sent = sender.changed(copied_data(request), containers, since_ns), [0]
-            self._to_all(shipments, lambda each: sent.append(sender.send(each.backup, row.instance, changed, since_ns or filled.get(each.slot, _EVER_NS),
+            self._to_all(shipments, lambda each: sent.append(sender.send(each.backup, row.instance, changed, since_ns or filled.get(each.slot, 0),
                                                                          progress=lambda count: note(each, count))))
             return max(sent)
 
         began_ns = sender.converge(FOR_A_COPY, send)
-        self._note_filled(row, {each.slot + _COMPARED: True for each in shipments if each.is_open and each.slot in doubted})
+        compared = [each.slot for each in shipments if each.is_open and each.slot in doubted]
+        # With its time, because a power cut before the copy is complete may leave right times on wrong bytes.
+        self._note_filled(row, {**dict.fromkeys(compared, began_ns), **{slot + _COMPARED: True for slot in compared}})
         return began_ns
 
     def _must_compare(self, row, slot):
