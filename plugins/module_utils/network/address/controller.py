@@ -73,16 +73,10 @@ class VirtualAddress:
     def run(self) -> None:
         """Claim the address if that is due. Raises as Keepalived does."""
         self._is_master = self._keepalived.is_master(self._address)
-        # Two masters would answer each other without end.
-        claims = {host: each.claimed_at for host, each in self._states().items()
-                  if each.claimed_at and not each.is_master}
-        is_due = self._clock.monotonic() >= self._due or claims.items() - self._answered.items()
         if not self._is_master:
             self._due, self._failure = 0.0, None
-        elif is_due and self._settings.virtual_ip_command:
-            self._answered.update(claims)
-            self._failure = self._claim()
-            self._due = self._clock.monotonic() + (_RETRY_S if self._failure else _REPEAT_S)
+        elif self._settings.virtual_ip_command:
+            self._claim_if_due()
         # A full disk is reported by itself, and only delays the next claim of another master.
         with contextlib.suppress(OSError):
             self._notice.publish(_KEY, {_KEY: asdict(_State(self._is_master, self._claimed_at))})
@@ -99,6 +93,15 @@ class VirtualAddress:
                     self._address, ', '.join(rivals)),
                 'Allow IP protocol 112 (VRRP) between the hosts', peers=rivals, grace_s=_RIVALS_S))
         return found
+
+    def _claim_if_due(self) -> None:
+        # Ignore other masters, or the two would keep taking the address from each other.
+        claims = {host: each.claimed_at for host, each in self._states().items()
+                  if each.claimed_at and not each.is_master}
+        if self._clock.monotonic() >= self._due or claims.items() - self._answered.items():
+            self._answered.update(claims)
+            self._failure = self._claim()
+            self._due = self._clock.monotonic() + (_RETRY_S if self._failure else _REPEAT_S)
 
     def _claim(self) -> Problem | None:
         # The probes take seconds if a host is silent.
