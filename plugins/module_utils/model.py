@@ -128,9 +128,9 @@ class HostLoad(FromDict):
     replicas: dict = field(default_factory=dict)
     fence_agent: int = 0
     refuses_tunnel: bool = False
-    # {workload: {backup host whose copy a log continues: milliseconds by which that log is behind the databases}}
+    # {workload: {backup host: replication lag in milliseconds}}. Lists only hosts that can replay their log onto their copy.
     log_lag_ms: dict = field(default_factory=dict)
-    # The workloads among those with data that no log continues.
+    # Streaming workloads that also have files outside the database.
     ahead_of_files: tuple = ()
 
     @property

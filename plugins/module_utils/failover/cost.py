@@ -24,7 +24,7 @@ class Exposure:
 
     ``mode``: as in engine/failover_label.py, '' without copies. ``copy``: the one that would start.
     ``log_lag_s``: how far the log that continues it is behind, None without such a log.
-    ``is_spare``: another replica serves. ``maintenance_s``: what is left of that of its host.
+    ``is_spare``: another replica serves. ``maintenance_s``: its host's remaining maintenance.
     """
 
     mode: str = ''
@@ -68,7 +68,7 @@ def cost_of(exposure: Exposure, settings: Settings, now: int) -> Cost:
     """:param now: wall-clock milliseconds."""
     lost_s = files_s = None if exposure.has_data else 0
     if exposure.copy is not None:
-        # Never 0: no copy and no log is synchronous.
+        # Never 0: copies and logs are asynchronous.
         lost_s = files_s = max(1, math.ceil((now - exposure.copy.copied_at) / 1000))
         if exposure.log_lag_s is not None:
             lost_s = min(lost_s, max(1, math.ceil(exposure.log_lag_s)))

@@ -94,7 +94,7 @@ class Replayer:
 
     def _request(self, name: str, duplicate: Duplicate, stream: Stream, fetched: Fetched,
                  until: int) -> dict[str, Any]:
-        """Of the database's container, it has only the image and the data."""
+        """The replay container gets only the database's image and data."""
         container = next((each for each in duplicate.request['containers']
                           if each['name'] == stream.container), None)
         if container is None:
