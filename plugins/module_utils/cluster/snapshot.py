@@ -85,6 +85,8 @@ class Snapshot:
     lacks_data: dict = field(default_factory=dict)
     # The workloads whose label ringfleet.standby.failover does not count.
     refused_modes: frozenset = frozenset()
+    # The workloads that this host owns, and cannot manage because of an invalid label.
+    mislabelled: tuple = ()
 
 
 def inspected_in(before, inspector, managed, statuses, rows):

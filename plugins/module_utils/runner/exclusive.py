@@ -16,15 +16,16 @@ from ..cluster.leases.start_gate import StartGate
 from ..cluster.workload_status import COPY, LEFTOVER, OURS, REPLACES
 from ..engine.failover_label import has_lease
 from ..engine.interface import Engine
-from ..errors import ContainerLocked, EngineError, EngineUnavailable, NoSuchContainer
+from ..errors import ContainerLocked, EngineError, EngineUnavailable, LabelError, NoSuchContainer
 from ..lib.clock import Clock
 from ..lib.observability.hooks import FENCED, Hooks
 from ..lib.problems import kinds
 from ..lib.problems.problem import Problem
 from ..lib.time_slice import TimeSlice
 from ..model import WorkloadRow
-from ..names import UP
+from ..names import UP, workload_of
 from ..store.interface import Store
+from ..workloads.workloads import Workloads
 from .controller import Runner
 from .stops import Stops
 
@@ -36,7 +37,8 @@ class LeaseController:
     """
 
     def __init__(self, fencing, *, clock: Clock, engine: Engine, hooks: Hooks, host: str, last_pass: LastPass, lease: Lease, runner: Runner,
-                 start_gate: StartGate, stops: Stops, store: Store):
+                 start_gate: StartGate, stops: Stops, store: Store, workloads: Workloads):
+        self._workloads = workloads
         self._hooks = hooks
         self._host = host
         self._last_pass = last_pass
@@ -50,6 +52,8 @@ class LeaseController:
         self._fencing = fencing
         # Ids of the containers whose restart policy in Docker is known to be "no".
         self._restart_disabled = set()
+        # Ids of new containers of guarded workloads, until the guard knows them.
+        self._new = set()
         self._refused = {}
         # By container id: the fencings that were reported, None before the first pass, and since when each one lasts.
         self._reported = None
@@ -59,6 +63,34 @@ class LeaseController:
         """Take note of an engine's event."""
         if event.action == 'update':
             self._restart_disabled.discard(event.id)
+        elif event.action == 'create' and self._is_guarded(workload_of(event.name, event.labels)):
+            self._new.add(event.id)
+        elif event.action == 'destroy':
+            self._new.discard(event.id)
+
+    def guard_new(self):
+        """Arm the containers that replace guarded ones while the ring is out of reach, so that no pass can adopt them. Raises as the engine does."""
+        term = self._fencing.term
+        self._new -= self._fencing.known()
+        if not self._new or self._lease.overdue() is None:
+            return
+        for workload in self._workloads.list():
+            new = self._new.intersection(_ids([workload]))
+            # The next pass reports both errors.
+            with suppress(LabelError, ContainerLocked):
+                if new and self._is_guarded(workload.name) and has_lease(workload.labels, self._last_pass.view.rows[workload.name]):
+                    for each in new:
+                        self._fencing.arm(each, term)
+                    self._gate.disable_restart(workload.name, workload.id)
+        self._new.clear()
+
+    def _is_guarded(self, name):
+        """Whether the last pass saw a workload under this host's lease, and no person has started it without the ring since."""
+        view = self._last_pass.view
+        row = view.rows.get(name)
+        if row is None or not row.exclusive or row.owner != self._host:
+            return False
+        return view.statuses.get(name) != OURS or row.instance in self._fencing.known()
 
     def problems(self):
         """A list of what is wrong with exclusive workloads, the lease and the guard of this host."""

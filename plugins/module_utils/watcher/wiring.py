@@ -804,7 +804,8 @@ class Watcher:
         self.leases = LeaseController(
             self.fencing, clock=self.clock, engine=self.engine, hooks=self.hooks, host=self.host,
             last_pass=self.last_pass, lease=self.lease, runner=self.runner,
-            start_gate=self.start_gate, stops=self.stops, store=self.store)
+            start_gate=self.start_gate, stops=self.stops, store=self.store,
+            workloads=self.workloads)
         self.adopt_release = AdoptRelease(
             self.store, self.workloads, self.clock, adoption, self.reconciler, self.leases,
             self.ledger, self.host, self.last_pass)
@@ -1199,6 +1200,7 @@ class Watcher:
         aside(ring_monitor.PERIOD_S, 'ring', self.ring.run)
         every(settings.sample_s, 'sample', self._sample, self.new_pool('sampling', 1))
         every(1.0, 'leases', only(self.lease_watch.run))
+        every(1.0, 'new exclusive containers', self.leases.guard_new)
         every(1.0, 'fenced', self.leases.report_fenced)
         every(20.0, 'firewall and units', self.surroundings.look, self.new_pool('surroundings', 1))
 

@@ -162,6 +162,10 @@ class StartGate:
         """Whether a copy is blocked."""
         return self._fencing.is_blocked(ident)
 
+    def was_fenced(self, workload):
+        """Whether the guard has stopped a container of a Workload."""
+        return not self._fencing.fenced().keys().isdisjoint(each.id for each in workload.containers)
+
     def ensure_stopped(self, ident):
         """Block a copy that its row does not allow to run any more, and make sure that no earlier start can still take effect.
 

@@ -120,7 +120,8 @@ class Applications:
         """The same for the heartbeat, limited in number. ``*`` stands for all applications."""
         if self._is_docker_silent():
             return {'*': UNKNOWN}
-        return dict(list(self.states().items())[:_MOST_STATES])
+        found = {**dict.fromkeys(self._view().mislabelled, UNKNOWN), **self.states()}
+        return dict(list(found.items())[:_MOST_STATES])
 
     def troubled(self) -> dict[str, str]:
         """{application: its state} of those that are a problem."""

@@ -154,19 +154,18 @@ class Reconciler:
         self._confirm_stops(rows, managed)
         self._confirm_removals(rows, {each.name for each in managed} | set(problems) | switching)
         self._confirm_released(rows, summaries)
-        missing = tuple(name for name in missing_in(rows, summaries, self._host) if name not in switching and name not in self._deploying())
+        mislabelled = tuple(name for name, each in problems.items() if each.kind == kinds.LABEL_INVALID
+                            if name not in statuses and name not in self._arriving and name in rows and rows[name].owner == self._host)
+        explained = {*switching, *self._deploying(), *mislabelled}
+        missing = tuple(name for name in missing_in(rows, summaries, self._host) if name not in explained)
         self._inspector.retain(managed)
         self._inspector.services.retain({name for name, row in rows.items() if row.owner == self._host}.union(self._arriving))
         inspected = inspected_in(self._last_pass.view, self._inspector, managed, statuses, rows)
-        inspected['pinned'].update(self._unguarded(rows, statuses, problems))
+        # Neither the guard nor the copies know their containers, so a failover could run them twice, or with old data.
+        inspected['pinned'].update({name: (str(problems[name]).rstrip('.'),) for name in mislabelled
+                                    if rows[name].exclusive or copies_of(self._store, name).failover})
         self._last_pass.view = Snapshot(rows, statuses, tuple(managed), with_unknown(problems, summaries), missing, arriving=tuple(self._arriving),
-                                        refused_modes=frozenset(self._refused_modes), **inspected)
-
-    def _unguarded(self, rows, statuses, problems):
-        """Snapshot.pinned of the workloads that an invalid label hides from the guard or from copies. A failover could run them twice, or with old data."""
-        return {name: (str(problem).rstrip('.'),) for name, problem in problems.items()
-                if problem.kind == kinds.LABEL_INVALID and name not in statuses and name not in self._arriving
-                if name in rows and rows[name].owner == self._host and (rows[name].exclusive or copies_of(self._store, name).failover)}
+                                        refused_modes=frozenset(self._refused_modes), mislabelled=mislabelled, **inspected)
 
     def _reconcile_one(self, summary, rows, placements, statuses, problems):
         """Bring one workload and its row together. Updates ``rows``, ``statuses`` and ``problems``."""
@@ -313,7 +312,7 @@ class Reconciler:
 
     def _has_failed(self, summary):
         """Whether a workload that was just deployed is down although nobody has stopped it."""
-        return summary.state not in UP and any(map(self._stops.has_failed, self._workloads.inspect(summary.id)))
+        return summary.state not in UP and (self._gate.was_fenced(summary) or any(map(self._stops.has_failed, self._workloads.inspect(summary.id))))
 
     def _is_failed_copy(self, local):
         """Whether a move that never took effect created a workload. It must not replace a workload that its user removed meanwhile."""
