@@ -96,6 +96,7 @@ class Attempt:
         self.database, self.stream, self.folder = database, database.streams[copy], database.folder / "duplicate"
         self.end = self.must_reach = database.positions["last"]
         self.damage = lambda folder: None
+        self.host_configs = {"db": {"Binds": database.binds("original")}}
         shutil.rmtree(self.folder, ignore_errors=True)
         run("cp", "-a", str(database.folder / copy), str(self.folder))
 
@@ -111,8 +112,8 @@ class Attempt:
         database, engine = self.database, DockerEngine("unix:///var/run/docker.sock")
         engine.about = lambda: {"root": str(database.folder)}
         image = json.loads(run("docker", "inspect", database.image))[0]
-        request = {"containers": [{"name": "db", "config": {"Image": database.image, "HostConfig": {"Binds": database.binds("original")}}}], "volumes": [],
-                   "data": [{"kind": FOLDER, "path": str(database.folder / "original" / each)} for each in PARTS]}
+        request = {"containers": [{"name": name, "config": {"Image": database.image, "HostConfig": each}} for name, each in self.host_configs.items()],
+                   "volumes": [], "data": [{"kind": FOLDER, "path": str(database.folder / "original" / each)} for each in PARTS]}
         duplicate = replayer.Duplicate("shop", request, {database.image: ImageIdentity(id=image["Id"], layers=tuple(image["RootFS"]["Layers"]))},
                                        lambda data: str(self.folder / Path(data.path).name))
         made = replayer.Replayer(engine=engine, lock=threading.Lock(), new_id=lambda: database.name, records=HostFiles(str(database.folder)), wal_logs=self)
@@ -160,6 +161,19 @@ def test_a_time_before_the_end_of_the_copy_is_refused_even_if_the_clock_was_wron
         attempt.replay(database.times["stopped"])
 
 
+def test_a_commit_in_the_copy_from_a_clock_that_was_ahead_does_not_end_the_replay(database, monkeypatch):
+    monkeypatch.setattr(script, "SCRIPT", """pg_waldump() { command pg_waldump "$@" | sed '0,/COMMIT 2/s//COMMIT 3/'; }""" + script.SCRIPT)
+    attempt = Attempt(database)
+    attempt.replay(database.times["filled"])
+    assert attempt.rows() == "stopped frozen filled"
+
+
+def test_the_volumes_may_be_those_of_another_container(database):
+    attempt = Attempt(database)
+    attempt.host_configs = {"store": attempt.host_configs["db"], "db": {"VolumesFrom": ["store:rw"], "Binds": database.binds("original")[1:2]}}
+    attempt.replay()
+
+
 def test_a_torn_last_record_is_the_end(database):
     attempt = Attempt(database)
     attempt.must_reach = database.positions["dropped"]
@@ -196,6 +210,8 @@ def test_the_configuration_is_neither_used_nor_changed_and_the_user_needs_no_nam
     """
     for each in attempt.folder.glob("data/db/postgresql*.conf"):
         each.write_text(text)
+    # The original may have archived it since. The slot keeps it in pg_wal.
+    (attempt.folder / "wal/archive_status" / f"{attempt.stream.segment_name(attempt.stream.needed_from)}.ready").touch()
     run("chown", "-hR", "4711:4712", str(attempt.folder))
     before = {each.name for each in attempt.folder.glob("data/db/*")}
     attempt.replay()

@@ -30,7 +30,8 @@ def replay(files, box):
     log, wal, first = mounts[variables['LOG']], mounts[variables['PGDATA']] + '/pg_wal', int(variables['FIRST'])
     text, size = ''.join(map(files.read_text, files.children(log))), int(variables['SEGMENT'])
     end = next((at for at in range(0, len(text), PAGE) if origin(text[at:at + PAGE].encode('latin-1'))[1] != first + at), len(text))
-    later = [text.index('<row %d ' % at) - 4 for at, _row in commits_in(files, log) if '' < variables['UNTIL'] < script.log_time(at)]
+    own = set(commits_in(files, wal))
+    later = [text.index('<row %d ' % at) - 4 for at, row in commits_in(files, log) if (at, row) not in own and '' < variables['UNTIL'] < script.log_time(at)]
     reached = min([end, *later])
     for at, path in zip(range(0, reached, size), files.children(log), strict=False):
         files.edit(wal + path[len(log):], text[at:min(reached, at + size)].ljust(size, '\0'))

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import posixpath
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
@@ -112,8 +112,9 @@ class Replayer:
             real: str = self._files.real(posixpath.normpath(top + below))
             return real if (real + '/').startswith(top + '/') and self._files.exists(real) else ''
 
-        mounts = [each for each in relocated_mounts(duplicate.request, container, source_of)
-                  if each['Type'] == 'bind' and each['Target'] != '/tmp']
+        mounts = list({each['Target']: each for box in _with_volumes(duplicate.request, container)
+                       for each in relocated_mounts(duplicate.request, box, source_of)
+                       if each['Type'] == 'bind' and each['Target'] != '/tmp'}.values())
         mounts.append({'Type': 'bind', 'Source': self._folder(name), 'Target': script.LOG})
         return {'name': name, 'config': {
             'Image': image['Id'], 'User': '0:0', 'Entrypoint': ['sh', '-c'], 'Cmd': [script.SCRIPT],
@@ -160,6 +161,15 @@ class Replayer:
 
     def _folder(self, *below: str) -> str:
         return posixpath.join(self._engine.about()['root'], 'ringfleet/replays', *below)
+
+
+def _with_volumes(request: dict[str, Any], container: dict[str, Any]) -> Iterator[dict[str, Any]]:
+    """The containers in "volumes_from", then this one. In Docker, the last mount at a path wins."""
+    for entry in container['config']['HostConfig'].get('VolumesFrom') or ():
+        for other in request['containers']:
+            if other['name'] == entry.partition(':')[0]:
+                yield from _with_volumes(request, other)
+    yield container
 
 
 def _failed(stream: Stream, cause: str) -> ReplayFailed:

@@ -23,6 +23,7 @@ export LC_ALL=C TZ=UTC
 fail() { echo "failure $*"; exit 1; }
 lsn() { printf '%X/%X' $(($1 >> 32)) $(($1 & 0xFFFFFFFF)); }
 number() { echo $(((0x${1%/*} << 32) + 0x${1#*/})); }
+segment() { printf %08X%08X%08X "$TIMELINE" $(($1 >> 32)) $((($1 & 0xFFFFFFFF) / SEGMENT)); }
 control() { sed -n "s/^$1: *//p" /tmp/control; }
 dump() { pg_waldump -p "$LOG" -t "$TIMELINE" -e "$(lsn "$END")" "$@" 2> /dev/null; }
 
@@ -51,8 +52,11 @@ else as="setpriv --reuid ${owner%:*} --regid ${owner#*:} --clear-groups"; fi
 cut=$END
 if [ -n "$UNTIL" ]; then
     command -v pg_waldump > /dev/null || fail 'the image has no pg_waldump'
+    # Skip the records that the copy has. Their times may be from a clock that was ahead.
+    own=$(pg_waldump -r Transaction "pg_wal/$(segment "$FIRST")" 2> /dev/null | grep -c ^rmgr) || :
     # The last transaction up to that time, if a later one follows.
-    last=$(dump -s "$(lsn "$FIRST")" -r Transaction | awk -v limit="$UNTIL" '
+    last=$(dump -s "$(lsn "$FIRST")" -r Transaction | awk -v limit="$UNTIL" -v own="$own" '
+        !/^rmgr/ || own-- > 0 { next }
         /desc: (COMMIT|ABORT)/ && match($0, /[0-9]+-[0-9]+-[0-9]+ [0-9:.]+/) {
             if (substr($0, RSTART, RLENGTH) > limit) { print last ? last : "none"; exit }
             match($0, /lsn: [^,]+/); last = substr($0, RSTART + 5, RLENGTH - 5) }')
@@ -64,7 +68,7 @@ fi
 
 at=$FIRST
 while [ "$at" -lt "$cut" ]; do
-    name=$(printf %08X%08X%08X "$TIMELINE" $((at >> 32)) $(((at & 0xFFFFFFFF) / SEGMENT)))
+    name=$(segment "$at")
     [ -e "$LOG/$name" ] || fail "its segment $name is missing"
     # Without truncation: the copy's own log may go beyond the cut, and its tables with it.
     dd if="$LOG/$name" of="pg_wal/$name" conv=notrunc status=none iflag=fullblock count=1 \
@@ -108,6 +112,7 @@ if [ -e recovery.signal ] || [ "$(control 'Database cluster state')" != 'shut do
 fi
 
 # The user's archive may have these with other content, and would refuse them forever.
+for each in pg_wal/archive_status/*.ready; do rm -f "$each"; done
 for each in pg_wal/"$(printf %08X "$TIMELINE")"????????????????; do
     [ ! -e "$each" ] || $as touch "pg_wal/archive_status/${each#*/}.done"
 done
