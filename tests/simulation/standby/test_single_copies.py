@@ -113,6 +113,28 @@ def test_a_copy_that_may_not_be_on_the_disk_does_not_count(host: SimulatedHost) 
     assert "has restarted" in str(problems(host))
 
 
+@pytest.mark.parametrize("former_copies", [0, 2])
+def test_files_that_a_power_cut_of_the_backup_host_may_have_damaged_are_compared(host: SimulatedHost, former_copies: int) -> None:
+    """Their size and time may be right, so rsync skips them unless they have changed after ``since_ns``."""
+    def fail(*_arguments: object) -> None:
+        raise EngineError("this host has restarted")
+
+    for number in range(former_copies):
+        write(host, f"former {number}")
+        copy_after(host, 300)
+    sync, host.transfer.sync = host.transfer.sync, fail
+    write(host, "row 2")
+    transfers = watch(host, lambda number: number == 1 and write(host, "row 3"))
+    copy_after(host, 300)
+    assert transfers[-1]["syncs_later"]
+    host.transfer.sync, count = sync, len(transfers)
+    copy_after(host, 300)
+    since_ns = transfers[count]["since_ns"]
+    # 0 would compare no contents, and 1 those of all files.
+    assert since_ns > 1 and host.host_files.changed_since(VOLUME, since_ns)
+    assert content(host.fleet) == "row 3"
+
+
 def test_a_mapped_page_that_was_dirty_in_the_pause_may_change_without_a_new_time(host: SimulatedHost) -> None:
     write(host, "row 2")
     watch(host, lambda number: number == 1 and write(host, "dirty"))
