@@ -196,6 +196,20 @@ def test_the_log_of_former_copies_stays_for_its_time_and_within_its_room(monkeyp
     assert stored(fleet['h2']) == left and protected_on(fleet['h1']) == ['h2', 'h3']
 
 
+def test_the_unused_rest_of_a_segment_takes_no_room():
+    """With archive_timeout, an almost idle server begins a new segment every minute."""
+    fleet = fleet_with()
+    commit(fleet, *MANY)
+    host, usage = fleet['h2'], fleet['h2'].host_files.disk_usage
+    host.host_files.disk_usage = lambda path: 100 if path.startswith(host.watcher.stored_logs.root) else usage(path)
+    host.watcher.space.limit = lambda: host.watcher.space.used() + 1000
+    fleet['h1'].watcher.standby.ask(fleet.row('db'))
+    fleet.run(7)
+    fleet.time.pass_(61)
+    host.watcher.log_retention.run()
+    assert stored(host) == 4
+
+
 def test_a_person_sees_the_log_and_can_delete_it():
     fleet = fleet_with()
     commit(fleet, *MANY)
@@ -215,12 +229,18 @@ def variables(*values):
     return lambda host: next(iter(host.engine.boxes.values()))['Config'].update(Env=list(values))
 
 
+def remap_users(host):
+    about = host.engine.about()
+    host.engine.about = lambda: {**about, 'root': '/var/lib/docker/231072.231072'}
+
+
 @pytest.mark.parametrize('labels, change, text', [
     ({WAL: 'yes please'}, id, 'Use true or ahead-of-files'),
     ({WAL + '.keep': 'long'}, id, 'is not a duration'),
     ({'ringfleet.standby': 'false'}, id, 'Add the label ringfleet.standby=15m'),
     ({}, variables(), 'on the PostgreSQL service only'),
     ({}, variables('PGDATA=/elsewhere'), 'do not contain its folder /elsewhere'),
+    ({}, remap_users, 'userns_mode: host'),
     ({}, write('PG_VERSION', ''), 'no PostgreSQL database'),
     ({}, write('PG_VERSION', '9.6\n'), 'untested'),
     ({}, write('standby.signal', ''), 'on the primary'),

@@ -30,11 +30,8 @@ class Segment:
     note: Note
     is_needed: bool
     is_replaceable: bool
-
-    @property
-    def size(self) -> int:
-        """In bytes."""
-        return self.note.end - self.note.start
+    # Bytes on the disk.
+    size: int
 
 
 def is_needed(note: Note, copies: StandbyCopies, host: str) -> bool:
@@ -91,7 +88,8 @@ class LogRetention:
         segments = []
         for name in self._stored.names():
             copies, is_served = copies_of(self._store, name), self._is_served(name)
-            segments += [Segment(path, note, is_needed(note, copies, self._host), is_served)
+            segments += [Segment(path, note, is_needed(note, copies, self._host), is_served,
+                                 self._stored.size(path))
                          for path, note in self._stored.segments(name).items()]
         if not segments:
             return

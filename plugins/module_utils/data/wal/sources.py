@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from functools import partial
@@ -36,6 +37,8 @@ from .shipper import Source
 _SINCE = '1.15.0'
 # How long a start may take before it is a problem, and the pause before a problem is checked again.
 _START_S, _AGAIN_S = 120.0, 10.0
+# With userns-remap, Docker names its folder after the user and group that root is mapped to.
+_REMAPPED = re.compile(r'.*/[0-9]{4,}\.[0-9]{4,}')
 
 
 @dataclass(frozen=True)
@@ -102,7 +105,7 @@ class Sources:
         if not self._host_versions.all_have(_SINCE):
             raise (StateRefused if self._host_versions.has_older(_SINCE) else NotYet)(
                 'not all hosts have reported ringfleet %s or newer' % _SINCE,
-                'Upgrade them with the playbook ringfleet.core.join.')
+                'Upgrade them with the playbook ringfleet.core.upgrade.')
         for box in workload.containers:
             if wal_label.is_wanted(box.labels) and box.state != 'running':
                 raise NotYet('container %s does not run' % box.name,
@@ -113,6 +116,10 @@ class Sources:
         mounts = {name_of(each): mounts_of(each, copied, self._real) for each in containers}
         wanted = [(each, folders_of(self._disk, each, mounts[name_of(each)]))
                   for each in containers if wal_label.is_wanted(labels_of(each))]
+        if _REMAPPED.fullmatch(self._engine.about()['root']) and any(
+                each['HostConfig'].get('UsernsMode') != 'host' for each, _folders in wanted):
+            raise StateRefused("with Docker's userns-remap, a replay could not read it",
+                               'Give the service "userns_mode: host".')
         logged = {(name_of(each), mount_with(mounts[name_of(each)], path))
                   for each, folders in wanted for path in folders}
         other = sorted('%s in %s' % (mount.point, name) for name, own in mounts.items()

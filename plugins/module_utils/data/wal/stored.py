@@ -118,6 +118,10 @@ class StoredLogs:
                  for each in self._segments_in(folder)]
         return {path: self._note(path) for path in paths}
 
+    def size(self, path: str) -> int:
+        """The bytes that a segment occupies. Few, if PostgreSQL has switched to the next early."""
+        return int(self._files.disk_usage(posixpath.join(self.root, path)))
+
     def delete(self, path: str, note: Note | None = None) -> None:
         """Delete the logs of an application, or a segment if it still has this note."""
         root = self.root

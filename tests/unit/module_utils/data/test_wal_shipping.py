@@ -138,6 +138,6 @@ def test_only_spans_that_overlap_are_joined(ranges, ends):
     ((3, 2, 1), 0, 25, True, 3), ((3, 2, 1), 0, 25, False, 2), ((3, 2, 1), 0, 31, True, 2)])
 def test_a_needed_segment_is_deleted_only_if_that_saves_the_disk_and_loses_nothing(hours, room, lacking, is_replaceable, count):
     now = 10 ** 12
-    segments = [Segment('db/a/%d' % number, Note(end=10, stored_at=now - age * 3600_000, keep_s=86400), number == 2, is_replaceable)
+    segments = [Segment('db/a/%d' % number, Note(end=10, stored_at=now - age * 3600_000, keep_s=86400), number == 2, is_replaceable, 10)
                 for number, age in enumerate(hours)]
     assert to_delete(segments, now, room, lacking) == segments[:count]
