@@ -124,9 +124,9 @@ class GivingAway:
             raise MoveRefused('; '.join(reasons))
         return self._paths(row.name, request), verdict
 
-    def lost_data(self, row: WorkloadRow) -> str:
+    def lost_data(self, row: WorkloadRow, is_forced: bool = False) -> str:
         """What is wrong with the data of a workload of this host that a copy may replace, or ''.
-        Raises as store and engine do.
+        Raises as store and engine do. :param is_forced: answer as after "ringfleet use-copy".
         """
         here = [each for each in self._workloads.list()
                 if each.name == row.name or each.id == row.instance]
@@ -143,7 +143,7 @@ class GivingAway:
         if verdict.may_start:
             return ''
         copies = copies_of(self._store, row.name)
-        is_lost = copies.is_forced or verdict.kind is Kind.MISSING and not (
+        is_lost = is_forced or copies.is_forced or verdict.kind is Kind.MISSING and not (
             copies.is_manual(row) or self._is_pinned(row))
         return texts.reason(verdict) if is_lost else ''
 

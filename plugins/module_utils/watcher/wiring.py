@@ -1323,7 +1323,7 @@ class Watcher:
             StandbyApi(
                 clock=self.clock, engine=self.engine, host=self.host, last_pass=self.last_pass,
                 ledger=self.ledger, lookups=self.lookups, members=self.members,
-                standby=self.standby, store=self.store))
+                lost_data=self.giving_away.lost_data, standby=self.standby, store=self.store))
         register(
             DataApi(
                 self.new_pool('old data', 2), inspect_again=self.inspector.forget, clock=self.clock,

@@ -9,9 +9,10 @@ import pytest
 from simulator.fake_images import image_of
 from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.dead_docker import running
-from simulator.fixtures.exclusive import cut_off, power_off
+from simulator.fixtures.exclusive import cut_off, power_off, power_on
 from simulator.fixtures.project_data import fleet_with_data
 from simulator.fixtures.standby import LABELS, fail_over, fleet_with, new_fleet, read, write
+from simulator.fleet import SimulatedHost
 
 STANDBY, FAILOVER = "ringfleet.standby", "ringfleet.standby.failover"
 
@@ -104,3 +105,18 @@ def test_the_cost_is_that_of_the_copy_that_would_start(is_away):
     assert (cost(fleet)["lost_s"] > 40) == is_away
     power_off(fleet["h1"])
     assert read(fail_over(fleet)) == ("row 1" if is_away else "row 2")
+
+
+@pytest.mark.parametrize("mode", [pytest.param("wait", marks=pytest.mark.extended), "manual"])
+def test_the_copy_starts_after_its_host_was_reinstalled(mode):
+    fleet = fleet_with(**{FAILOVER: mode})
+    fleet.run(10)
+    assert "is not down" in ringfleet(fleet["h1"], "use-copy", "db", code=2)
+    host = fleet.hosts["h1"] = SimulatedHost(fleet, "h1", fleet["h1"].number)
+    power_on(host)
+    fleet.run(40)
+    if mode == "manual":
+        elsewhere = ringfleet(fleet["h2"], "use-copy", "db", code=2)
+        ringfleet(host, "use-copy", "db")
+        assert "run this command on h1" in elsewhere
+    assert read(fail_over(fleet)) == "row 1"

@@ -14,7 +14,7 @@ from ...cluster.maintenance_api import remedy_if_away
 from ...cluster.membership import Membership
 from ...cluster.standby_copies import ANY_AGE_S, all_copies, change_copies, copies_of
 from ...engine.interface import Engine
-from ...errors import MoveRefused
+from ...errors import EngineUnavailable, MoveRefused
 from ...lib.clock import Clock
 from ...model import RUNNING, STOPPED, WorkloadRow
 from ...names import WITNESS
@@ -27,19 +27,21 @@ from .received import folder_of
 
 _MAY_RUN = ('Application %s may have no lease, so the original may still run if %s is only cut off. Switch that host off if you can. What the original '
             'writes is missing in the copy.')
+_NOT_DOWN = 'If its data is gone, run this command on %s. To open a copy beside the application: ringfleet restore %s --as NAME'
 
 
 class StandbyApi:
-    """The API methods ``standby.*``."""
+    """The API methods ``standby.*``. :param lost_data: GivingAway.lost_data."""
 
     def __init__(self, *, clock: Clock, engine: Engine, host: str, last_pass: LastPass, ledger: Ledger, lookups: Lookups, members: Membership,
-                 standby: StandbyCopier, store: Store):
+                 standby: StandbyCopier, store: Store, lost_data):
         self._clock = clock
         self._engine = engine
         self._host = host
         self._last_pass = last_pass
         self._ledger = ledger
         self._lookups = lookups
+        self._lost_data = lost_data
         self._members = members
         self._standby = standby
         self._store = store
@@ -71,12 +73,12 @@ class StandbyApi:
         host = next((each for each in self._members.hosts() if each.host == row.owner), None)
         is_lost = host is None or host.state == DOWN or host.lease_expired and row.exclusive
         # Its own host may have other or older data, with which the fleet does not start it.
-        is_running = not is_lost and (row.owner != self._host or self._ledger.check(name, row.instance).may_start)
+        is_running = not is_lost and (row.owner != self._host or self._has_data(row))
         if is_running and check:
             return {'name': name, 'host': row.owner, 'needed': False}
         if is_running:
             raise MoveRefused('Host %s, which runs application %s, is not down' % (row.owner, name),
-                              remedy_if_away(self._members, host) or 'To open a copy beside the application: ringfleet restore %s --as NAME' % name)
+                              remedy_if_away(self._members, host) or _NOT_DOWN % (row.owner, name))
         copies = copies_of(self._store, name)
         if not copies.hosts:
             raise MoveRefused('There is no copy of the data of application %s' % name, 'It continues when %s returns.' % row.owner)
@@ -92,6 +94,14 @@ class StandbyApi:
         change_copies(self._store, name, lambda found: replace(found, max_age_s=ANY_AGE_S, forced_at=last))
         tried(lambda: self._wake(name, row.owner))
         return answer
+
+    def _has_data(self, row):
+        """Whether this host may start its workload with the data that is here."""
+        try:
+            # A reinstalled host has no record of the data, so the first check passes there.
+            return self._ledger.check(row.name, row.instance).may_start and not self._lost_data(row, is_forced=True)
+        except EngineUnavailable:
+            return True
 
     def _wake(self, name, owner):
         """Let a workload run that was stopped when its host failed. Nobody can start it there any more."""
