@@ -48,7 +48,8 @@ def wanted(points: Iterable[Point], now: int, keeps_unclear: bool = True) -> set
     """The ids of the points of one application that the fleet keeps.
 
     :param points: from all repositories. :param now: wall-clock milliseconds.
-    :param keeps_unclear: False to leave out those that stay only because a rule was unclear.
+    :param keeps_unclear: False to leave out those that stay only because a rule was unclear, or
+        for a log, which neither a full repository nor the one outside keeps.
     """
     points, found = in_order(points), set[str]()
     for family in families(points):
@@ -68,7 +69,9 @@ def _of_family(points: Sequence[Point], past: Sequence[Point], now: int,
     found = last_ones(points) | {each.id for each in points
                                  if each.why not in (PERIODIC, VERSION, REMOVAL)
                                  if each.taken_at >= since}
-    found |= _evidence(past, now) | _bases(points, now)
+    found |= _evidence(past, now)
+    if keeps_unclear:
+        found |= _bases(points, now)
     periodic = [each for each in points if each.why == PERIODIC]
     for last in _ruling(past, now):
         policy = _policy(last)

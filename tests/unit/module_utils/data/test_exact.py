@@ -5,13 +5,14 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import UTC
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.streams import Span, Stream
 from ansible_collections.ringfleet.core.plugins.module_utils.data.entries import Entry, Replay
 from ansible_collections.ringfleet.core.plugins.module_utils.data.history.points import Point, is_due, point_in, streams_text, tags_of
-from ansible_collections.ringfleet.core.plugins.module_utils.data.history.retention import wanted
+from ansible_collections.ringfleet.core.plugins.module_utils.data.history.retention import evicted, wanted
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import HistoryError
 from ansible_collections.ringfleet.core.plugins.module_utils.runner.restore.exact import choose, ranges
 
@@ -59,6 +60,12 @@ def test_a_new_stream_or_a_gap_gets_a_point_within_the_hour(stream, spans, expec
 
 def test_bases_stay_as_long_as_their_log():
     assert wanted([point_in(tags_of(each)) for each in POINTS], 40 * MINUTE) == {"at 20", "at 40"}
+
+
+@pytest.mark.parametrize("log_keep_s", [0, 7 * 86400])
+def test_bases_do_not_displace_old_points_from_a_full_repository(log_keep_s):
+    points = [replace(point(days * 1440), policy="2 monthly", log_keep_s=log_keep_s) for days in (1, 40, 41)]
+    assert evicted(points, {each.id: 1 for each in points}, 1) == {points[1].id}
 
 
 def test_a_replay_does_not_hide_an_earlier_loss_on_that_host():
