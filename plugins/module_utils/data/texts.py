@@ -44,12 +44,21 @@ def wrong_data(verdict: Verdict, name: str) -> Problem | None:
     return Problem(kinds.WRONG_DATA, text, _remedy(verdict, name), name)
 
 
+def _former(verdict: Verdict) -> str:
+    """The value of --to that loses least."""
+    if not verdict.has_log:
+        return 'copy'
+    # The log may end with the statement that has emptied the database.
+    is_emptied = verdict.kind is Kind.EMPTIED
+    return 'TIME --exact, with a time before the loss' if is_emptied else 'latest --exact'
+
+
 def _remedy(verdict: Verdict, name: str) -> str:
     if verdict.bypassed:
         remedy = 'Mount the storage, and restart it. If the local folder is right'
     elif verdict.has_copies and not verdict.holder and verdict.kind is not Kind.OLDER:
-        remedy = ('To get the former data back: ringfleet restore %s --to copy. If the data here '
-                  'is right' % name)
+        remedy = ('To get the former data back: ringfleet restore %s --to %s. If the data here '
+                  'is right' % (name, _former(verdict)))
         if not verdict.is_chosen:
             # A copy lacks the last writes.
             remedy = 'First check that its disk is mounted. ' + remedy

@@ -80,7 +80,8 @@ class Verdict:
     it. ``bypassed`` and ``loss``: as in Found. ``identity``, ``history``: as in Holding, for data
     that is right. ``is_suspect``: it is right, but looks too empty to prove anything. ``unused``:
     lasting parts that are still here, although no container uses them now. ``has_copies``: the
-    data is not right, and the application has standby copies.
+    data is not right, and the application has standby copies. ``has_log``: the newest of them
+    has streams.
     """
 
     kind: Kind
@@ -96,6 +97,7 @@ class Verdict:
     is_suspect: bool = False
     has_copies: bool = False
     unused: tuple[str, ...] = ()
+    has_log: bool = False
 
     @property
     def is_right(self) -> bool:
@@ -137,14 +139,16 @@ def judge(found: Found, known: Known | None) -> Verdict:
         return Verdict(Kind.CURRENT)
     verdict = _compare(found, holding if is_recorded else None, known)
     has_copies = bool(known.copies.hosts)
+    has_log = has_copies and bool(known.copies.newest.streams)
     if changed and (verdict.kind is Kind.FOREIGN or is_same_copy and verdict.is_right):
         return Verdict(Kind.FOREIGN, is_chosen=True, replaced=changed, holder=verdict.holder,
-                       has_copies=has_copies)
+                       has_copies=has_copies, has_log=has_log)
     if found.loss and verdict.is_right:
         return Verdict(Kind.EMPTIED, is_recorded=is_recorded, loss=found.loss,
-                       has_copies=has_copies)
+                       has_copies=has_copies, has_log=has_log)
     return replace(verdict, is_recorded=is_recorded,
                    has_copies=has_copies and not verdict.is_right,
+                   has_log=has_log and not verdict.is_right,
                    unused=_unused(found) if verdict.is_right and is_recorded else ())
 
 

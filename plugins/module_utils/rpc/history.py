@@ -225,8 +225,8 @@ def alternatives(found: Answer) -> list[str]:
         lines.append('Its other files are those of the point (%s), so rows may name files that are '
                      'missing.' % ago(found['point']['taken_at']))
     if found.get('log_end_text'):
-        lines.append('The log of its database reaches %s, but is not replayed. "--to TIME --exact" '
-                     'does that.' % found['log_end_text'])
+        lines.append('The log of its database reaches %s, but is not replayed. "ringfleet restore '
+                     '%s --to TIME --exact" does that.' % (found['log_end_text'], found['name']))
     if found.get('copy_at'):
         lines.append('A standby copy is newer (%s). "--to copy" takes it.' % ago(found['copy_at']))
     if found.get('other'):

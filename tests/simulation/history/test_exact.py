@@ -12,10 +12,11 @@ from ansible_collections.ringfleet.core.plugins.module_utils.lib.timestamps impo
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc.client import ModuleClient
 from ansible_collections.ringfleet.core.plugins.modules import restore
 from simulator import fake_replay
+from simulator.fake_images import image_of
 from simulator.fake_postgres import ROWS_IN_A_SEGMENT, FakePostgres
 from simulator.fixtures.command_line import connect, ringfleet
 from simulator.fixtures.exclusive import power_off
-from simulator.fixtures.history import new_fleet
+from simulator.fixtures.history import new_fleet, problems
 from simulator.fixtures.streaming import LABELS, PGDATA, database, fleet_with
 
 
@@ -43,7 +44,9 @@ def test_a_restore_in_place_ends_at_the_second_and_another_one_undoes_it(fleet, 
     assert f"--exact restores any second from {time_of(ranges(fleet)[0]['first_at'])} to" in ringfleet(fleet["h3"], "history", "db")
     assert f"Its database is as it was at {good}." in ringfleet(fleet["h3"], "restore", "db", "--to", good, "--exact", "--yes")
     assert database(fleet["h1"]).rows() == ["good"]
+    assert "no point since its last restore" in ringfleet(fleet["h3"], "restore", "db", "--to", "latest", "--exact", "--yes", code=2)
     fleet.run_until(lambda: len(ranges(fleet)) == 2, 90)
+    ringfleet(fleet["h3"], "restore", "db", "--to", "latest", "--exact", "--dry-run")
     connect(monkeypatch, fleet["h2"])
     params = {"name": "db", "to": bad, "exact": True, "copy": None, "into": None, "trial": False, "if_absent": False}
     assert f"takes its database to {bad}" in restore.restore(Mock(check_mode=True, params=params), ModuleClient())["msg"]
@@ -70,8 +73,9 @@ def test_a_failed_replay_fails_a_trial_and_leaves_the_application_alone(fleet, m
     assert (database(fleet["h1"]).rows(), fleet.row("db").instance) == (["good", "bad"], before)
 
 
-def deploy(host, wal="true"):
-    ident = host.engine.run("db", "db:1", {**LABELS, "ringfleet.standby.wal": wal}, Binds=["pg:" + PGDATA])
+def deploy(host, wal="true", image="db:1"):
+    host.engine.add_image(image_of(image))
+    ident = host.engine.run("db", image, {**LABELS, "ringfleet.standby.wal": wal}, Binds=["pg:" + PGDATA])
     host.engine.boxes[ident]["Config"]["Env"].append("PGDATA=" + PGDATA)
 
 
@@ -117,3 +121,62 @@ def test_the_end_of_the_log_is_not_the_latest_state_if_a_copy_is_newer():
     commit(fleet, "not streamed")
     fleet.run(12)
     assert "--to copy" in ringfleet(fleet["h3"], *words, code=2)
+
+
+def test_the_advice_after_down_with_volumes_brings_all_rows_back(fleet):
+    commit(fleet, "only in the log")
+    fleet["h1"].engine.remove_running("db")
+    fleet["h1"].engine.remove_volume("pg")
+    deploy(fleet["h1"])
+    fleet.run_until(lambda: "former data back" in str(problems(fleet)), 60)
+    advice = str(problems(fleet)).partition("former data back: ringfleet ")[2].partition(".")[0]
+    ringfleet(fleet["h3"], *advice.split(), "--yes")
+    assert database(fleet["h1"]).rows() == ["only in the log"]
+
+
+def test_a_rollback_with_data_names_the_log_that_it_leaves_out(fleet):
+    commit(fleet, "only in the log")
+    fleet["h1"].engine.remove_running("db")
+    deploy(fleet["h1"], image="db:2")
+    fleet.run(15)
+    assert "is not replayed" not in ringfleet(fleet["h3"], "rollback", "db", "--dry-run")
+    end = ringfleet(fleet["h3"], "rollback", "db", "--with-data", "--dry-run").partition("database reaches ")[2].partition(",")[0]
+    assert end
+    ringfleet(fleet["h3"], "restore", "db", "--to", end, "--exact", "--yes")
+    assert (database(fleet["h1"]).rows(), fleet.row("db").image) == (["only in the log"], "db:1")
+
+
+def test_the_end_of_the_log_names_data_that_was_replaced(fleet):
+    fleet["h1"].call("data.accept", name="db")
+    fleet.run(25)
+    for words in ([], ["--exact"]):
+        assert "has other data" in ringfleet(fleet["h3"], "restore", "db", "--to", "latest", "--dry-run", *words)
+
+
+@pytest.fixture
+def branches():
+    """A fleet, and a later one with the same repository outside and an empty database."""
+    real = fleet_with(fleet=new_fleet(offsite=True))
+    real.run(40)
+    other = new_fleet(offsite=True, repositories=real.repositories)
+    other.time.pass_(real.time.now - other.time.now + 60)
+    fleet_with(fleet=other).run(40)
+    return real, other
+
+
+def test_the_end_of_the_log_of_an_empty_database_needs_a_choice(branches):
+    _real, other = branches
+    for words in ([], ["--exact"]):
+        assert "has begun with new data" in ringfleet(other["h3"], "restore", "db", "--to", "latest", "--dry-run", *words, code=2)
+    ringfleet(other["h3"], "restore", "db", "--to", commit(other, "row"), "--exact", "--dry-run")
+
+
+@pytest.mark.extended
+def test_a_newer_point_of_another_branch_does_not_hide_the_end_of_the_log(branches):
+    real, _other = branches
+    power_off(real["h1"])
+    for name in ("h2", "h3"):
+        real[name].boot()
+    real.run(40)
+    for words in ([], ["--exact"]):
+        assert "has other data" in ringfleet(real["h3"], "restore", "db", "--to", "latest", "--as", "then", "--dry-run", *words)

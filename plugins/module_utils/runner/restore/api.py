@@ -56,8 +56,7 @@ from ...settings import Settings
 from ...store.interface import Store
 from . import choice
 from .backups import Backups, shown_point
-from .exact import choose as choose_exact
-from .exact import ranges
+from .exact import for_exact, ranges
 from .present import Present
 from .restorer import Restorer
 from .trials import Trials, copy_name
@@ -300,9 +299,9 @@ class HistoryApi:
         try:
             if exact:
                 self._check_versions(_EXACT_SINCE)
-                base, until = choose_exact(name, history.points, self._wal_logs.spans(name), to,
-                                           now, self._clock.zone(), copy)
-                found, copy = self._choose(name, history, head, None, base.id, False, True), None
+                found, until = for_exact(name, history.points, head, self._wal_logs.spans(name), to,
+                                         now, self._clock.zone(), copy)
+                copy = None
             elif to.strip().lower() == COPY and not rollback:
                 found = choice.Choice(self._newest_copy(name, history))
             else:
@@ -317,7 +316,7 @@ class HistoryApi:
         is_other = spec is None or head is None or not is_same_version(head, version)
         offered = copy if not rollback and choice.fits(copy, point, to, now,
                                                        self._clock.zone()) else None
-        unused = self._ranges([point]) if in_place and not (exact or rollback) else []
+        unused = self._ranges([point]) if in_place and not exact else []
         return {'name': name, 'now_at': now,
                 'point': dict(shown_point(point, history), version=version.version),
                 'to_means': meaning_of(to, now, self._clock.zone()), 'former_host': point.host,

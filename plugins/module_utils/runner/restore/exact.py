@@ -10,9 +10,11 @@ wall-clock milliseconds.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from datetime import tzinfo
 
 from ...cluster.streams import Span, continuation
+from ...data.history.branches import past_of
 from ...data.history.points import Point, streams_of
 from ...errors import HistoryError
 from ...lib.moments import moment_of
@@ -20,7 +22,7 @@ from ...lib.timestamps import time_of
 from ...names import LABEL_HISTORY, LABEL_WAL
 from ...notation import point_id_in
 from ...rpc.history import COPY
-from .choice import is_latest
+from .choice import Choice, for_restore, is_latest
 
 
 def _bases(points: Sequence[Point], spans: Sequence[Span]) -> Iterator[tuple[int, int, Point]]:
@@ -49,6 +51,20 @@ def ranges(points: Sequence[Point], spans: Sequence[Span]) -> list[tuple[int, in
 def _data_at(point: Point) -> int:
     """An unchanged copy is renewed with a later time, but its streams keep theirs."""
     return max((each.at for each in streams_of(point)), default=point.taken_at)
+
+
+def for_exact(name: str, points: Sequence[Point], head: Point | None, spans: Sequence[Span],
+              to: str, now: int, zone: tzinfo, copy: Point | None) -> tuple[Choice, int]:
+    """As ``choose``, but "latest" follows the rules of ``for_restore`` for branches."""
+    latest = for_restore(name, points, head, to, now, zone) if is_latest(to) else None
+    if latest and head and latest.point.id == head.restored:
+        # The log of that point leads to the data that the restore has replaced.
+        raise HistoryError('Application %s has no point since its last restore' % name,
+                           'Choose a time that "ringfleet history %s" shows.' % name)
+    own = past_of(points, latest.point) if latest else points
+    base, until = choose(name, own, spans, to, now, zone, copy)
+    found = for_restore(name, points, head, base.id, now, zone)
+    return replace(found, other=latest.other if latest else None), until
 
 
 def choose(name: str, points: Sequence[Point], spans: Sequence[Span], to: str, now: int,
