@@ -9,7 +9,7 @@ import pytest
 from simulator.fake_images import image_of
 from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.dead_docker import running
-from simulator.fixtures.exclusive import cut_off, power_off, power_on
+from simulator.fixtures.exclusive import cut_off, power_off, power_on, reconnect
 from simulator.fixtures.project_data import fleet_with_data
 from simulator.fixtures.standby import LABELS, fail_over, fleet_with, new_fleet, read, write
 from simulator.fleet import SimulatedHost
@@ -120,3 +120,25 @@ def test_the_copy_starts_after_its_host_was_reinstalled(mode):
         ringfleet(host, "use-copy", "db")
         assert "run this command on h1" in elsewhere
     assert read(fail_over(fleet)) == "row 1"
+
+
+@pytest.mark.parametrize("is_asked", [pytest.param(False, marks=pytest.mark.extended), True])
+def test_use_copy_ends_when_its_host_returns_first(is_asked):
+    fleet = fleet_with(**{FAILOVER: "manual", STANDBY: "6h"})
+    host = fleet["h1"]
+    fleet.run(10)
+    cut_off(host)
+    fleet.run(20)
+    host.alive = False
+    fleet.run(20)
+    if is_asked:
+        ringfleet(fleet["h2"], "use-copy", "db")
+    reconnect(host)
+    host.alive = True
+    fleet.run(30)
+    power_off(host)
+    # As if its disk were not mounted.
+    host.host_files.delete("/var/lib/docker/volumes/rows")
+    power_on(host)
+    fleet.run(290)
+    assert fleet.row("db").owner == "h1"

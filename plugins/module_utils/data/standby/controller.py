@@ -169,7 +169,7 @@ class StandbyCopier:
         self._workloads = workloads
         self._jobs = jobs
         self._recorder = recorder
-        # {(id of a workload, hash of its specification, its desired state, backup): monotonic second of its next copy}
+        # {(id of a workload, hash of its specification, its desired state, backup, when this host got its state): monotonic second of its next copy}
         self._due = Notes()
         # {(workload, backup): wall-clock millisecond of its last copy}, and {the same: why the last try failed}
         self.taken, self._problems = Notes(), Notes()
@@ -297,7 +297,7 @@ class StandbyCopier:
             is_ours = view.statuses.get(workload.name) == OURS and row is not None
             # The reconciler reports why a specification is not stored.
             if is_ours and row.spec_hash and standby_s(workload.labels) and not self._why_not_yet(workload, row):
-                keys.update(_key(row, backup) for backup in backups)
+                keys.update(self._due_key(row, backup) for backup in backups)
                 wanted.extend([(workload, row)] if not row.move else ())
         self._due.retain(keys)
         self._alone = {row.name: self._alone.get(row.name, now) for _workload, row in wanted if not backups}
@@ -307,13 +307,18 @@ class StandbyCopier:
         for notes in (self.taken, self._problems, self._for_stream):
             notes.retain({(row.name, backup.host) for _workload, row in wanted for backup in backups})
         for workload, row in wanted:
-            due = [backup for backup in backups if now >= self._due.get(_key(row, backup), now) or self._refreshes.get(row.name)
+            due = [backup for backup in backups if now >= self._due.get(self._due_key(row, backup), now) or self._refreshes.get(row.name)
                    or self._is_due_for_stream((row.name, backup.host), now)]
             if self._recorder.is_shrinking(workload) and not self._asked.get(row.name) or self._is_suspended(row.name):
                 continue
             # What a new version has written must not pass for the last data of the former one.
             if due and (row.name not in view.uninspected or self._recorder.knows(workload)):
                 self._jobs.start('copy ' + row.name, lambda workload=workload, row=row, due=due: self._copy_to(due, backups, workload, row))
+
+    def _due_key(self, row, backup):
+        # The return of this host must end "ringfleet use-copy" at once, not at the next copy.
+        own = self._members.of(self._host)
+        return row.instance, row.spec_hash, row.desired_state, backup.host, own and own.since_at
 
     def _is_due_for_stream(self, key, now):
         return self._streamer.needs_copy(*key) and not self._problems.get(key) and now >= self._for_stream.get(key, now)
@@ -355,7 +360,7 @@ class StandbyCopier:
                 self._problems.drop((row.name, each.backup.host))
             elif not self._has_other_cause(row):
                 self._problems.put((row.name, each.backup.host), each.problem(row.name))
-            self._due.put(_key(row, each.backup), self._clock.monotonic() + (_AGAIN_S if each.error else each.wait_s))
+            self._due.put(self._due_key(row, each.backup), self._clock.monotonic() + (_AGAIN_S if each.error else each.wait_s))
         if refresh and self._refreshes.get(row.name) is refresh and not all(isinstance(each.error, _Interrupted) for each in shipments):
             self._refreshes.drop(row.name)
             refresh.errors = {each.backup.host: each.error for each in shipments}
@@ -623,7 +628,3 @@ def stretched_s(period_s, pause_ms):
     """StandbyCopy.stretched_s for the period in the label."""
     found = min(STRETCHED_S, math.ceil(pause_ms / 1000.0 / _PAUSED_SHARE))
     return found if found > period_s else 0
-
-
-def _key(row, backup):
-    return row.instance, row.spec_hash, row.desired_state, backup.host
