@@ -169,7 +169,10 @@ class Engine(ABC):
 
     @abstractmethod
     def run_command(self, ref, command, timeout_s):
-        """Run a shell command in a running container. Returns its exit status and the last line that it printed."""
+        """Run a shell command in a running container. Returns its exit status and the last line that it printed.
+
+        :param timeout_s: for Docker to start it. Docker cannot end a command, so it must limit its own time.
+        """
 
     @abstractmethod
     def remove(self, ref, anonymous_volumes=False):

@@ -58,7 +58,7 @@ def refusal(host: str, output: str, status: int) -> EngineError:
         return EngineError(
             '%s has an older version of ringfleet, which does not let other hosts use its Docker '
             'engine' % host,
-            'Upgrade it with the playbook ringfleet.core.join, or run "docker compose" on %s.'
+            'Upgrade it with the playbook ringfleet.core.upgrade, or run "docker compose" on %s.'
             % host,
         )
     if status == _SSH_FAILED:

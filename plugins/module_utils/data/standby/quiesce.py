@@ -20,7 +20,7 @@ from ...workloads.workloads import Workloads
 # Name of the record with the ids of the containers that Docker has paused.
 _RECORD = 'paused'
 _PAUSED = 'paused'
-# A dump of a large database may take long.
+# For the start of a command, which may then take any time.
 _COMMAND_S = 3600
 # The guard thaws this much later than the watcher would, which knows the reason.
 _GUARD_S = 6.0

@@ -18,10 +18,13 @@ from ...names import DRILL, LABEL_IGNORE, LABEL_MANAGED, LABEL_RESTART_UNHEALTHY
 
 IMAGE = 'ringfleet-drill:1'
 CLIENT = DRILL + '-client'
-APPLETS = ('cat', 'httpd', 'sh', 'sleep', 'wget')
+APPLETS = ('cat', 'httpd', 'sh', 'sleep', 'timeout', 'wget')
 # Shell commands that print the data: in the application, and in a client.
 READ = 'busybox cat /data/index.html'
-ASK_BY_NAME = 'busybox wget -q -O - http://%s:8080/' % DRILL
+# A connection that begins before the way is complete may hang for minutes, so the next try makes a
+# new one. wget ends with 1 after its own errors.
+ASK_BY_NAME = ('busybox timeout 5 busybox wget -q -O - http://%s:8080/ '
+               '|| { [ $? = 1 ] || echo it gets no answer; exit 1; }' % DRILL)
 VOLUME = {'Name': DRILL, 'Driver': 'local', 'DriverOpts': {}, 'Labels': {}}
 NETWORK = {'Name': DRILL, 'Driver': 'bridge'}
 

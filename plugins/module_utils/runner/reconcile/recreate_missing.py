@@ -115,7 +115,7 @@ class MissingWorkloads:
         if not verdict.may_start:
             copies = ', '.join(sorted(copies_of(self._store, name).hosts))
             return 'a new container would not get its old data back: %s. %s' % (texts.reason(verdict), _REMEDY % (
-                'Copies of it are on %s (docs/data.md#the-right-data). ' % copies if copies else '', name))
+                'Copies of it are on %s, and "ringfleet use-copy %s" on %s starts one. ' % (copies, name, self._host) if copies else '', name))
         for wanted, image in spec.images.items():
             if images.is_here(self._engine, wanted, image.id, image.layers) or images.fetch(self._engine, wanted, image.digest, image.layers):
                 continue
