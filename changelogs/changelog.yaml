@@ -605,6 +605,32 @@ releases:
       - r.yml
       - streaming.yml
     release_date: '2027-01-02'
+  1.15.1:
+    changes:
+      bugfixes:
+        - A full repository no longer deletes monthly points for the sake of exact
+          restores. Nearly empty log segments count at their real size.
+        - An application with an invalid label is shown as ``unknown`` instead of
+          ``missing``.
+        - An exclusive container that Watchtower or a person creates again on a cut-off
+          host is stopped, instead of running twice.
+        - One stuck connection no longer fails the shared network in a drill.
+        - The replay of PostgreSQL's log works with ``volumes_from``, and leaves nothing
+          that blocks your own archive.
+        - With ``userns-remap``, ``status`` says that the log cannot be streamed,
+          instead of reporting protection.
+        - '``restore --exact`` no longer ends at an old commit from a clock that was
+          ahead.'
+        - '``restore --to latest --exact`` warns about branches, and is refused between
+          a restore and the next point.'
+        - '``status`` and ``rollback --with-data`` point to the log if it has newer
+          rows than the copy.'
+        - '``use-copy`` works for a ``manual`` application whose host was reinstalled,
+          and no longer counts once the host has returned.'
+      release_summary: Corrections to failovers and to PostgreSQL's streamed log.
+    fragments:
+      - 1.15.1.yml
+    release_date: '2027-01-02'
   1.2.0:
     changes:
       breaking_changes:
