@@ -23,8 +23,8 @@ def _without_lab(name: str, what: str, *paths: str, marker: str = "not extended"
     return Part(name, what, Pytest(paths, f"not lab and {marker}", IDLE_MINUTES, CORES, options))
 
 
-def _on_lab(name: str, what: str, *paths: str, marker: str = "not registry") -> Part:
-    return Part(name, what, Pytest(paths, marker, minutes=40))
+def _on_lab(name: str, what: str, *paths: str, marker: str = "not registry", minutes: float = 40) -> Part:
+    return Part(name, what, Pytest(paths, marker, minutes))
 
 
 def _slice(number: int, count: int) -> tuple[str, ...]:
@@ -75,7 +75,8 @@ SHARES = (
     Plan("share 1", setup=(_LAB, _on_lab("upgrade-1.4", "a fleet of 91df784 is upgraded", f"{_UPGRADE}[91df784]")), on_lab=(
         Part("failover", "a host is killed and returns", lab.molecule("failover", "converge")),
         _on_lab("moves", "moves with crashes, full disks and slow links", "tests/integration/moves"),
-        _on_lab("projects", "Compose projects move and fail over as a whole, or are refused", "tests/projects"),
+        # It keeps two slow cores busy for over 40 minutes.
+        _on_lab("projects", "Compose projects move and fail over as a whole, or are refused", "tests/projects", minutes=70),
     )),
     Plan("share 2", background=(_variants(1),), setup=(_LAB, _FLEET), on_lab=(
         _on_lab("modules", "modules, commands, secrets and signals", "tests/integration/modules"),
