@@ -69,7 +69,7 @@ class LeaseController:
             self._new.discard(event.id)
 
     def guard_new(self):
-        """Arm the containers that replace guarded ones while the ring is out of reach, so that no pass can adopt them. Raises as the engine does."""
+        """Arm the containers that replace guarded ones while the ring is out of reach and no pass can adopt them. Raises as the engine does."""
         term = self._fencing.term
         self._new -= self._fencing.known()
         if not self._new or self._lease.overdue() is None:

@@ -8,17 +8,9 @@ from __future__ import annotations
 import pytest
 from simulator.fixtures.dead_docker import running
 from simulator.fixtures.exclusive import cut_off, reconnect
-from simulator.fixtures.host_down import ALWAYS
-from simulator.fixtures.standby import LABELS, fail_over, fleet_with
+from simulator.fixtures.standby import LABELS, fail_over, fleet_with, recreate
 
 FAST = {"ringfleet.standby.failover": "fast"}
-
-
-def recreate(host, labels):
-    ident = host.engine.inspect("db")["Id"]
-    host.engine.stop(ident, 1)
-    host.engine.remove(ident)
-    host.engine.run("db", "db:1", labels, restart=ALWAYS, Binds=["rows:/var/lib/db"])
 
 
 def cut_off_for(seconds, **labels):

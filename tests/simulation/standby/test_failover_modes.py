@@ -9,19 +9,14 @@ from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRo
 from ansible_collections.ringfleet.core.plugins.module_utils.version import VERSION
 from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.exclusive import cut_off, power_off, power_on, reconnect
-from simulator.fixtures.host_down import ALWAYS
 from simulator.fixtures.metrics import number
-from simulator.fixtures.standby import LABELS, VOLUME, copies, fail_over, new_fleet, read, state, write
+from simulator.fixtures.standby import LABELS, VOLUME, copies, fail_over, new_fleet, read, recreate, state, write
 
 LABEL = "ringfleet.standby.failover"
 
 
 def deploy(fleet, mode, **labels):
-    engine = fleet["h1"].engine
-    ident = engine.inspect("db")["Id"]
-    engine.stop(ident, 1)
-    engine.remove(ident)
-    engine.run("db", "db:1", {**LABELS, LABEL: mode, **labels}, restart=ALWAYS, Binds=["rows:/var/lib/db"])
+    recreate(fleet["h1"], {**LABELS, LABEL: mode, **labels})
 
 
 def fleet_in(mode, old="", **labels):
