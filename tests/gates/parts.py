@@ -15,7 +15,7 @@ from gates.tests import Pytest
 # Worker processes for tests that share no state, lab or fixed port.
 CORES = os.cpu_count() or 1
 _UPGRADE = "tests/life/test_4_released_version.py::test_an_upgrade_loses_nothing"
-# The shares that run simulated variants beside the lab. The first share leaves no CPU time for them, and the fifth needs idle hosts.
+# So many shares run simulated variants.
 SLICES = 3
 
 
@@ -75,8 +75,6 @@ SHARES = (
     Plan("share 1", setup=(_LAB, _on_lab("upgrade-1.4", "a fleet of 91df784 is upgraded", f"{_UPGRADE}[91df784]")), on_lab=(
         Part("failover", "a host is killed and returns", lab.molecule("failover", "converge")),
         _on_lab("moves", "moves with crashes, full disks and slow links", "tests/integration/moves"),
-        # It keeps two slow cores busy for over 40 minutes.
-        _on_lab("projects", "Compose projects move and fail over as a whole, or are refused", "tests/projects", minutes=70),
     )),
     Plan("share 2", background=(_variants(1),), setup=(_LAB, _FLEET), on_lab=(
         _on_lab("modules", "modules, commands, secrets and signals", "tests/integration/modules"),
@@ -87,7 +85,7 @@ SHARES = (
          setup=(_LAB, _on_lab("upgrade-first", "a fleet of f63470f is upgraded", f"{_UPGRADE}[f63470f]")), on_lab=(
         _on_lab("failures", "hosts freeze, shut down and lose their power or their Docker", "tests/integration/failures"),
     )),
-    Plan("share 4", background=(_variants(3),), setup=(_LAB, _FLEET), on_lab=(
+    Plan("share 4", setup=(_LAB, _FLEET), on_lab=(
         _on_lab("ring", "hosts reboot and are lost for good; the ring is lost", "tests/integration/ring"),
     )),
     Plan("share 5", setup=(_LAB, Part("join", "bare hosts join after a failure; joining again changes nothing",
@@ -120,6 +118,11 @@ SHARES = (
     Plan("share 10", setup=(_LAB, _FLEET), on_lab=(
         _on_lab("five", "two more hosts join, fail, change their address and leave", "tests/five"),
     )),
+    Plan("share 11", setup=(_LAB, _FLEET), on_lab=(
+        # It keeps two slow cores busy for over 40 minutes.
+        _on_lab("projects", "Compose projects move and fail over as a whole, or are refused", "tests/projects", minutes=70),
+    )),
+    Plan("share 12", background=(_variants(3),)),
 )
 # The minor version that runs share 1. When you add a share, choose it so that the present version keeps its own.
 FIRST_TURN = 12
