@@ -195,6 +195,14 @@ class NoRepository(HistoryError):
     """There is no repository of restic at a location."""
 
 
+class WrongPassword(HistoryError):
+    """A repository of restic has no key for a password."""
+
+
+class RotationRefused(RingfleetError):
+    """The fleet's keys cannot be changed or found."""
+
+
 class ReplayFailed(HistoryError):
     """The streamed log of a database cannot be replayed onto its copy."""
 

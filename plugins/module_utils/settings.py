@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING, Any
 
 from . import tunnel_range
 from .errors import ConfigError
+from .keyring import Keyring
 from .names import RESERVED_FACTS, check_host_name, is_fact_name
 from .notation import duration_s, number
 
@@ -120,7 +121,7 @@ else:
 @dataclass(frozen=True)
 class Secrets:
     """The password of the store, the sealing key (32 bytes), the fence agent of this host, and the variables ringfleet_offsite, ringfleet_notify and
-    ringfleet_ping_url. Must never be logged.
+    ringfleet_ping_url. ``generation``, ``lineage``: see data/history/lineage.py. Must never be logged.
     """
     store_user: str
     store_password: str
@@ -129,6 +130,8 @@ class Secrets:
     offsite: dict = None
     notify: list = None
     ping_url: str = None
+    generation: int = 1
+    lineage: str = ''
 
     def __repr__(self):
         return 'Secrets(store_user=%r, ...)' % self.store_user
@@ -272,10 +275,16 @@ def load_secrets(path):
                if not isinstance(data.get(name), str) or not data[name]]
     if missing:
         raise ConfigError('%s: does not contain %s' % (path, ', '.join(missing)), 'Run the playbook ringfleet.core.join again.')
+    keys = [_key_in(data, name, path) if data.get(name) else b'' for name in ('seal_key', 'first_key', 'former_key')]
+    return Secrets(data['store_user'], data['store_password'], Keyring(*keys, bool(data.get('writes_former'))), data.get('fence'), data.get('offsite'),
+                   data.get('notify'), data.get('ping_url'), data.get('generation', 1), data.get('lineage', ''))
+
+
+def _key_in(data, name, path):
     try:
-        key = base64.b64decode(data['seal_key'], validate=True)
+        key = base64.b64decode(data[name], validate=True)
     except binascii.Error as exc:
-        raise ConfigError('%s: seal_key is not valid base64' % path, 'Run ringfleet.core.join again.') from exc
+        raise ConfigError('%s: %s is not valid base64' % (path, name), 'Run ringfleet.core.join again.') from exc
     if len(key) != 32:
-        raise ConfigError('%s: seal_key has %d bytes, must have 32' % (path, len(key)), 'Run ringfleet.core.join again.')
-    return Secrets(data['store_user'], data['store_password'], key, data.get('fence'), data.get('offsite'), data.get('notify'), data.get('ping_url'))
+        raise ConfigError('%s: %s has %d bytes, must have 32' % (path, name, len(key)), 'Run ringfleet.core.join again.')
+    return key

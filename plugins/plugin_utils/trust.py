@@ -13,6 +13,8 @@ import hmac
 
 MIN_SECRET_LENGTH = 32
 MIN_DISTINCT = 10
+# The keys of all generations must fit into one argument of restic.
+MAX_GENERATION = 1000
 _SALT = b"ringfleet.core trust v1"
 _BLOCK = hashlib.sha256().digest_size
 
@@ -34,6 +36,14 @@ def check_secret(secret: object) -> bytes:
         raise TrustError(f"ringfleet_secret has only {len(set(secret))} different characters. "
                          "Put the output of 'openssl rand -base64 48' into the vault")
     return secret.encode("utf-8")
+
+
+def for_generation(secret: object, generation: object) -> str:
+    """The text from which the keys of a generation derive; for the first one the secret itself. :raises TrustError: one of them is invalid."""
+    text = str(generation).strip()
+    if not text.isdecimal() or not 1 <= int(text) <= MAX_GENERATION:
+        raise TrustError(f"ringfleet_key_generation must be a whole number from 1 to {MAX_GENERATION}")
+    return check_secret(secret).decode("utf-8") if int(text) == 1 else key(secret, f"generation/{int(text)}")
 
 
 def derive(secret: object, purpose: str, length: int) -> bytes:

@@ -15,6 +15,7 @@ import os
 import zlib
 
 from ..errors import SealError
+from ..keyring import keyring
 
 try:
     from cryptography.exceptions import InvalidTag
@@ -34,14 +35,14 @@ def canonical(spec):
 
 def spec_hash(key, spec):
     """A keyed hash that identifies a spec. Without the key, the hash in a readable row would allow guessing the spec's secrets."""
-    return hmac.new(key, b'spec-hash' + canonical(spec), hashlib.sha256).hexdigest()
+    return hmac.new(keyring(key).first, b'spec-hash' + canonical(spec), hashlib.sha256).hexdigest()
 
 
 def seal(key, name, digest, spec):
     """Encrypts ``spec``; returns bytes."""
     nonce = os.urandom(_NONCE)
     body = zlib.compress(canonical(spec))
-    return _FORMAT + nonce + AESGCM(key).encrypt(nonce, body, _associated_data(name, digest))
+    return _FORMAT + nonce + AESGCM(keyring(key).writing).encrypt(nonce, body, _associated_data(name, digest))
 
 
 def unseal(key, name, digest, sealed):
@@ -53,12 +54,13 @@ def unseal(key, name, digest, sealed):
     if sealed[:1] != _FORMAT:
         raise SealError('The encrypted spec of application %s has an unknown format' % name, 'Upgrade ringfleet on this host.')
     nonce, body = sealed[1:1 + _NONCE], sealed[1 + _NONCE:]
-    try:
-        text = zlib.decompress(AESGCM(key).decrypt(nonce, body, _associated_data(name, digest)))
-    except InvalidTag as exc:
-        raise SealError("The encrypted spec of application %s cannot be decrypted with this host's key" % name,
-                        'Run the playbook ringfleet.core.join for this host, with the same ringfleet_secret as for the others.') from exc
-    return json.loads(text)
+    for each in keyring(key).accepted:
+        try:
+            return json.loads(zlib.decompress(AESGCM(each).decrypt(nonce, body, _associated_data(name, digest))))
+        except InvalidTag:
+            continue
+    raise SealError("The encrypted spec of application %s cannot be decrypted with this host's key" % name,
+                    'Run the playbook ringfleet.core.join for this host, with the same ringfleet_secret as for the others.')
 
 
 def _associated_data(name, digest):

@@ -45,6 +45,7 @@ from ..network.mesh.netfilter import Netfilter
 from ..network.shared.namespaces import Namespaces
 from ..network.surroundings.host import Host
 from ..network.tunnel.device import Device
+from ..network.tunnel.encryption import Encryption
 from ..rpc.client import deploy_socket
 from ..rpc.server import DEPLOYING, Server
 from ..store.cassandra import CassandraStore
@@ -116,10 +117,11 @@ def _build(settings, secrets, log, wake, make_store):
     watcher = Watcher(Outside(settings, secrets.seal_key, clock, store, engine, Cgroups(), transfer,
                               lambda name, size: Workers(name, size, on_bug, wake),
                               events, me, free_disk, probe, post, HostFiles(settings.state_dir, WriteWatch()), Netfilter(cache), log, run_command,
-                              Processes(), Namespaces(), Device(cache=cache), Datagrams(settings.address, settings.guard_port), execute, secrets.fence,
+                              Processes(), Namespaces(), Device(Encryption(generation=secrets.generation), cache),
+                              Datagrams(settings.address, settings.guard_port), execute, secrets.fence,
                               SystemdNode(settings.repaired_file),
                               Host(cache), Freezer(settings.guard_orders_file, me.boot_id, USER), offsite=offsite_of(secrets.offsite),
-                              receivers=receivers_of(secrets.notify, secrets.ping_url)), wake)
+                              lineage=secrets.lineage, receivers=receivers_of(secrets.notify, secrets.ping_url)), wake)
     return watcher, on_bug
 
 

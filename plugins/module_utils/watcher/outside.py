@@ -87,6 +87,7 @@ class Outside:
     keepalived: Keepalived = field(default_factory=Keepalived)
     disk: Disk = field(default_factory=Disk)
     offsite: Offsite | None = None
+    lineage: str = ''
     sleep: Callable[[float], None] = time.sleep
     receivers: Receivers = Receivers()
     courier: Courier = field(default_factory=Courier)

@@ -192,6 +192,7 @@ from ..network.shared.controller import SharedNetworks
 from ..network.surroundings.controller import Surroundings
 from ..network.switch.controller import TrafficSwitch
 from ..network.switch.diverters import Diverters
+from ..keyring import keyring
 from ..network.tunnel.controller import Tunnel
 from ..network.tunnel.fleet import KnownFleet
 from ..operations.runner import TASK as OPERATIONS_TASK
@@ -366,7 +367,7 @@ class Watcher:
     def _build_base(self, outside: Outside) -> None:
         self.settings, self.me, self.version = outside.settings, outside.me, VERSION
         self.host: str = outside.settings.host
-        self.key, self.clock, self.log = outside.key, outside.clock, outside.log
+        self.key, self.clock, self.log = keyring(outside.key), outside.clock, outside.log
         self.new_pool, self.new_lock, self.for_each = outside.pool, outside.lock, outside.for_each
         self.records, self.free_disk = outside.host_files, outside.free_disk
         self.transfer, self.netfilter = outside.transfer, outside.netfilter
@@ -595,7 +596,8 @@ class Watcher:
         self.disks = FullDisks(self.records.room, self._watched_paths, self.settings.disk_reserve)
 
     def _build_history(self, outside: Outside) -> None:
-        self.access = Access(self.key, self.settings.ring, outside.offsite, self.engine)
+        self.access = Access(self.key, self.settings.ring, outside.offsite, self.engine,
+                             outside.lineage)
         self.catalogue = Catalogue(
             lambda name: self.shelf.listing(name), for_each=self.for_each, host=self.host,
             recall=lambda *asked: self.offsite.recall(*asked),
@@ -1150,7 +1152,7 @@ class Watcher:
     def _build_notifications(self, outside: Outside) -> None:
         receivers, fleet = outside.receivers, self.settings.ring
         journal = SharedJournal(self.store, self.records, self.clock, self.log)
-        delivery = Delivery(receivers, outside.courier, self.key, self.clock, self.for_each,
+        delivery = Delivery(receivers, outside.courier, self.key.first, self.clock, self.for_each,
                             self.log, self.new_lock())
         self.election = election.Election(
             election.SenderCandidate(self.host, bool(receivers.urls), bool(receivers.ping)),
@@ -1186,7 +1188,7 @@ class Watcher:
         apart('failsafe', self.failsafe.run)
         apart('mesh', self.mesh.run)
         apart('traffic switch', self.traffic_switch.run)
-        apart('tunnel', self.tunnel.run)
+        apart('tunnel', self._follow_tunnel)
         for lane in range(LANES):
             apart('log shipping %d' % (lane + 1), partial(self.streamer.ship, lane))
 
@@ -1620,6 +1622,14 @@ class Watcher:
 
     def _connects_hosts(self) -> bool:
         return bool(self.settings.tunnel_port) and self.host_versions.all_have(_NETWORKS_SINCE)
+
+    def _follow_tunnel(self) -> float:
+        """With a new key, no packet passes until the other hosts know it."""
+        before = self.tunnel.key or self.heartbeats.former.tunnel_key
+        pause_s = self.tunnel.run()
+        if before and self.tunnel.key not in ('', before):
+            self.heartbeats.announce()
+        return pause_s
 
     def _tunnel_problems(self) -> list[Problem]:
         found = list(self.tunnel.problems())

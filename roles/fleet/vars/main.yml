@@ -11,6 +11,17 @@ fleet_variables:
     type: str
     no_log: true
     description: "the fleet's secret, at least 32 characters, in a vault (default: created in the file ringfleet-secret beside the inventory)"
+  ringfleet_key_generation:
+    type: int
+    description: number of the fleet's keys; raise it by one and run the playbook rotate to change them (default 1)
+  ringfleet_former_secret:
+    type: str
+    no_log: true
+    description: "the secret of the generation before, until the playbook rotate has ended (default: the same secret)"
+  ringfleet_former_offsite:
+    type: dict
+    no_log: true
+    description: "the repository from which the playbook rotate copies restore points (default: the one that the hosts had)"
   ringfleet_address:
     type: str
     description: "IP address at which the other members reach this host (default: that of the default route)"
@@ -192,6 +203,10 @@ fleet_playbook_variables:
       type: list
       elements: str
       description: "the hosts to upgrade, separated by commas, or a list (default: all members)"
+  rotate:
+    ringfleet_abandon:
+      type: bool
+      description: go on without the restore points that cannot be read in the former repository outside (default false)
   recover:
     ringfleet_applications:
       type: list

@@ -14,6 +14,8 @@ import hashlib
 import hmac
 import struct
 
+from ...keyring import keyring
+
 # Signs of life: frequent ones for the backups of a host, and rare ones for all members.
 HEARTBEAT, GREETING = 1, 2
 # Each of these names the rows that the receiver should read now.
@@ -39,13 +41,16 @@ def subject_of(ident: str) -> int:
 def encode(key: bytes, route: Route, kind: int, sequence: int, subject: int = ALL) -> bytes:
     """The datagram for a message."""
     body = _BODY.pack(kind, sequence, subject)
-    return body + _code(key, route, body)
+    return body + _code(keyring(key).writing, route, body)
 
 
 def decode(key: bytes, route: Route, data: bytes) -> tuple[int, int, int] | None:
     """(kind, sequence number, subject), or None unless a member has made it for this route."""
     body, code = data[:_BODY.size], data[_BODY.size:]
-    return _BODY.unpack(body) if hmac.compare_digest(code, _code(key, route, body)) else None
+    for each in keyring(key).accepted:
+        if hmac.compare_digest(code, _code(each, route, body)):
+            return _BODY.unpack(body)
+    return None
 
 
 def _code(key: bytes, route: Route, body: bytes) -> bytes:

@@ -15,12 +15,14 @@ from collections.abc import Callable, Mapping
 from contextlib import AbstractContextManager
 from typing import Any
 
+from ...keyring import keyring
+
 Content = dict[str, Any]
 
 
 def signed(key: bytes, host: str, content: Mapping[str, Any]) -> Content:
     """A notice of a host: its content with a code that only members can compute."""
-    return dict(content, code=_code(key, host, content))
+    return dict(content, code=_code(keyring(key).writing, host, content))
 
 
 def verified(key: bytes, host: str, notice: object) -> Content:
@@ -28,8 +30,9 @@ def verified(key: bytes, host: str, notice: object) -> Content:
     if not isinstance(notice, dict):
         return {}
     content = {name: value for name, value in notice.items() if name != 'code'}
-    is_own = hmac.compare_digest(str(notice.get('code')).encode(),
-                                 _code(key, host, content).encode())
+    code = str(notice.get('code')).encode()
+    is_own = any(hmac.compare_digest(code, _code(each, host, content).encode())
+                 for each in keyring(key).accepted)
     return content if is_own else {}
 
 

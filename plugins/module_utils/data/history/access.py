@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 
 from ...engine.interface import Engine
 from ...errors import ConfigError
+from ...keyring import keyring
 from .restic import Location
 
 _KEYS = ('repository', 'password', 'environment', 'append_only')
@@ -51,20 +52,32 @@ def offsite_of(variable: Mapping[str, object] | None) -> Offsite | None:
                    is_append_only)
 
 
+def password_of(key: bytes) -> str:
+    """The password of the repositories of a fleet with this sealing key."""
+    return hmac.new(key, b'history', hashlib.sha256).hexdigest()
+
+
+def tag_of(key: bytes, ring: str) -> str:
+    """Access.fleet. A rotation does not change it."""
+    return hmac.new(keyring(key).first, b'fleet ' + ring.encode(), hashlib.sha256).hexdigest()[:12]
+
+
 class Access:
     """Everything follows from the fleet's secret, so new hosts can open old repositories.
 
     ``fleet``: the tag that tells this fleet's snapshots from others in the same repository.
 
-    :param key: the fleet's sealing key. :param ring: its name.
+    :param key: the fleet's sealing key. :param ring: its name. :param lineage: see lineage.py.
     """
 
-    def __init__(self, key: bytes, ring: str, offsite: Offsite | None, engine: Engine) -> None:
+    def __init__(self, key: bytes, ring: str, offsite: Offsite | None, engine: Engine,
+                 lineage: str = '') -> None:
         self._engine = engine
         self._root = ''
         self.offsite = offsite
-        self.password = hmac.new(key, b'history', hashlib.sha256).hexdigest()
-        self.fleet = hmac.new(key, b'fleet ' + ring.encode(), hashlib.sha256).hexdigest()[:12]
+        self.lineage = lineage
+        self.password, self.fleet = password_of(key), tag_of(key, ring)
+        self._seed = password_of(keyring(key).first)
 
     def folder(self, *below: str) -> str:
         """A folder on the disk of Docker's volumes. Raises as the engine does, the first time."""
@@ -73,7 +86,8 @@ class Access:
 
     def local(self) -> Location:
         """The repository of this host."""
-        return Location(self.folder('repository'), self.password, self.folder('cache'))
+        return Location(self.folder('repository'), self.password, self.folder('cache'),
+                        seed=self._seed)
 
     def parcel(self, folder: str) -> Location:
         """A repository in a folder, in which points travel from one host to another."""

@@ -9,7 +9,7 @@ import heapq
 from collections.abc import Callable, Collection, Iterator
 
 from ...errors import HistoryError
-from . import retention
+from . import lineage, retention
 from .points import Point, in_order, point_in
 from .repository import Repository
 from .restic import Location, Restic, Snapshot
@@ -24,6 +24,7 @@ class Archive(Repository):
     """Its listing has the points that retention wants, and the newest others.
 
     ``unlisted``: the number of the other points. ``watched``: keys that are never left out.
+    ``lineages``: those that its snapshots have.
 
     :param is_local: whether this host has a key. It would otherwise be sent again.
     :param now: returns wall-clock milliseconds.
@@ -35,6 +36,7 @@ class Archive(Repository):
         self._is_local = is_local
         self._now = now
         self.watched: Collection[str] = ()
+        self.lineages: Collection[str] = ()
         self.unlisted, self._lists_all_data = 0, True
 
     def scan(self, **tags: str) -> Iterator[Snapshot]:
@@ -47,12 +49,15 @@ class Archive(Repository):
     def _list(self) -> list[Snapshot]:
         points: dict[str, tuple[Point, list[Snapshot]]] = {}
         images: list[Snapshot] = []
+        lineages = set()
         most, unlisted, lists_all_data = 2 * SPARE, 0, True
         for each in self.scan():
             if (point := point_in(each.tags)) is not None:
                 points.setdefault(point.id, (point, []))[1].append(each)
             elif 'image' in each.tags and len(images) < SPARE:
                 images.append(each)
+            elif lineage.TAG in each.tags:
+                lineages.add(each.tags[lineage.TAG])
             if len(points) > most:
                 for surplus in self._surplus([entry[0] for entry in points.values()]):
                     del points[surplus.id]
@@ -64,7 +69,7 @@ class Archive(Repository):
             images += [each for each in self.scan()
                        if (key := each.tags.get('image')) and each.id not in known
                        if key in needed or self._is_pinned(key)]
-        self.unlisted, self._lists_all_data = unlisted, lists_all_data
+        self.unlisted, self._lists_all_data, self.lineages = unlisted, lists_all_data, lineages
         return [*images, *(each for entry in points.values() for each in entry[1])]
 
     def _surplus(self, points: list[Point]) -> list[Point]:

@@ -20,7 +20,7 @@ from ...lib.problems.problem import Problem
 from ...lib.workers import Workers
 from ...rpc.registry import method
 from ...workloads.host_files import FOLDER, HostFiles
-from . import placement
+from . import lineage, placement
 from .access import Access
 from .archive import Archive
 from .catalogue import RECALL, Catalogue
@@ -140,6 +140,8 @@ class OffsiteCopier:
                 self._listed_at = self._clock.monotonic()
                 return
             self.repository.refresh()
+        if self._access.lineage and self._access.lineage not in self.repository.lineages:
+            lineage.store(self._restic, where, self._access.fleet, self._access.lineage)
         self._seen.put(digest_of(where), True)
         self._listed_at = max(began, self._listed_at or began)
 

@@ -18,7 +18,7 @@ from dataclasses import dataclass, field, replace
 from typing import IO, Any, ContextManager
 from urllib.parse import quote, unquote
 
-from ...errors import HistoryError, NoRepository
+from ...errors import HistoryError, NoRepository, WrongPassword
 from ...lib.commands import scope
 from ...lib.redaction import credentials_in, redacted
 from ...lib.timestamps import time_of
@@ -48,12 +48,16 @@ Folder = Callable[[], ContextManager[str]]
 
 @dataclass(frozen=True)
 class Location:
-    """A repository. ``environment``: its credentials. ``scratch``: for restic's own files."""
+    """A repository. ``environment``: its credentials. ``scratch``: for restic's own files.
+
+    ``seed``: new repositories with the same one split files alike. By default the password.
+    """
 
     repository: str = field(repr=False)
     password: str = field(repr=False)
     scratch: str
     environment: Mapping[str, str] = field(default_factory=dict, repr=False)
+    seed: str = field(default='', repr=False)
 
 
 @dataclass(frozen=True)
@@ -122,16 +126,45 @@ class Restic:
             *LEAST, shown.partition(' compiled')[0].strip()[:60])
 
     def init(self, where: Location) -> None:
-        """Create a repository. All with the same password split files alike."""
+        """Create a repository."""
         with contextlib.ExitStack() as stack:
             like = {}
             # A repository that wastes room outside is better than none.
             with contextlib.suppress(OSError, ValueError):
                 os.makedirs(where.scratch, mode=0o700, exist_ok=True)
                 folder = stack.enter_context(tempfile.TemporaryDirectory(dir=where.scratch))
-                like = _as_source(Location(folder, write_template(folder, where.password), ''))
+                password = write_template(folder, where.seed or where.password)
+                like = _as_source(Location(folder, password, ''))
             options = ['--copy-chunker-params'] if like else []
             self._run(where, ['init', '--no-cache', *options], more=like, timeout_s=_LIST_S)
+
+    def identity(self, where: Location) -> str:
+        """The id of a repository. Copies of its files have the same, and the same master key.
+
+        :raises NoRepository, WrongPassword: among others.
+        """
+        with self._ended(where, ['cat', '--no-lock', 'config'], is_idle=False,
+                         timeout_s=_LIST_S) as ended:
+            return str(json.load(ended.checked())['id'])
+
+    def key_of(self, where: Location) -> str:
+        """The id of a key file that the password opens, or ''."""
+        with self._ended(where, ['key', 'list', '--no-lock', '--json'], is_idle=False,
+                         timeout_s=_LIST_S) as ended:
+            if isinstance(ended.failure, WrongPassword):
+                return ''
+            return str(next(each['id'] for each in json.load(ended.checked()) if each['current']))
+
+    def add_key(self, where: Location, password: str) -> None:
+        """Let another password open the repository too."""
+        self._run(where, ['unlock'], is_idle=False)
+        self._run(where, ['key', 'add', *_WAIT_FOR_LOCK, '--new-password-file', '/dev/stdin'],
+                  chunks=[password.encode()], is_idle=False)
+
+    def remove_key(self, where: Location, ident: str) -> None:
+        """Remove a key file. restic refuses that for the one of ``where``."""
+        self._run(where, ['unlock'], is_idle=False)
+        self._run(where, ['key', 'remove', *_WAIT_FOR_LOCK, ident], is_idle=False)
 
     def snapshots(self, where: Location, tags: Mapping[str, str]) -> list[Snapshot]:
         """The snapshots that have all these tags. :raises NoRepository: there is none."""
@@ -297,10 +330,10 @@ class Restic:
                 status, failure = _wait(process, chunks, timeout_s, progress), None
                 if status:
                     errors.seek(max(0, errors.seek(0, os.SEEK_END) - _LAST_BYTES))
-                    failure = (NoRepository if status == _MISSING else HistoryError)(
-                        'restic %s %s: %s' % (
-                            words[0], 'got no answer' if status < 0 else 'failed',
-                            _cause(errors.read().decode('utf-8', 'replace'), where) or 'no output'))
+                    last = errors.read().decode('utf-8', 'replace')
+                    failure = _kind_of(status, last)('restic %s %s: %s' % (
+                        words[0], 'got no answer' if status < 0 else 'failed',
+                        _cause(last, where) or 'no output'))
                 with _as_text(output) as shown, _as_text(errors) as said:
                     yield _Ended(status, shown, said, failure)
         except OSError as exc:
@@ -314,6 +347,13 @@ class Restic:
         # restic must not outlive the watcher, which keeps others from writing to its folder.
         return [*apart, 'setpriv', '--pdeathsig', 'INT',
                 *(['nice', '-n', '19', 'ionice', '-c', '3', '-t'] if is_idle else [])]
+
+
+def _kind_of(status: int, said: str) -> type[HistoryError]:
+    if status == _MISSING:
+        return NoRepository
+    # restic 0.17.0 has no exit status for it.
+    return WrongPassword if 'wrong password or no key found' in said else HistoryError
 
 
 def _in_memory() -> IO[bytes]:

@@ -32,9 +32,11 @@ class Encryption:
     """The methods raise NetworkError if a command fails.
 
     :param device: the name of the network device.
+    :param generation: that of the fleet's keys. The device gets a new key with each.
     """
 
-    def __init__(self, device: str = 'ringfleet-wg') -> None:
+    def __init__(self, device: str = 'ringfleet-wg', generation: int = 1) -> None:
+        self._alias = 'generation-%d' % generation if generation > 1 else ''
         self.device = device
         self._route = '{dst} dev %s table %d' % (device, _TABLE)
 
@@ -48,9 +50,12 @@ class Encryption:
         if not link:
             self._create()
         (private, public, present, *_mark), *_others = self._dump()
-        if private == '(none)':
+        is_outdated = self._alias not in ('', link.get('ifalias'))
+        if private == '(none)' or is_outdated:
             _run('wg', 'set', self.device, 'private-key', '/dev/stdin', text=_run('wg', 'genkey'))
             public = self._dump()[0][1]
+        if is_outdated:
+            _run('ip', 'link', 'set', self.device, 'alias', self._alias)
         if present != str(port):
             _run('wg', 'set', self.device, 'listen-port', str(port))
         if not link or link['mtu'] != mtu or 'UP' not in link['flags']:
