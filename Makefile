@@ -35,7 +35,7 @@ test: ## run the tests for every change and print a summary (PARTS="a b": only t
 	@PYTHONPATH= $(ROOT)/tests/gates/bootstrap.sh $(if $(PARTS),,lab)
 	@$(PY) -m gates $(PARTS)
 
-test-share: bootstrap ## run this minor version's share of the other tests, as CI does after make test (SHARE=1 to 12: that one)
+test-share: bootstrap ## run this minor version's share of the other tests, as CI does after make test (SHARE=1 to 13: that one)
 	@$(PY) -m gates --share $(SHARE)
 
 test-all: bootstrap ## run make test and all shares (five hours)

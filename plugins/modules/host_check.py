@@ -91,6 +91,17 @@ options:
     description: Certificate of the fleet's certificate authority as PEM.
     type: str
     required: true
+  generation:
+    description: Generation of the fleet's keys.
+    type: int
+    default: 1
+    version_added: 1.16.0
+  membership:
+    description: A host that is V(rotating) its keys or has V(left) the fleet may have other keys.
+    type: str
+    choices: [usual, rotating, left]
+    default: usual
+    version_added: 1.16.0
   systems:
     description: Supported operating systems, ID and list of VERSION_ID as in C(/etc/os-release).
     type: dict
@@ -222,6 +233,7 @@ def main():
         'tunnel_encryption_port': {'type': 'int', 'default': 0}, 'tunnel_range': {'type': 'str', 'default': '198.18.0.0/15'},
         'datacenter': {'type': 'str', 'default': 'dc1'}, 'rack': {'type': 'str', 'default': 'rack1'}, 'tokens': {'type': 'int', 'default': 16, 'no_log': False},
         'authority': {'type': 'str', 'required': True}, 'systems': {'type': 'dict', 'required': True}, 'memory_mb': {'type': 'int', 'default': 0},
+        'generation': {'type': 'int', 'default': 1}, 'membership': {'type': 'str', 'default': 'usual', 'choices': ['usual', 'rotating', 'left']},
         'disk_mb': {'type': 'int', 'default': 0}}, supports_check_mode=True)
     report(module, lambda: check(module.params, module.warn))
 

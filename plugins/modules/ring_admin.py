@@ -46,6 +46,10 @@ options:
         description: Password of the watcher whose host is admitted.
         type: str
         default: ""
+      former:
+        description: Password of the administrator before a rotation, which is used while the ring still has it.
+        type: str
+        default: ""
       reader:
         description: Password of the read-only user.
         type: str
@@ -100,7 +104,7 @@ def main():
         'command': {'type': 'str', 'required': True, 'choices': list(COMMANDS)}, 'config': {'type': 'dict', 'required': True},
         'passwords': {'type': 'dict', 'required': True, 'no_log': False, 'options': {
             'admin': secret, 'watcher': secret, 'host': {'type': 'str', 'default': '', 'no_log': True},
-            'reader': {'type': 'str', 'default': '', 'no_log': True}}},
+            'former': {'type': 'str', 'default': '', 'no_log': True}, 'reader': {'type': 'str', 'default': '', 'no_log': True}}},
         'program': {'type': 'list', 'elements': 'str', 'default': ['/opt/ringfleet/venv/bin/python', '-m', 'ringfleet.ringadmin.main']}})
     # Without empty ones: programs of older versions do not know all of them.
     given = dict(module.params['config'], **{'%s_password' % user: text for user, text in module.params['passwords'].items() if text})

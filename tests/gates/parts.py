@@ -123,6 +123,9 @@ SHARES = (
         _on_lab("projects", "Compose projects move and fail over as a whole, or are refused", "tests/projects", minutes=70),
     )),
     Plan("share 12", background=(_variants(3),)),
+    Plan("share 13", setup=(_LAB,), on_lab=(
+        _on_lab("rotation", "the keys change under load; a stolen host's files open nothing", "tests/rotation", minutes=70),
+    )),
 )
 # The minor version that runs share 1. When you add a share, choose it so that the present version keeps its own.
 FIRST_TURN = 12

@@ -42,6 +42,7 @@ STANDALONE = {
     "guard": set(), "host_state": {"errors", "version", "tunnel_range"},
     "cli": {"errors", "names", "model", "settings", "lib", "rpc", "version", "notation"},
     "ringadmin": {"errors", "names", "model", "settings", "lib", "store"},
+    "rotation": {"errors", "names", "settings", "lib", "engine", "store", "cluster", "network", "data", "failover", "ringadmin"},
 }
 # The watcher and the guard exchange files and share the code that reads and writes them.
 SHARED = {("cluster", "guard"), ("watcher", "guard")}
@@ -61,7 +62,7 @@ PURE = (
     "network/surroundings/starters.py", "network/mesh/port_users.py",
     "cluster/ring/view.py", "cluster/ring/splits.py", "failover/drill/result.py", "failover/drill/route.py", "failover/drill/texts.py",
     "failover/drill/application.py", "watcher/notify/journal.py", "data/history/placement.py",
-    "jobs/job.py",
+    "jobs/job.py", "cluster/rotation.py", "rotation/inventory.py", "rotation/exposed.py",
     "deploy/supervision/verdict.py", "deploy/supervision/baseline.py", "deploy/supervision/failure.py", "deploy/supervision/texts.py",
     "lib/problems/*.py", "watcher/status/causes.py", "watcher/status/host_problems.py", "watcher/status/losses.py",
 )

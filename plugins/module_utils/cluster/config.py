@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 
 from ..errors import ConfigError, Conflict
 from ..from_dict import FromDict
+from . import rotation
 from .scheduler.score import Weights
 from ..store.values import put_value, value_at
 
@@ -70,6 +71,10 @@ class ClusterConfig:
         changed = self._set(PAUSE, pause, self.pause().reason == pause.reason)
         self.pause()
         return changed
+
+    def last_rotation(self):
+        """The last rotation of the keys."""
+        return value_at(self._store, rotation.KEY, rotation.Rotation)
 
     def waits(self, host):
         """The Waits of a host that is down."""

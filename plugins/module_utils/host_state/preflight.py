@@ -76,6 +76,7 @@ def gather(wanted, root='/', watcher=None):
         'seeds': [seed for seed in (_text(r'seeds: ["\']?([^"\'\n]*)', config) or '').split(',') if seed],
         'place': _place(config, _read(path('etc/ringfleet/node/cassandra-rackdc.properties'))),
         'authority': _read(path('etc/ringfleet/tls/ca.pem')),
+        'generation': int(_text(r'^    "generation": (\d+)', _read(path('etc/ringfleet/secret.json'))) or 0),
         'version': _numbers(_VERSION, ''.join(map(_read, glob.glob(path('opt/ringfleet/venv/lib/python*/site-packages/ringfleet/version.py'))))),
         'ports_in_use': [] if running else [port for port in wanted['own_ports'] if _connect(wanted['address'], port) == ''],
         'tunnel_port_in_use': _has_other_user(wanted['tunnel_port'], path('sys/class/net/ringfleet')),
@@ -157,8 +158,7 @@ def _ring_problems(facts, wanted):
         yield 'the host belongs to the ring %r, not to %r. Set ringfleet_ring, or remove the host from its ring first' % (facts['ring'], wanted['ring'])
     if not facts['joined']:
         return
-    if facts['authority'].strip() != wanted['authority'].strip():
-        yield 'the host joined with another ringfleet_secret or certificate authority. Use that one; the secret of a ring cannot be changed by a run'
+    yield from _other_keys(facts, wanted)
     for what, value in sorted(facts['place'].items()):
         if value is not None and value != str(wanted[what]):
             yield ('its ring node has the %s %s and would not start with %s. Keep %s (%s), or remove the host with the playbook exit and let it join again'
@@ -311,3 +311,16 @@ def _unreachable(peers, ports):
 
 def _dotted(numbers):
     return '.'.join(map(str, numbers))
+
+
+def _other_keys(facts, wanted):
+    """Only the playbook rotate changes the keys of a member. A host that was removed while it was down gets the present ones."""
+    generation, mode = facts.get('generation'), wanted.get('membership')
+    is_same = facts['authority'].strip() == wanted['authority'].strip() and (not generation or generation == wanted['generation'])
+    if is_same or mode == 'rotating':
+        return
+    if mode != 'left':
+        yield ('the host joined with another ringfleet_secret, ringfleet_key_generation (%d) or certificate authority, or a rotation has not ended. '
+               'Use its values, or run the playbook ringfleet.core.rotate' % (generation or 1))
+    elif facts['node_running']:
+        yield 'it has left the fleet, and its ring node runs with other keys. Run "systemctl stop ringfleet-watcher ringfleet-node" there'

@@ -26,6 +26,7 @@ from .config import Config, RingAdminError
 from .session import (
     ADMIN,
     NOT_EXECUTED,
+    READER,
     WATCHER,
     Refused,
     Unreachable,
@@ -49,14 +50,14 @@ _PASSWORD_S = 15.0
 Answer = typing.Dict[str, typing.Any]
 
 
-def role_of(host: str) -> str:
-    """The role of a host's watcher."""
-    return f'{WATCHER}@{host}'
+def role_of(host: str, generation: int = 1) -> str:
+    """The role of a host's watcher. A role has one password, so each generation has its own."""
+    return f'{WATCHER}@{host}' + (f'/{generation}' if generation > 1 else '')
 
 
 def admit(config: Config) -> Answer:
     """Let the watcher of ``host`` log in. ``shared``: whether the role of older versions exists."""
-    name = role_of(config.host)
+    name = role_of(config.host, config.generation)
     role = _quoted(name)
     with connect(config, ADMIN, config.admin_password) as session:
         changed = False
@@ -98,18 +99,33 @@ def expel(config: Config) -> Answer:
 
     ``shared``: whether the host can still use the role of older versions, because others need it.
     """
-    name = role_of(config.host)
     with connect(config, ADMIN, config.admin_password) as session:
         roles = _roles(session)
-        session.execute(f'DROP ROLE IF EXISTS {_quoted(name)}')
+        own = {each for each in roles if each.partition('/')[0] == role_of(config.host)}
+        # Also if it is gone, because an interrupted run may have left it in the caches.
+        for name in sorted({*own, role_of(config.host, config.generation)}):
+            _drop(config, session, name)
         # Another host may have its address by now.
         blocked = config.leaving not in members(session, config.address) and _block(
             session, config.leaving, config.host)
         dropped = WATCHER in roles and _drop_shared(config, session)
-        # Always, because an interrupted run may have dropped the role.
-        _forget(config, session, name)
-        return {'changed': name in roles or blocked or dropped,
+        return {'changed': bool(own) or blocked or dropped,
                 'shared': WATCHER in roles and not dropped}
+
+
+def drop_former(config: Config, session: typing.Any, generation: int) -> None:
+    """Drop the roles that watchers had before a generation."""
+    for name in sorted(_roles(session)):
+        if name.partition('@')[0] == WATCHER and not name.endswith(f'/{generation}'):
+            _drop(config, session, name)
+
+
+def foreign_roles(session: typing.Any) -> list[str]:
+    """The roles that belong to no member, and that no playbook has created."""
+    hosts = session.execute(certain('SELECT host, state FROM ringfleet.hosts'))
+    own = {role_of(row['host']) for row in hosts if row['state'] != 'left'}
+    return sorted(each for each in _roles(session) - {ADMIN, READER}
+                  if each.partition('/')[0] not in own)
 
 
 def readmit(config: Config) -> Answer:
@@ -178,6 +194,11 @@ def _drop_shared(config: Config, session: typing.Any) -> bool:
     return True
 
 
+def _drop(config: Config, session: typing.Any, role: str) -> None:
+    session.execute(f'DROP ROLE IF EXISTS {_quoted(role)}')
+    _forget(config, session, role)
+
+
 def _forget(config: Config, session: typing.Any, role: str) -> None:
     """Let all ring nodes forget a role, which they cache for a day. Open connections end with it.
 
@@ -207,11 +228,14 @@ def _permissions(session: typing.Any, role: str) -> list[str]:
     return sorted(str(row) for row in session.execute(f'LIST ALL PERMISSIONS OF {role}'))
 
 
+def has_tables(session: typing.Any) -> bool:
+    """Whether the table fleet exists. An interrupted creation of the ring leaves none."""
+    return bool(session.execute("SELECT table_name FROM system_schema.tables WHERE keyspace_name "
+                                "= 'ringfleet' AND table_name = 'fleet'").one())
+
+
 def _fleet_keys(session: typing.Any) -> set[str]:
-    """The keys of the table fleet. An interrupted creation of the ring leaves no table."""
-    there = session.execute("SELECT table_name FROM system_schema.tables WHERE keyspace_name = "
-                            "'ringfleet' AND table_name = 'fleet'").one()
-    rows = session.execute(certain('SELECT key FROM ringfleet.fleet')) if there else ()
+    rows = session.execute(certain('SELECT key FROM ringfleet.fleet')) if has_tables(session) else ()
     return {row['key'] for row in rows}
 
 

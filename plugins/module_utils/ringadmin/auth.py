@@ -6,8 +6,9 @@
 from __future__ import annotations
 
 import time
+from dataclasses import replace
 
-from .session import ADMIN, DEFAULT, READER, WATCHER, Refused, Unreachable, connect
+from .session import ADMIN, DEFAULT, READER, WATCHER, Refused, UnknownUser, Unreachable, connect
 
 POLL_S = 0.5
 
@@ -28,6 +29,35 @@ def ensure(config):
             changed = _ensure_role(session, config, roles, READER, config.reader_password) or changed
     forget_default(config)
     return {'changed': changed}
+
+
+def with_valid_admin(config):
+    """The config with the administrator's former password if the ring still has that. So a host can leave before a prepared rotation begins."""
+    if not config.former_password:
+        return config
+    try:
+        with connect(config, ADMIN, config.admin_password):
+            return config
+    except UnknownUser:
+        return replace(config, admin_password=config.former_password) if accepted(config, ADMIN, config.former_password) else config
+    except (Refused, Unreachable):
+        # The command itself waits or reports that.
+        return config
+
+
+def change_admin(config, password):
+    """Give the administrator a new password, and wait until all nodes accept it. Returns whether it was another one."""
+    if password != config.admin_password:
+        with connect(config, ADMIN, config.admin_password) as session:
+            session.execute(f"ALTER ROLE {ADMIN} WITH PASSWORD = '{password}'")
+    deadline = time.monotonic() + config.timeout
+    for address in (config.address, *config.contact_points):
+        # Only a login makes a node refresh its cache.
+        while not accepted(replace(config, address=address), ADMIN, password):
+            if time.monotonic() > deadline:
+                raise Refused(f'the ring node {address} refuses the new password of {ADMIN}')
+            time.sleep(POLL_S)
+    return password != config.admin_password
 
 
 def _ensure_role(session, config, roles, name, password):

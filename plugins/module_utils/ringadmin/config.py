@@ -22,6 +22,7 @@ class Config:
     ``timeout``: seconds to wait for slow operations. ``max_skew``: seconds by which the clock of a joining host may
     differ from a member's. ``repaired``: whether a repair was run since the last answer.
     ``host``: name of the host whose access a command changes; ``host_password``: the password of its watcher.
+    ``generation``: that of the keys; ``former_password``: the administrator's in the generation before.
     ``leaving``: address of a host that leaves for good; ``dead``: it is down for good; ``gone``: its node has left the ring.
     """
 
@@ -37,6 +38,8 @@ class Config:
     ca_file: str = '/etc/ringfleet/tls/ca.pem'
     host: str = ''
     host_password: str = ''
+    generation: int = 1
+    former_password: str = ''
     leaving: str = ''
     dead: bool = False
     gone: bool = False

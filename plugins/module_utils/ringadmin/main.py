@@ -12,7 +12,7 @@ import json
 import sys
 
 from ..lib.redaction import redacted
-from . import access, others, removal, replication, schema, setup, status, unit
+from . import access, auth, others, removal, replication, schema, setup, status, unit
 from .config import RingAdminError, load
 
 COMMANDS = {
@@ -48,7 +48,7 @@ def main(argv=None):
         else:
             with open(options.config, encoding='utf-8') as stream:
                 config = load(stream)
-        result = COMMANDS[options.command](config)
+        result = COMMANDS[options.command](auth.with_valid_admin(config))
     except RingAdminError as error:
         return _failed(str(error), config)
     except Exception as error:  # pylint: disable=broad-except
@@ -61,7 +61,7 @@ def main(argv=None):
 def _failed(text, config):
     """Print an error. Passwords are masked, because the server may quote the statement that contained them."""
     if config:
-        text = redacted(text, (config.admin_password, config.watcher_password, config.reader_password, config.host_password))
+        text = redacted(text, (config.admin_password, config.watcher_password, config.reader_password, config.host_password, config.former_password))
     sys.stdout.write(json.dumps({'error': text}) + '\n')
     return 1
 

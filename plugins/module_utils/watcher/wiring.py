@@ -187,7 +187,7 @@ from ..network.address.controller import VirtualAddress
 from ..network.mesh.api import PortApi
 from ..network.mesh.claims import Claims
 from ..network.mesh.controller import Mesh
-from ..network.shared.bookkeeper import Bookkeeper, SealedBook
+from ..network.shared.bookkeeper import BOOK_KEY, Bookkeeper, SealedBook
 from ..network.shared.controller import SharedNetworks
 from ..network.surroundings.controller import Surroundings
 from ..network.switch.controller import TrafficSwitch
@@ -496,7 +496,7 @@ class Watcher:
                 last_pass=self.last_pass, members=self.members, settings=self.settings),
             self.clock, outside.tunnel_device)
         books = HostValues(
-            self.store, 'containers on shared networks of %s', SealedBook, self._hosts,
+            self.store, BOOK_KEY, SealedBook, self._hosts,
             lambda host: self.shared_networks.number if host == self.host
             else self._load_of(host).shared)
         self.shared_networks = SharedNetworks(

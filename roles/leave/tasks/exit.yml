@@ -76,3 +76,10 @@
 - name: Take its access to the ring
   ansible.builtin.include_tasks: "{{ leave_expel }}"
   when: not ansible_check_mode
+
+- name: Advise new keys
+  ansible.builtin.debug:
+    msg: >-
+      The disk of {{ fleet_targets[0] }} still has the keys of the fleet's configuration and restore points. If somebody else may get it, raise
+      ringfleet_key_generation and run the playbook ringfleet.core.rotate. See docs/security.md.
+  when: ringfleet_dead | default(false) | bool

@@ -12,6 +12,10 @@ member_witness: false
 member_busybox: true
 member_ca_certificate: ""
 member_ca_key: ""
+member_key_generation: 1
+member_former_secret: ""
+member_former_offsite: {}
+member_rotation: {}
 
 member_storage_port: 7000
 member_native_port: 9042

@@ -19,6 +19,22 @@ argument_specs:
         description: The fleet's secret, at least 32 characters. All passwords, keys and certificates are derived from it.
         type: str
         required: true
+      member_key_generation:
+        description: Generation of the fleet's keys. Only the playbook rotate can raise it.
+        type: int
+        default: 1
+      member_former_secret:
+        description: The secret of the generation before, if that was another one.
+        type: str
+        default: ""
+      member_former_offsite:
+        description: The repository from which a rotation copies restore points, if not the one that the hosts had.
+        type: dict
+        default: {}
+      member_rotation:
+        description: Private to the playbook rotate.
+        type: dict
+        default: {}
       member_cassandra_archive:
         description:
           - Binary archive of Apache Cassandra 5.0, a path on the controller or a URL. Only hosts that lack this version receive it.

@@ -17,8 +17,12 @@
     datacenter: "{{ member_datacenter }}"
     rack: "{{ member_rack }}"
     tokens: "{{ member_cassandra_settings.num_tokens | default(member_tokens) }}"
-    authority: "{{ member_secret | ringfleet.core.ca_certificate(member_ca_certificate, member_ca_key) }}"
+    authority: "{{ member_root | ringfleet.core.ca_certificate(member_ca_certificate, member_ca_key) }}"
+    generation: "{{ member_key_generation }}"
+    membership: "{{ 'rotating' if member_rotation else 'left' if inventory_hostname in member_left else 'usual' }}"
     systems: "{{ member_systems }}"
     memory_mb: "{{ member_min_memory_mb }}"
     disk_mb: "{{ member_min_disk_mb }}"
   register: member_checked
+  vars:
+    member_left: "{{ member_known | selectattr('state', 'equalto', 'left') | map(attribute='host') }}"

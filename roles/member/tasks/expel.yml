@@ -3,7 +3,7 @@
 - name: Take its access to the ring
   ringfleet.core.ring_admin:
     command: expel
-    config: "{{ member_ring_config | combine({'host': member_leaving_host, 'leaving': member_leaving}) }}"
+    config: "{{ member_access | combine({'host': member_leaving_host, 'leaving': member_leaving}) }}"
     passwords: "{{ member_passwords }}"
     program: "{{ member_ringadmin }}"
   register: member_expelled

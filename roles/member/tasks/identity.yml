@@ -17,7 +17,7 @@
   ringfleet.core.identity_check:
     name: "{{ inventory_hostname }}"
     inventory: "{{ member_hosts }}"
-    hosts: "{{ member_asked.results | default([]) | selectattr('hosts', 'defined') | map(attribute='hosts') | last | default([]) }}"
+    hosts: "{{ member_known }}"
     guard_port: "{{ member_guard_port }}"
   register: member_identity
 

@@ -26,17 +26,19 @@
     links:
       - { path: "{{ member_home }}/lib/agent-jamm", target: "jamm-*.jar" }
     ssh_keys:
-      - { path: /etc/ringfleet/ssh/id_ed25519, comment: "ringfleet {{ inventory_hostname }}" }
+      - { path: "{{ member_ssh_key }}", comment: "ringfleet {{ inventory_hostname }}" }
+    absent: "{{ [] if member_step == 'trust' else ['/etc/ringfleet/tls/next.pem'] }}"
     files:
       - path: /etc/ringfleet/tls/ca.pem
-        content: "{{ member_certificate.ca }}"
-      - path: /etc/ringfleet/tls/node.pem
+        content: "{{ member_authorities }}"
+      # The node keeps its certificate until all hosts trust the new authority.
+      - path: "/etc/ringfleet/tls/{{ 'next' if member_step == 'trust' else 'node' }}.pem"
         secret: "{{ member_certificate.key }}{{ member_certificate.certificate }}{{ member_certificate.ca }}"
         group: ringfleet-node
         mode: "0640"
       # First the password, then nodetool, then the node's options: nodetool works wherever a run ends. A node that asks for no password ignores it.
       - path: "{{ member_jmx_password_file }}"
-        secret: "{{ member_jmx_user }} {{ member_secret | ringfleet.core.derived_password('jmx@' ~ inventory_hostname) }}\n"
+        secret: "{{ member_jmx_user }} {{ member_root | ringfleet.core.derived_password('jmx@' ~ inventory_hostname) }}\n"
         group: ringfleet-node
         mode: "0640"
       - path: "{{ member_nodetool }}"
@@ -99,12 +101,13 @@
         content: "{{ lookup('ansible.builtin.template', 'ringfleet-node.service.j2') }}"
         # Without the seeds, which a running node does not need.
         config: >-
-          {{ member_certificate.certificate ~ member_certificate.ca ~ lookup('ansible.builtin.template', 'jvm.args.j2')
+          {{ member_certificate.certificate ~ member_authorities ~ lookup('ansible.builtin.template', 'jvm.args.j2')
              ~ lookup('ansible.builtin.template', 'cassandra-rackdc.properties.j2')
              ~ lookup('ansible.builtin.template', 'cassandra.yaml.j2', template_vars={'member_seeds': []}) }}
         start: false
   register: member_installed
   vars:
+    member_authorities: "{{ member_certificate.ca ~ (member_rotation.authority if member_has_both_keys else '') }}"
     member_archives:
       - path: "/opt/ringfleet/venv-{{ member_program.key }}"
         source: "{{ member_program.path }}"

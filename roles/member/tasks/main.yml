@@ -32,6 +32,10 @@
 - name: Install ringfleet
   ansible.builtin.import_tasks: install.yml
 
+- name: Find the former keys of a rotated fleet
+  ansible.builtin.include_tasks: lineage.yml
+  when: member_is_rotated and not member_rotation
+
 - name: Start the ring node
   ansible.builtin.import_tasks: ring.yml
   when: not ansible_check_mode

@@ -32,6 +32,12 @@
     program: "{{ member_ringadmin }}"
   when: member_checked.joined and not member_restarts
 
+- name: Let the node read its certificates again
+  ansible.builtin.command:
+    cmd: "{{ member_nodetool }} reloadssl"
+  changed_when: true
+  when: member_has_both_keys
+
 # The watchers need the tables of their version.
 - name: Update the ring
   ansible.builtin.include_tasks: update_ring.yml

@@ -3,7 +3,7 @@
 # its name later.
 - name: Read the key of this host
   ansible.builtin.slurp:
-    src: /etc/ringfleet/ssh/id_ed25519.pub
+    src: "{{ member_ssh_key }}.pub"
   register: member_host_key
   # In check mode, a new host has none.
   failed_when: member_host_key is failed and not ansible_check_mode
@@ -12,14 +12,21 @@
 - name: Let the watcher log in to the ring
   ringfleet.core.ring_admin:
     command: admit
-    config: "{{ member_ring_config | combine({'host': inventory_hostname}) }}"
+    config: "{{ member_access | combine({'host': inventory_hostname}) }}"
     passwords: "{{ member_passwords | combine({'host': member_watcher_secrets.store_password}) }}"
     program: "{{ member_ringadmin }}"
   register: member_admitted
   when: not ansible_check_mode
 
+- name: Let the present password open the restore points of this host
+  ringfleet.core.rotation:
+    command: adopt
+    request: "{{ member_key_request | to_json }}"
+  when: member_is_rotated
+
 - name: Start the watcher
   ringfleet.core.host_state:
+    absent: "{{ member_former_ssh_keys }}"
     files:
       - path: /etc/ringfleet/secret.json
         secret: "{{ member_watcher_secrets | to_nice_json }}\n"

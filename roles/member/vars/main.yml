@@ -1,6 +1,7 @@
 ---
 member_address: "{{ member_hosts[inventory_hostname] }}"
 member_peers: "{{ member_hosts | dict2items | rejectattr('key', 'equalto', inventory_hostname) | items2dict }}"
+member_known: "{{ member_asked.results | default([]) | selectattr('hosts', 'defined') | map(attribute='hosts') | last | default([]) }}"
 
 member_data_dir: /var/lib/ringfleet/node
 member_native_dir: /opt/ringfleet/native
@@ -11,7 +12,9 @@ member_python: /opt/ringfleet/venv/bin/python
 member_java: "{{ member_checked.java or {'path': '/usr/bin/java', 'version': 17} }}"
 # The ring node is new to the ring, or was removed from it while the host was down.
 member_joins: "{{ not member_checked.joined or (member_removal | default({})).removed | default(false) }}"
-member_restarts: "{{ member_checked.joined and 'ringfleet-node.service' in member_installed.outdated }}"
+# A rotation restarts each node only once, in its last step.
+member_restarts: >-
+  {{ member_checked.joined and 'ringfleet-node.service' in member_installed.outdated and not (member_has_both_keys and member_checked.node_running) }}
 member_restic_release: "{{ member_restic_releases[member_checked.architecture] | default({'archive': '', 'checksum': ''}) }}"
 member_restic_source: "{{ member_restic_archive or member_restic_release.archive }}"
 member_restic_digest: "{{ member_restic_checksum or ('' if member_restic_archive else member_restic_release.checksum) }}"
@@ -35,7 +38,40 @@ member_repaired_file: /var/lib/ringfleet/repaired
 member_guard_orders: /var/lib/ringfleet/guard/orders.json
 member_guard_receipt: /run/ringfleet-guard/receipt.json
 
-member_certificate: "{{ member_secret | ringfleet.core.host_certificate(inventory_hostname, member_address, member_ca_certificate, member_ca_key) }}"
+# All keys and passwords of a generation derive from its root. See docs/contributing/secrets.md.
+member_root: "{{ member_secret | ringfleet.core.for_generation(member_key_generation) }}"
+member_former_root: "{{ (member_former_secret or member_secret) | ringfleet.core.for_generation([member_key_generation | int - 1, 1] | max) }}"
+member_is_rotated: "{{ member_key_generation | int > 1 }}"
+member_step: "{{ member_rotation.step | default('') }}"
+member_has_both_keys: "{{ member_step in ['trust', 'switch'] }}"
+member_ssh_key: "/etc/ringfleet/ssh/id_ed25519{{ '-%d' % (member_key_generation | int) if member_is_rotated else '' }}"
+member_former_ssh_keys: >-
+  {{ ['/etc/ringfleet/ssh/id_ed25519'] | product([''] + range(2, member_key_generation | int) | map('regex_replace', '^', '-') | list, ['', '.pub'])
+     | map('join') | list if member_is_rotated and not member_has_both_keys else [] }}
+member_lineage: "{{ member_rotation.lineage | default(member_found_lineage | default('')) }}"
+member_former_keys: "{{ member_lineage | ringfleet.core.former_keys(member_root | ringfleet.core.derived_key('lineage'), member_ring) }}"
+member_key_request:
+  config: "{{ member_ring_config | combine({'host': inventory_hostname, 'storage_port': member_storage_port}) }}"
+  generation: "{{ member_key_generation | int }}"
+  keys:
+    admin: "{{ member_passwords.admin }}"
+    seal: "{{ member_root | ringfleet.core.derived_key('seal') }}"
+    lineage: "{{ member_root | ringfleet.core.derived_key('lineage') }}"
+  former:
+    admin: "{{ member_passwords.former }}"
+    seal: "{{ member_former_root | ringfleet.core.derived_key('seal') }}"
+    lineage: "{{ member_former_root | ringfleet.core.derived_key('lineage') }}"
+  earlier: >-
+    {% set found = [] %}{% for each in range(1, member_key_generation | int) -%}
+    {% set _ = found.append(member_secret | ringfleet.core.for_generation(each) | ringfleet.core.derived_key('seal')) %}{% endfor %}{{ found }}
+  authority: "{{ member_certificate.ca }}"
+  offsite: "{{ member_offsite }}"
+  former_offsite: "{{ member_former_offsite }}"
+  step: "{{ member_step }}"
+  lineage: "{{ member_lineage }}"
+  docker_url: "{{ member_watcher_config.docker_url | default('unix:///var/run/docker.sock') }}"
+
+member_certificate: "{{ member_root | ringfleet.core.host_certificate(inventory_hostname, member_address, member_ca_certificate, member_ca_key) }}"
 
 # All members have the same seeds. After a power cut of the whole fleet, nodes that are seeds can start without others.
 member_seeds: "{{ (member_hosts.values() | list)[:3] }}"
@@ -48,9 +84,12 @@ member_repair_time: >-
 
 member_ringadmin: ["{{ member_python }}", -m, ringfleet.ringadmin.main]
 member_passwords:
-  admin: "{{ member_secret | ringfleet.core.derived_password('ringfleet_admin') }}"
-  watcher: "{{ member_secret | ringfleet.core.derived_password('ringfleet_watcher') }}"
-  reader: "{{ member_secret | ringfleet.core.derived_password('ringfleet_reader') }}"
+  admin: "{{ member_root | ringfleet.core.derived_password('ringfleet_admin') }}"
+  watcher: "{{ member_root | ringfleet.core.derived_password('ringfleet_watcher') }}"
+  reader: "{{ member_root | ringfleet.core.derived_password('ringfleet_reader') }}"
+  former: "{{ member_former_root | ringfleet.core.derived_password('ringfleet_admin') if member_is_rotated else '' }}"
+# Programs of older versions know no generation.
+member_access: "{{ member_ring_config | combine({'generation': member_key_generation | int} if member_is_rotated else {}) }}"
 member_ring_config:
   address: "{{ member_address }}"
   contact_points: "{{ member_peers.values() | list }}"
@@ -73,12 +112,20 @@ member_watcher_config: >-
       'tunnel_port': member_tunnel_port, 'tunnel_encryption_port': member_tunnel_encryption_port, 'tunnel_range': member_tunnel_range,
       'metrics_address': member_metrics_address, 'metrics_port': member_metrics_port,
       'hook_command': member_hook_command, 'ring': member_ring, 'ca_file': '/etc/ringfleet/tls/ca.pem'}
-     | combine({'docker_url': ''} if member_witness else {}, member_watcher_settings) }}
+     | combine({'docker_url': ''} if member_witness else {}, {'ssh_key_file': member_ssh_key} if member_is_rotated else {}, member_watcher_settings) }}
 member_public_key: "{{ (member_host_key.content | default('') | b64decode).split()[:2] | join(' ') }}"
-member_watcher_secrets:
+member_watcher_secrets: "{{ member_usual_secrets | combine(member_rotated_secrets if member_is_rotated else {}) }}"
+member_rotated_secrets:
+  store_user: "ringfleet_watcher@{{ inventory_hostname }}/{{ member_key_generation | int }}"
+  lineage: "{{ member_lineage }}"
+  first_key: "{{ member_former_keys | first | default('') }}"
+  former_key: "{{ member_former_keys[-1] if member_has_both_keys else '' }}"
+  writes_former: "{{ member_step == 'trust' }}"
+member_usual_secrets:
+  generation: "{{ member_key_generation | int }}"
   store_user: "ringfleet_watcher@{{ inventory_hostname }}"
-  store_password: "{{ member_secret | ringfleet.core.derived_password('ringfleet_watcher@' ~ inventory_hostname ~ ' ' ~ member_public_key) }}"
-  seal_key: "{{ member_secret | ringfleet.core.derived_key('seal') }}"
+  store_password: "{{ member_root | ringfleet.core.derived_password('ringfleet_watcher@' ~ inventory_hostname ~ ' ' ~ member_public_key) }}"
+  seal_key: "{{ member_root | ringfleet.core.derived_key('seal') }}"
   fence: "{{ member_fence }}"
   offsite: "{{ member_offsite }}"
   notify: "{{ member_notify }}"

@@ -33,7 +33,7 @@ from ...store.host_values import HostValues
 from ...store.interface import Store
 from .agent import Agent
 
-_KEY = 'fence agent of %s'
+AGENT_KEY = 'fence agent of %s'
 # Seconds between two tests of an agent that works, and of one that does not.
 _TEST_S, _RETRY_S = 300.0, 30.0
 
@@ -77,7 +77,7 @@ class Agents:
         content = {'agent': fence, 'terms': self._terms}
         self.number = int(spec_hash(key, content)[:12], 16) if fence else 0
         self._is_published = not self.number
-        self._values = HostValues(store, _KEY, SealedAgent, lambda: [
+        self._values = HostValues(store, AGENT_KEY, SealedAgent, lambda: [
             row.host for row in members.hosts() if row.host != host], self._number_of)
         self._tests = Notes()
         self._jobs = new_pool('tests of fence agents', 1)
@@ -85,7 +85,7 @@ class Agents:
     def run(self) -> None:
         """Start the tests that are due. Raises as the store does."""
         if not self._is_published:
-            text = seal(self._key, _KEY % self._host, str(self.number), self._fence)
+            text = seal(self._key, AGENT_KEY % self._host, str(self.number), self._fence)
             self._values.write(
                 self._host, SealedAgent(self.number, b64encode(text).decode(), *self._terms))
             self._is_published = True
@@ -129,7 +129,7 @@ class Agents:
         return int(heartbeat.load.fence_agent) if heartbeat is not None else 0
 
     def _opened(self, host: str, sealed: SealedAgent) -> Agent:
-        return Agent(unseal(self._key, _KEY % host, str(sealed.number),
+        return Agent(unseal(self._key, AGENT_KEY % host, str(sealed.number),
                             b64decode(sealed.text)), self._execute)
 
     def _test(self, row: Any, sealed: SealedAgent) -> None:

@@ -27,6 +27,7 @@ from . import way
 from .endpoints import as_inspected, endpoints, steady, used_by_several
 from .plan import Book, numbered
 
+BOOK_KEY = 'containers on shared networks of %s'
 _NUMBERS = 'numbers of hosts'
 
 

@@ -36,6 +36,12 @@ class FleetApi:
                 'failover': {'armed': not reason, 'reason': reason, 'tolerance': {'hosts': tolerance.hosts, 'reasons': list(tolerance.reasons)},
                              'pending': self._pending_workloads.known()}}
 
+    @query('rotation.info')
+    def rotation_info(self):
+        """The generation of the fleet's keys, and the step of their rotation that is due."""
+        last = self._config.last_rotation()
+        return {'generation': last.generation, 'step': last.step}
+
     @query('failover.going_on')
     def going_on(self):
         """The names of the pending workloads whose failover needs no person."""

@@ -7,6 +7,7 @@ It is computed from the answers of the other queries, so that all of them agree.
 """
 from __future__ import annotations
 
+from ...cluster.rotation import DONE
 from ...lib import texts
 from ...lib.fingerprint import without_figures
 from ...lib.problems import kinds
@@ -47,7 +48,8 @@ def examine(api, accept=()):
     plan, tolerance = api.call('failover.plan', accept=list(accept)), fleet['failover']['tolerance']
     own = _own(watcher)
     problems = [*host_problems.observed(hosts), *host_problems.reported(hosts), *_missing(workloads, own), *_stuck(api.call('move.info', open=True)),
-                *host_problems.expired_leases(hosts), *own, *_failover_problems(fleet), *map(Problem.from_dict, api.call('job.info')['problem_details'])]
+                *host_problems.expired_leases(hosts), *own, *_failover_problems(fleet), *map(Problem.from_dict, api.call('job.info')['problem_details']),
+                *_unfinished(api.call('rotation.info'))]
     unprotected = {each.application for each in causes.with_causes(problems) if each.kind in causes.AGAINST_COPIES}
     problems = causes.with_causes(problems + losses.problems(tolerance, plan, unprotected))
     drill = {key: value for key, value in api.call('drill.info').items() if key in found['drill']}
@@ -87,6 +89,11 @@ def _missing(workloads, own):
 def _stuck(moves):
     return [Problem(kinds.MOVE_STUCK, 'move %s of application %s has been %s' % (each['id'], each['name'], texts.stuck(each)),
                     application=each['name'], subject=each['id'], peers=(each['source'], each['target'])) for each in moves['moves'] if each['stuck_s']]
+
+
+def _unfinished(rotation):
+    text = 'the rotation of the keys to generation %(generation)d has not ended: it is at the step %(step)s' % rotation
+    return [] if rotation['step'] == DONE else [Problem(kinds.ROTATION_UNFINISHED, text)]
 
 
 def _unknown(watcher):

@@ -1,0 +1,51 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What this host has now: its keys, its repositories, and the certificate of its ring node."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import socket
+import ssl
+from pathlib import Path
+
+from ..data.history.access import Access, Offsite
+from ..data.history.restic import Location
+from ..engine.docker import DockerEngine
+from ..errors import RotationRefused
+from ..ringadmin.session import NODE_NAME
+from .request import Request
+
+_TIMEOUT_S = 30.0
+
+
+def access_of(request: Request, key: bytes, offsite: Offsite | None = None) -> Access:
+    """The repositories for a sealing key. A witness has none."""
+    return Access(key, request.config.ring, offsite, DockerEngine(request.docker_url, _TIMEOUT_S))
+
+
+def outside(request: Request, key: bytes, offsite: Offsite | None) -> Location | None:
+    """The same for the repository outside."""
+    return access_of(request, key, offsite).outside() if offsite is not None else None
+
+
+def lineage_file(request: Request) -> Path:
+    """Beside the host's repository, whose disk may outlive the system."""
+    return Path(access_of(request, request.keys.seal).folder('lineage'))
+
+
+def check_certificate(request: Request) -> None:
+    """:raises RotationRefused: the new authority alone does not accept the running ring node."""
+    config, context = request.config, ssl.create_default_context(cadata=request.authority)
+    context.load_cert_chain(os.path.join(os.path.dirname(config.ca_file), 'node.pem'))
+    for port in (config.port, config.storage_port):
+        try:
+            with contextlib.closing(socket.create_connection(
+                    (config.address, port), _TIMEOUT_S)) as connection:
+                context.wrap_socket(connection, server_hostname=NODE_NAME).close()
+        except OSError as exc:
+            raise RotationRefused(
+                'The ring node does not show its new certificate on port %d: %s' % (port, exc),
+                'Run "systemctl restart ringfleet-node" on this host, and this again.') from exc

@@ -1,0 +1,132 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Takes restore points from the former password to the new one.
+
+restic cannot change the master key of a repository. Every host knows that of the repository
+outside, so its points are copied to a new place. Only root on a host can read that host's own
+repository, so a new password is enough there. Functions raise HistoryError or RotationRefused.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Sequence
+from dataclasses import replace
+
+from ..data.history.repository import key_of
+from ..data.history.restic import Location, Restic, Snapshot
+from ..errors import HistoryError, NoRepository, RotationRefused, WrongPassword
+from ..lib.texts import listed
+
+_BATCH = 500
+_NEW_PLACE = ('Name an empty place in ringfleet_offsite, such as another folder of the bucket. '
+              'The playbook copies all points there.')
+_ABANDON = 'To go on without these points, add "-e ringfleet_abandon=true".'
+
+
+def change_password(restic: Restic, where: Location, former: Sequence[str],
+                    keeps_former: bool) -> bool:
+    """Let a repository on this host open with its password. Returns whether it has changed.
+
+    :param former: the passwords that it may have, newest first.
+    """
+    if not os.path.exists(where.repository + '/config'):
+        return False
+    is_open, is_changed = bool(restic.key_of(where)), False
+    for password in former:
+        if is_open and (keeps_former or len(os.listdir(where.repository + '/keys')) == 1):
+            break
+        before = replace(where, password=password)
+        if not is_open and restic.key_of(before):
+            restic.add_key(before, where.password)
+            is_open = is_changed = True
+        while is_open and not keeps_former and (ident := restic.key_of(before)):
+            restic.remove_key(where, ident)
+            is_changed = True
+    return is_changed
+
+
+def source_of(restic: Restic, former: Location | None, new: Location | None,
+              abandon: bool) -> Location | None:
+    """Check both places outside. Returns that from which to copy, if any. Changes nothing."""
+    if new is None:
+        if former is not None and not abandon:
+            raise RotationRefused('The fleet has points outside, but the inventory has no '
+                                  'ringfleet_offsite', '%s %s' % (_NEW_PLACE, _ABANDON))
+        return None
+    if former is not None and former.password == new.password:
+        raise RotationRefused('The password in ringfleet_offsite is still the former one',
+                              'Choose another one, or leave it out.')
+    identity = _identity(restic, new)
+    if former is None:
+        return None
+    # One run of restic has one value for each variable, and the former credentials may be revoked.
+    source = replace(former, environment={**former.environment, **new.environment})
+    try:
+        is_same = new.repository == former.repository or restic.identity(source) == identity
+    except HistoryError as exc:
+        if abandon:
+            return None
+        raise RotationRefused(
+            'The former repository outside cannot be read with the new environment: %s' % exc,
+            'Let the new credentials read it, or name its present URL in '
+            'ringfleet_former_offsite. ' + _ABANDON) from exc
+    if is_same:
+        raise RotationRefused('ringfleet_offsite names the former repository, or a copy of its '
+                              'files', _NEW_PLACE)
+    return source
+
+
+def create(restic: Restic, where: Location) -> None:
+    """Create the new repository outside, unless it exists."""
+    if not _identity(restic, where):
+        restic.init(where)
+
+
+def copy(restic: Restic, source: Location, where: Location, fleet: str, abandon: bool) -> list[str]:
+    """Copy all points and images of a fleet. Returns the keys of those that were given up."""
+    def missing() -> list[Snapshot]:
+        # Hosts send their own points meanwhile.
+        have = {key_of(each) for each in restic.scan(where, {'fleet': fleet})}
+        return [each for each in wanted if each.tags['key'] not in have]
+
+    def send(idents: Sequence[str]) -> None:
+        try:
+            restic.copy(source, where, idents)
+        except HistoryError as exc:
+            # These raise if a storage is the cause. restic ends at the first damaged snapshot.
+            restic.identity(source)
+            restic.identity(where)
+            if len(idents) == 1:
+                failures.append(str(exc))
+            else:
+                send(idents[:len(idents) // 2])
+                send(idents[len(idents) // 2:])
+
+    failures: list[str] = []
+    wanted = [Snapshot(each.id, {'key': key_of(each)})
+              for each in restic.scan(source, {'fleet': fleet}) if key_of(each)]
+    idents = [each.id for each in missing()]
+    for first in range(0, len(idents), _BATCH):
+        send(idents[first:first + _BATCH])
+    lacking = sorted({each.tags['key'] for each in missing()})
+    if lacking and not abandon:
+        raise RotationRefused(
+            'The keys are changed, but the new repository outside lacks %s: %s' % (
+                listed(lacking), next(iter(failures), 'restic has left that out')),
+            'Keep the former repository and secret, and run this again. ' + _ABANDON)
+    return lacking
+
+
+def _identity(restic: Restic, where: Location) -> str:
+    try:
+        return restic.identity(where)
+    except NoRepository as exc:
+        if where.repository.startswith('/') and not os.path.isdir(where.repository):
+            raise RotationRefused('The folder in ringfleet_offsite does not exist',
+                                  'Mount or create it.') from exc
+        return ''
+    except WrongPassword as exc:
+        raise RotationRefused('ringfleet_offsite names a repository with other keys, which '
+                              'restic cannot replace', _NEW_PLACE) from exc

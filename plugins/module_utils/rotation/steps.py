@@ -1,0 +1,138 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The commands of the playbook rotate. Each can be repeated. See docs/contributing/secrets.md."""
+
+from __future__ import annotations
+
+import fcntl
+from base64 import b64decode, b64encode
+from dataclasses import replace
+from pathlib import Path
+
+from ..cluster.rotation import DONE, STEPS, SWITCH, TRUST, Rotation
+from ..data.history import lineage
+from ..data.history.access import offsite_of, tag_of
+from ..data.history.restic import Location, Restic
+from ..errors import RotationRefused
+from ..ringadmin import access, auth
+from ..ringadmin.access import Answer
+from ..ringadmin.config import Config
+from ..ringadmin.session import ADMIN, UnknownUser, connect
+from ..settings import load_secrets
+from ..store.encryption import seal, unseal
+from . import host, inventory, repositories, ring
+from .exposed import exposed
+from .request import Request
+
+_OFFSITE = 'offsite'
+_LOCK = '/run/lock/ringfleet-rotation'
+
+
+def check(request: Request) -> Answer:
+    """Refuse a wrong inventory. Changes nothing. ``steps``: those that remain."""
+    _login, last, wanted = _planned(request)
+    if request.docker_url and wanted.step != DONE:
+        _places(request, wanted)
+    return {'has_begun': last == wanted, 'steps': STEPS[STEPS.index(wanted.step):-1]}
+
+
+def begin(request: Request) -> Answer:
+    """Create the new repository outside, record the rotation, and change the admin's password."""
+    login, last, wanted = _planned(request)
+    if new := host.outside(request, request.keys.seal, request.offsite):
+        repositories.create(Restic(), new)
+    with connect(login, ADMIN, login.admin_password) as session:
+        changed = ring.change(session, lambda now: wanted if now == last else now)
+        # Another run may have been first, with another secret.
+        inventory.former_keys(request, ring.read(session))
+    return {'changed': auth.change_admin(login, request.keys.admin) or changed}
+
+
+def turn(request: Request) -> Answer:
+    """``is_due``: whether this host must take ``step`` now. ``rotation``: for the role member."""
+    with connect(request.config, ADMIN, request.keys.admin) as session:
+        # The last host that lacked the step before may have left.
+        ring.change(session, lambda last: last.advanced(ring.members(session)))
+        last = ring.read(session)
+    return {'is_due': last.is_due(request.step, request.config.host), 'rotation': {
+        'step': request.step, 'lineage': last.lineage, 'authority': last.former_authority}}
+
+
+def finish(request: Request) -> Answer:
+    """Record that this host has taken ``step``."""
+    if request.step == SWITCH:
+        host.check_certificate(request)
+    with connect(request.config, ADMIN, request.keys.admin) as session:
+        return {'changed': ring.change(session, lambda last: last.after(
+            request.step, request.config.host).advanced(ring.members(session)))}
+
+
+def reseal(request: Request) -> Answer:
+    """Drop the former roles of the watchers, and seal all rows with the new key."""
+    with connect(request.config, ADMIN, request.keys.admin) as session:
+        access.drop_former(request.config, session, request.generation)
+        ring.reseal(session, inventory.former_keys(request, ring.read(session))[-1],
+                    request.keys.seal)
+    return {'changed': True}
+
+
+def copy(request: Request) -> Answer:
+    """Copy the points outside to their new place. The former one is only read."""
+    if offsite_of(load_secrets(request.secret_file).offsite) != request.offsite:
+        raise RotationRefused('The hosts have another ringfleet_offsite than the inventory',
+                              'Run the playbook ringfleet.core.join, and then this again.')
+    last, restic = _planned(request)[1], Restic()
+    source, new = _places(request, last)
+    fleet = tag_of(inventory.former_keys(request, last)[0], request.config.ring)
+    if new is not None and not lineage.find(restic, new, request.keys.lineage, request.config.ring):
+        lineage.store(restic, new, fleet, last.lineage)
+    if source is None or new is None:
+        return {'abandoned': ['all'] if last.former_offsite else []}
+    with open(_LOCK, 'w', encoding='ascii') as lock:
+        # The command of an interrupted playbook goes on.
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        return {'changed': True,
+                'abandoned': repositories.copy(restic, source, new, fleet, request.abandon)}
+
+
+def report(request: Request) -> Answer:
+    """What only a person can change. ``applications``: {name: as exposed()}. ``roles``: foreign."""
+    with connect(request.config, ADMIN, request.keys.admin) as session:
+        if (last := ring.read(session)).step != DONE:
+            raise RotationRefused('The rotation has stopped at the step %s' % last.step,
+                                  'Run this again, with all members.')
+        return {'applications': {name: found for name, spec in ring.specs(
+                    session, request.keys.seal) if (found := exposed(spec))},
+                'roles': access.foreign_roles(session),
+                'keeps_authority': last.former_authority.strip() == request.authority.strip()}
+
+
+def _planned(request: Request) -> tuple[Config, Rotation, Rotation]:
+    """(what lets the administrator in now, the last rotation, the wanted one)."""
+    secrets = load_secrets(request.secret_file)
+    inventory.check_against_host(request, secrets.generation, secrets.seal_key)
+    login = auth.with_valid_admin(replace(request.config, former_password=request.former.admin))
+    try:
+        with connect(login, ADMIN, login.admin_password) as session:
+            last = ring.read(session)
+    except UnknownUser as exc:
+        raise inventory.refusal_of_the_ring(request, secrets.seal_key) from exc
+    keys = inventory.former_keys(request, last)
+    if last.generation == request.generation:
+        return login, last, last
+    offsite = seal(request.keys.lineage, _OFFSITE, '', secrets.offsite) if secrets.offsite else b''
+    return login, last, Rotation(
+        request.generation, TRUST, (), lineage.sealed(request.keys.lineage, login.ring, keys),
+        request.authority, Path(login.ca_file).read_text('utf-8'), b64encode(offsite).decode())
+
+
+def _places(request: Request, rotation: Rotation) -> tuple[Location | None, Location | None]:
+    """(the repository outside from which to copy, the new one), both checked."""
+    offsite = request.former_offsite
+    if offsite is None and rotation.former_offsite:
+        offsite = offsite_of(unseal(request.keys.lineage, _OFFSITE, '',
+                                    b64decode(rotation.former_offsite)))
+    former = host.outside(request, inventory.former_keys(request, rotation)[-1], offsite)
+    new = host.outside(request, request.keys.seal, request.offsite)
+    return repositories.source_of(Restic(), former, new, request.abandon), new
