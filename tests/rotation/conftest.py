@@ -13,7 +13,7 @@ from integration.fleet import Fleet
 from lab import databases, hosts, inventory, storage
 from life.released import unpack
 
-from rotation.operator import Operator
+from rotation.person import Operator
 
 
 @pytest.fixture(scope="session")

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import hmac
 import json
 import socket
 import ssl
@@ -31,6 +32,7 @@ def opens(*row):
     except SealError:
         return False
 with session.connect(ring, own.store_user, own.store_password) as node:
+    print(json.dumps(dict(row.values() for row in node.execute(session.certain('SELECT host, started_at FROM ringfleet.heartbeats')))))
     specs = [opens(*row.values()) for row in node.execute(session.certain('SELECT name, hash, sealed FROM ringfleet.specs'))]
     books = {row['key'].split()[-1]: json.loads(row['value']) for row in node.execute(session.certain('SELECT * FROM ringfleet.fleet'))
              if row['key'].startswith('containers on shared')}
@@ -59,7 +61,7 @@ class HeldFiles:
         self.secrets = json.loads((folder / "secret.json").read_text())
         self.key = b64decode(self.secrets["seal_key"])
         self.tunnel_key = self.fleet[3].sh("wg", "show", "ringfleet-wg", "public-key").strip()
-        self.token = self.fleet[3].call("page.address")["token"]
+        self.token = hmac.digest(self.key, b"page", "sha256").hex()[:32]
 
     def opens(self):
         """{service of h1: whether the files open it}"""
@@ -68,9 +70,10 @@ class HeldFiles:
                         "-r /var/lib/docker/ringfleet/history/repository cat config", check=False)
         page = host.sh("curl", "-so", "/dev/null", "-w", "%{http_code}", "-H", "Host: elsewhere", f"http://127.0.0.1:9044/?token={self.token}")
         generation = host.call("rotation.info")["generation"]
-        return {**json.loads(host.sh(_PYTHON, "-c", _IN_THE_RING, hosts.address(1), text=json.dumps(self.secrets))),
+        started, ring = map(json.loads, host.sh(_PYTHON, "-c", _IN_THE_RING, hosts.address(1), text=json.dumps(self.secrets)).splitlines())
+        return {**ring,
                 "authority": self._is_trusted(), "ssh": self._logs_in(), "tunnel": self.tunnel_key in host.sh("wg", "show", "ringfleet-wg", "peers"),
-                "heartbeats": self._reads_heartbeats(), "page": page == "200", "points of a host": bool(local),
+                "heartbeats": self._reads_heartbeats(started), "page": page == "200", "points of a host": bool(local),
                 "points outside": bool(self.operator.restic.key_of(self.operator.place(generation, password)))}
 
     def _is_trusted(self):
@@ -92,7 +95,6 @@ class HeldFiles:
         assert done.returncode != 255 or "Permission denied" in done.stderr, done.stderr
         return done.returncode != 255
 
-    def _reads_heartbeats(self):
-        sender = next(each for each in self.fleet[1].call("host.info")["hosts"] if each["host"] == self.fleet[2].name)
+    def _reads_heartbeats(self, started):
         data = bytes.fromhex(self.fleet[1].sh(_PYTHON, "-c", _HEARTBEAT, hosts.address(2)))
-        return message.decode(self.key, (sender["host"], sender["heartbeat"]["started_at"], self.fleet[1].name), data) is not None
+        return message.decode(self.key, (self.fleet[2].name, started[self.fleet[2].name], self.fleet[1].name), data) is not None

@@ -14,7 +14,7 @@ from lab.shell import run
 from life.visitors import Visitors
 
 from rotation.held_files import HeldFiles
-from rotation.operator import FIRST_SECRET, SECOND_SECRET
+from rotation.person import FIRST_SECRET, SECOND_SECRET
 
 pytestmark = pytest.mark.timeout(3000)
 # (play, task, seconds after its beginning)

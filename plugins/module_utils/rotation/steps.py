@@ -102,8 +102,8 @@ def report(request: Request) -> Answer:
         if (last := ring.read(session)).step != DONE:
             raise RotationRefused('The rotation has stopped at the step %s' % last.step,
                                   'Run this again, with all members.')
-        return {'applications': {name: found for name, spec in ring.specs(
-                    session, request.keys.seal) if (found := exposed(spec))},
+        specs = ring.specs(session, request.keys.seal)
+        return {'applications': {name: found for name, spec in specs if (found := exposed(spec))},
                 'roles': access.foreign_roles(session),
                 'keeps_authority': last.former_authority.strip() == request.authority.strip()}
 

@@ -56,7 +56,7 @@ def keys(secret, generation):
     return Keys("", *(trust.derive(trust.for_generation(secret, generation), each, 32) for each in ("seal", "lineage")))
 
 
-def planned(secret, generation, former=None, **changes):
+def planned(secret, generation, former=None, /, **changes):
     """The fleet has changed from A to B, in generation 2."""
     request = Request(Config("", "", ""), generation, keys(secret, generation), keys(former or secret, max(1, generation - 1)),
                       tuple(keys(secret, each).seal for each in range(1, generation)))
