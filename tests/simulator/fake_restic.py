@@ -115,14 +115,23 @@ class FakeRestic:
         for name, text in found.snapshots[snapshot][1].items():
             self._files.restore(posixpath.join(target, name), text)
 
-    def forget(self, where, snapshots):
+    def forget(self, where, snapshots, waits=False):
         found = self._open(where)
         if found.is_append_only:
             raise HistoryError("restic forget failed: the storage refuses to delete")
         for each in snapshots:
             found.snapshots.pop(each, None)
 
-    def prune(self, where, is_full):
+    def deletes(self, where, tags):
+        found = self._open(where)
+        probes = [each.id for each in self.snapshots(where, tags) if each.tags == tags]
+        if not found.is_append_only:
+            self.forget(where, probes[:1])
+        elif not probes:
+            self._add(where, tags, {"stdin": "probe"})
+        return not found.is_append_only
+
+    def prune(self, where, is_full, waits=False):
         self._open(where)
         self._note(where)
 

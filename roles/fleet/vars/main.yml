@@ -215,6 +215,31 @@ fleet_playbook_variables:
     ringfleet_to:
       type: str
       description: the time to which they go back, such as "2 days ago" (default latest)
+  prune:
+    ringfleet_prune_repository:
+      type: str
+      no_log: true
+      description: "the repository outside, at an address that allows deletions (default: as in ringfleet_offsite)"
+    ringfleet_prune_environment:
+      type: dict
+      no_log: true
+      description: "variables for restic with credentials that may delete (default: as in ringfleet_offsite)"
+    ringfleet_prune_password:
+      type: str
+      no_log: true
+      description: "the output of ringfleet password --offsite (default: from the inventory)"
+    ringfleet_prune_fleet:
+      type: str
+      description: "the output of ringfleet password --fleet (default: from the inventory)"
+    ringfleet_prune_min_age:
+      type: str
+      description: younger points stay, and displace no others (default 30d)
+    ringfleet_prune_read_data:
+      type: bool
+      description: check all data before anything is removed (default true)
+    ringfleet_prune_records:
+      type: str
+      description: folder on the controller that records when each snapshot arrived (default ~/.local/state/ringfleet)
   rebalance:
     ringfleet_max_moves:
       type: int

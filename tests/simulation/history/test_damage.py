@@ -8,6 +8,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import HistoryError
 from simulator.fixtures.history import OUTSIDE, fleet_with_history, new_fleet, points, problems, restore, skip, stored
 
 DAY_S = 86400
@@ -102,3 +103,26 @@ def test_a_snapshot_that_leaves_the_listing_is_missed_and_sent_again(fleet, why,
         fleet[name].replace_task("offsite", task)
     fleet.run_until(lambda: "is complete again" in said(fleet))
     assert ("offsite" in points(fleet)[0]["places"], lost in fire(fleet), len(ids(stored(fleet["h2"]), why))) == (True, False, 1)
+
+
+def test_append_only_is_tested_and_no_answer_changes_no_verdict(fleet):
+    def locked(*_given):
+        raise HistoryError("restic forget failed: repository is already locked")
+
+    def verdict(seconds):
+        skip(fleet, seconds)
+        return "lets hosts delete" in said(fleet), "cannot be tested" in said(fleet)
+
+    outside, host = fleet.repositories[OUTSIDE], fleet["h1"]
+    outside.snapshots["f" * 64] = ({**host.watcher.offsite.repository.tags, "kind": "lineage", "lineage": "sealed"}, {})
+    before = set(outside.snapshots)
+    host.offsite = replace(host.offsite, is_append_only=True)
+    host.boot()
+    fleet.run_until(lambda: "lets hosts delete" in said(fleet), 120)
+    host.restic.deletes, outside.is_append_only = locked, True
+    assert [verdict(7200), verdict(DAY_S)] == [(True, False), (True, True)]
+    del host.restic.deletes
+    fleet.run_until(lambda: not problems(fleet), 300)
+    outside.is_append_only = False
+    assert [verdict(7200), verdict(DAY_S)] == [(False, False), (True, False)]
+    assert before <= set(outside.snapshots)

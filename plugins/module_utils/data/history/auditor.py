@@ -32,7 +32,7 @@ from .restic import Restic
 from .timeline import SINCE
 
 SHARES = 12
-_DAY_MS = 86400_000
+_HOUR_MS, _DAY_MS = 3600_000, 86400_000
 _WEEK_MS = 7 * _DAY_MS
 _SEE = 'See "Damage" in docs/repositories.md'
 
@@ -44,7 +44,8 @@ class Audit(FromDict):
     ``share``: the one to read at ``due_at``. ``reads_all``: read all instead, as last at
     ``all_at``. ``cause``: of the damage that the last check has found. ``broken``: {id of a
     snapshot that cannot be restored: its key}. ``expected``: {key that must be there: the tags of
-    its point}. ``gone``: {such a key: since when it is missing}.
+    its point}. ``gone``: {such a key: since when it is missing}. ``deletes``: the last answer of
+    storage that should be append-only. The next one is due at ``probe_at``.
     """
 
     due_at: int = 0
@@ -56,6 +57,8 @@ class Audit(FromDict):
     expected: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     gone: Mapping[str, int] = field(default_factory=dict)
     mended_at: int = 0
+    deletes: bool = False
+    probe_at: int = 0
 
 
 class Auditor:
@@ -75,6 +78,7 @@ class Auditor:
         self._transfer = transfer
         self._record = Record(records, 'offsite-audit')
         self._audit, self._failure = Audit(), ''
+        self._probe_failure = ''
         self._pauses = Backoff(clock.monotonic, 60.0, 3600.0)
         self._compared: set[str] | None = None
         # {key: how often a host was asked to send it again}
@@ -106,6 +110,15 @@ class Auditor:
         if self._failure and not self._offsite.failure:
             text = '%s cannot be checked or mended: %s' % (PREFIX, self._failure)
             found.append(Problem(kinds.OFFSITE_FAILED, text, subject='check'))
+        if audit.deletes and self._is_append_only():
+            found.append(Problem(
+                kinds.OFFSITE_UNPROTECTED, '%s has append_only, but lets hosts delete' % PREFIX,
+                'Let its server refuse that. See "Protect the points" in docs/backup.md'))
+        # Hosts that send points often lock the repository for a while.
+        is_overdue = 0 < audit.probe_at < self._clock.wall() - _DAY_MS
+        if self._probe_failure and is_overdue and not self._offsite.failure:
+            text = '%s cannot be tested for append_only: %s' % (PREFIX, self._probe_failure)
+            found.append(Problem(kinds.OFFSITE_FAILED, text, subject='probe'))
         return found
 
     def run(self) -> None:
@@ -131,9 +144,32 @@ class Auditor:
         else:
             self._pauses.forget('run')
             self._failure = ''
-        # Otherwise a damaged point could take the place of a sound one.
-        if not self._audit.cause:
+        if self._is_append_only():
+            self._probe()
+        elif not self._audit.cause:
+            # Otherwise a damaged point could take the place of a sound one.
             self._offsite.prune()
+
+    def _is_append_only(self) -> bool:
+        return self._access.offsite is not None and self._access.offsite.is_append_only
+
+    def _probe(self) -> None:
+        """Try whether the storage refuses to delete. Without an answer, the last one stays."""
+        now = self._clock.wall()
+        if not 0 < self._audit.probe_at <= now + _DAY_MS:
+            self._note(probe_at=now)
+        if now < self._audit.probe_at or not self._is_time('probe'):
+            return
+        try:
+            deletes = self._restic.deletes(self._repository.where(),
+                                           {**self._repository.tags, 'kind': 'probe'})
+        except HistoryError as exc:
+            self._probe_failure = str(exc)
+            self._log.warning('%s cannot be tested for append_only: %s', PREFIX, exc)
+            return
+        self._pauses.forget('probe')
+        self._probe_failure = ''
+        self._note(deletes=deletes, probe_at=now + (_HOUR_MS if deletes else _DAY_MS))
 
     def _note(self, **changes: Any) -> None:
         self._audit = replace(self._audit, **changes)
@@ -174,9 +210,7 @@ class Auditor:
             self._note(due_at=now, all_at=now, reads_all=True)
 
     def _may_delete(self) -> bool:
-        offsite = self._access.offsite
-        return offsite is not None and not (
-            offsite.is_append_only or self._host_versions.has_older(SINCE))
+        return not (self._is_append_only() or self._host_versions.has_older(SINCE))
 
     def _check(self) -> None:
         audit, where, tags = self._audit, self._repository.where(), self._repository.tags

@@ -236,10 +236,9 @@ class OffsiteCopier:
         self._listed_at = self._clock.monotonic()
 
     def prune(self) -> None:
-        """Remove the expired points if that is due."""
-        offsite, now = self._access.offsite, self._clock.monotonic()
-        if offsite is None or offsite.is_append_only or now < self._retention_at or (
-                self._sending.all()):
+        """Remove the expired points if that is due. The auditor decides whether the fleet may."""
+        now = self._clock.monotonic()
+        if now < self._retention_at or self._sending.all():
             return
         self._retention_at, self._prune_failure = now + _RETENTION_S, ''
         try:

@@ -40,6 +40,11 @@ _WAIT_FOR_LOCK = ('--retry-lock', '10m')
 _LAST_BYTES = 4000
 # The last two are from ssh, whose errors restic reports only as a closed connection.
 _CAUSE = re.compile('error|fatal|fail|unable|denied|ssh: ssh:', re.IGNORECASE)
+# A refusal of a REST server, of object storage or of a file system.
+_REFUSED = re.compile(r'Remove\(<snapshot/.*(\(40[35]\)|forbidden|denied|read-only|immutab|'
+                      'not (permitted|allowed|authorized))', re.IGNORECASE)
+# With the same time, all probes share their data.
+_PROBE_TIME = '2000-01-01 00:00:00'
 # The values of these variables are no secrets, and have words that errors need.
 _PUBLIC = re.compile('.*(_FILE|_DIR|_REGION|CACERT)|PATH|HOME')
 # The folder of the files to store. It may be renamed after the context has ended.
@@ -62,12 +67,16 @@ class Location:
 
 @dataclass(frozen=True)
 class Snapshot:
-    """``added``: the bytes by which it made its first repository grow. ``size``: of its files."""
+    """``added``: the bytes by which it made its first repository grow. ``size``: of its files.
+
+    ``day``: when it was made, by the clock of its maker, as YYYY-MM-DD.
+    """
 
     id: str
     tags: Mapping[str, str]
     added: int = 0
     size: int = 0
+    day: str = ''
 
 
 @dataclass(frozen=True)
@@ -178,7 +187,8 @@ class Restic:
                 summary = each.get('summary', {})
                 yield Snapshot(each['id'], {key: unquote(value) for key, _sign, value in (
                     tag.partition('=') for tag in each.get('tags', ()))},
-                    summary.get('data_added_packed', 0), summary.get('total_bytes_processed', 0))
+                    summary.get('data_added_packed', 0), summary.get('total_bytes_processed', 0),
+                    each.get('time', '')[:10])
 
     @contextlib.contextmanager
     def _listing(self, where: Location, words: Sequence[str]) -> Iterator[IO[str]]:
@@ -222,17 +232,54 @@ class Restic:
         self._run(where, ['restore', '--no-lock', '--sparse', '--target', target, snapshot],
                   is_idle=False, progress=progress)
 
-    def forget(self, where: Location, snapshots: Sequence[str]) -> None:
-        """Remove snapshots. Their room is free after ``prune``."""
-        self._run(where, ['forget', *snapshots])
+    def forget(self, where: Location, snapshots: Sequence[str], waits: bool = False) -> None:
+        """Remove snapshots. Their room is free after ``prune``. :param waits: for other locks."""
+        self._run(where, ['forget', *(_WAIT_FOR_LOCK if waits else ()), *snapshots])
         # restic also exits with 0 if the storage has refused to delete.
-        with self._listing(where, ['list', '--no-lock', 'snapshots']) as left:
-            if not set(snapshots).isdisjoint(line.strip() for line in left):
-                raise HistoryError('restic forget failed: the storage refuses to delete')
+        if self._has_any(where, snapshots):
+            raise HistoryError('restic forget failed: the storage refuses to delete')
 
-    def prune(self, where: Location, is_full: bool) -> None:
+    def _has_any(self, where: Location, snapshots: Sequence[str]) -> bool:
+        with self._listing(where, ['list', '--no-lock', 'snapshots']) as left:
+            return not set(snapshots).isdisjoint(line.strip() for line in left)
+
+    def deletes(self, where: Location, tags: Mapping[str, str]) -> bool:
+        """Whether the storage deletes a snapshot with exactly these tags, which is made if needed.
+
+        :raises HistoryError: it has neither deleted nor refused, as in an outage or under a lock.
+        """
+        self._run(where, ['unlock'], timeout_s=_LIST_S)
+        probe = self._probe(where, tags)
+        # Storage that keeps locks too keeps this shared one. That prevents the exclusive one of
+        # "forget", which would end all backups there.
+        self._run(where, ['cat', 'config'], timeout_s=_LIST_S)
+        with self._ended(where, ['forget', probe], is_idle=False, timeout_s=_LIST_S) as ended:
+            said = ended.errors.read()
+        # restic leaves its lock after a time-out.
+        self._run(where, ['unlock'], is_idle=False, timeout_s=_LIST_S)
+        if not self._has_any(where, [probe]):
+            return True
+        if _REFUSED.search(said):
+            return False
+        raise ended.failure or HistoryError(
+            'restic forget failed: %s' % (_cause(said, where) or 'no output'))
+
+    def _probe(self, where: Location, tags: Mapping[str, str]) -> str:
+        def find() -> str:
+            return next((each.id for each in self.snapshots(where, tags) if each.tags == tags), '')
+
+        if found := find():
+            return found
+        self._run(where, ['backup', '--tag', _joined(tags), '--time', _PROBE_TIME, '--stdin'],
+                  chunks=[b'probe'], timeout_s=_LONG_LIST_S)
+        if found := find():
+            return found
+        raise HistoryError('restic backup failed: its snapshot is not listed')
+
+    def prune(self, where: Location, is_full: bool, waits: bool = False) -> None:
         """Delete what no snapshot needs. :param is_full: leave no unused data to save time."""
-        self._run(where, ['prune', '--max-unused', '0' if is_full else '10%'])
+        self._run(where, ['prune', *(_WAIT_FOR_LOCK if waits else ()), '--max-unused',
+                          '0' if is_full else '10%'])
 
     def copy(self, source: Location, where: Location, snapshots: Sequence[str]) -> None:
         """Copy snapshots with their tags and times. One of the repositories is on this host.

@@ -12,6 +12,7 @@ Each point has the rule of its time. A rule ends only when a person writes anoth
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 
@@ -35,6 +36,8 @@ from .points import (
 
 _DAY_MS = 86400_000
 PROTECTED_MS = 14 * _DAY_MS
+# In the year 5138. Much later times have no date.
+_LAST_MS = 10 ** 14
 # So many old versions stay although none of them became healthy.
 _MOST_FAILED = 10
 _PERIOD_OF: dict[str, Callable[[int], object]] = {
@@ -137,6 +140,43 @@ def expired(stored: Collection[Point], everywhere: Iterable[Point], now: int,
         kept |= wanted(points, now, keeps_unclear) | _evidence(
             [each for each in points if each.id in own or each.sets_policy], now)
     return own - kept
+
+
+def long_expired(arrivals: Mapping[Point, int], now: int, min_age_ms: int) -> set[Point]:
+    """The points to remove from a repository in which any point may be forged: those that have
+    expired, and had already expired a minimum age ago, by the points of that time alone.
+
+    :param arrivals: {point: the time by which it had arrived, or 0 to believe its own}.
+    """
+    then, found = now - min_age_ms, set[Point]()
+    by_name: dict[str, list[Point]] = {}
+    for each in arrivals:
+        by_name.setdefault(each.name, []).append(each)
+    for points in by_name.values():
+        young = {each for each in points if max(each.taken_at, arrivals[each]) >= then}
+        releases = {each.release for each in young}
+        # Until nothing changes, or the next run would remove more.
+        while True:
+            left = [each for each in points if each not in found]
+            old = [each for each in left if each not in young]
+            kept = _kept(old, then) | _kept(left, now)
+            gone = {each for each in old if each.id not in kept
+                    if each.why != VERSION or each.release not in releases}
+            if not gone:
+                break
+            found |= gone
+    return found
+
+
+def _kept(points: Sequence[Point], now: int) -> set[str]:
+    """The ids that have not expired. A point does not hide another one with the same id."""
+    taken, real_ids, distinct = {each.id for each in points}, dict[str, str](), []
+    spare = (ident for ident in map(str, itertools.count()) if ident not in taken)
+    for each in points:
+        ident = next(spare) if each.id in real_ids else each.id
+        real_ids[ident] = each.id
+        distinct.append(replace(each, id=ident, taken_at=min(each.taken_at, _LAST_MS)))
+    return {real_ids[ident] for ident in real_ids.keys() - expired(distinct, (), now)}
 
 
 def evicted(stored: Sequence[Point], sizes: Mapping[str, int], excess: int) -> set[str]:
