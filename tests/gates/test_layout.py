@@ -42,7 +42,7 @@ STANDALONE = {
     "guard": set(), "host_state": {"errors", "version", "tunnel_range"},
     "cli": {"errors", "names", "model", "settings", "lib", "rpc", "version", "notation"},
     "ringadmin": {"errors", "names", "model", "settings", "lib", "store"},
-    "rotation": {"errors", "names", "settings", "lib", "engine", "store", "cluster", "network", "data", "failover", "ringadmin"},
+    "rotation": {"errors", "keyring", "names", "settings", "lib", "engine", "store", "cluster", "network", "data", "failover", "ringadmin"},
 }
 # The watcher and the guard exchange files and share the code that reads and writes them.
 SHARED = {("cluster", "guard"), ("watcher", "guard")}

@@ -24,6 +24,7 @@ class Rotation(FromDict):
 
     ``lineage``: see data/history/lineage.py. ``authority``, ``former_authority``: as PEM.
     ``former_offsite``: the former variable ringfleet_offsite, sealed like the lineage.
+    ``is_copied``: whether the new place outside is known to have all former points.
     """
 
     generation: int = 1
@@ -33,6 +34,7 @@ class Rotation(FromDict):
     authority: str = ''
     former_authority: str = ''
     former_offsite: str = ''
+    is_copied: bool = False
 
     def is_due(self, step: str, host: str) -> bool:
         """A host never repeats a step, because that would give it former keys again."""

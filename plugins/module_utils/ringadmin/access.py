@@ -235,8 +235,9 @@ def has_tables(session: typing.Any) -> bool:
 
 
 def _fleet_keys(session: typing.Any) -> set[str]:
-    rows = session.execute(certain('SELECT key FROM ringfleet.fleet')) if has_tables(session) else ()
-    return {row['key'] for row in rows}
+    if not has_tables(session):
+        return set()
+    return {row['key'] for row in session.execute(certain('SELECT key FROM ringfleet.fleet'))}
 
 
 def _block(session: typing.Any, address: str, host: str) -> bool:

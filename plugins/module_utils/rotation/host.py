@@ -15,7 +15,9 @@ from ..data.history.access import Access, Offsite
 from ..data.history.restic import Location
 from ..engine.docker import DockerEngine
 from ..errors import RotationRefused
+from ..keyring import keyring
 from ..ringadmin.session import NODE_NAME
+from ..settings import load_secrets
 from .request import Request
 
 _TIMEOUT_S = 30.0
@@ -34,6 +36,12 @@ def outside(request: Request, key: bytes, offsite: Offsite | None) -> Location |
 def lineage_file(request: Request) -> Path:
     """Beside the host's repository, whose disk may outlive the system."""
     return Path(access_of(request, request.keys.seal).folder('lineage'))
+
+
+def has_former_keys(request: Request) -> bool:
+    """Whether the files of this host accept a former authority or sealing key."""
+    return (Path(request.config.ca_file).read_text('utf-8').strip() != request.authority.strip()
+            or keyring(load_secrets(request.secret_file).seal_key).accepted != (request.keys.seal,))
 
 
 def check_certificate(request: Request) -> None:

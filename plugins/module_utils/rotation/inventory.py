@@ -10,6 +10,11 @@ from ..data.history import lineage
 from ..errors import RotationRefused
 from .request import Request
 
+try:
+    from cryptography.x509 import load_pem_x509_certificate
+except ImportError:  # pragma: no cover - the program's environment always has it
+    pass
+
 
 def check_against_host(request: Request, generation: int, key: bytes) -> None:
     """:param generation, key: those of the host's sealing key."""
@@ -42,7 +47,7 @@ def former_keys(request: Request, last: Rotation) -> list[bytes]:
     if last.generation == request.generation:
         if not (keys := lineage.opened(request.keys.lineage, ring, last.lineage)):
             raise _begun_with_another('ringfleet_secret')
-        if last.step != DONE and last.authority != request.authority:
+        if last.authority not in ('', request.authority):
             raise _begun_with_another('ringfleet_ca_certificate')
         return keys
     if last.step != DONE:
@@ -58,6 +63,13 @@ def former_keys(request: Request, last: Rotation) -> list[bytes]:
     return keys
 
 
+def keeps_authority(rotation: Rotation) -> bool:
+    """Whether former certificates stay valid, as also under a renewal with the same key."""
+    keys = [load_pem_x509_certificate(each.encode()).public_key()
+            for each in (rotation.authority, rotation.former_authority) if each]
+    return len(keys) == 2 and bool(keys[0] == keys[1])
+
+
 def _begun_with_another(variable: str) -> RotationRefused:
-    return RotationRefused('A rotation has begun with another %s' % variable,
-                           'Finish it with that one. Then you can rotate again.')
+    return RotationRefused('The rotation to this generation began with another %s' % variable,
+                           'Use that one until it has ended. Then raise ringfleet_key_generation.')

@@ -13,9 +13,10 @@ from __future__ import annotations
 import os
 from collections.abc import Sequence
 from dataclasses import replace
+from typing import NamedTuple
 
 from ..data.history.repository import key_of
-from ..data.history.restic import Location, Restic, Snapshot
+from ..data.history.restic import Location, Restic
 from ..errors import HistoryError, NoRepository, RotationRefused, WrongPassword
 from ..lib.texts import listed
 
@@ -23,6 +24,13 @@ _BATCH = 500
 _NEW_PLACE = ('Name an empty place in ringfleet_offsite, such as another folder of the bucket. '
               'The playbook copies all points there.')
 _ABANDON = 'To go on without these points, add "-e ringfleet_abandon=true".'
+
+
+class Copied(NamedTuple):
+    """``sent``: the number of snapshots. ``abandoned``: the points and images that are lacking."""
+
+    sent: int
+    abandoned: list[str]
 
 
 def change_password(restic: Restic, where: Location, former: Sequence[str],
@@ -84,12 +92,12 @@ def create(restic: Restic, where: Location) -> None:
         restic.init(where)
 
 
-def copy(restic: Restic, source: Location, where: Location, fleet: str, abandon: bool) -> list[str]:
-    """Copy all points and images of a fleet. Returns the keys of those that were given up."""
-    def missing() -> list[Snapshot]:
+def copy(restic: Restic, source: Location, where: Location, fleet: str, abandon: bool) -> Copied:
+    """Copy all points and images of a fleet."""
+    def missing() -> list[str]:
         # Hosts send their own points meanwhile.
         have = {key_of(each) for each in restic.scan(where, {'fleet': fleet})}
-        return [each for each in wanted if each.tags['key'] not in have]
+        return [ident for ident, key in wanted.items() if key not in have]
 
     def send(idents: Sequence[str]) -> None:
         try:
@@ -105,18 +113,24 @@ def copy(restic: Restic, source: Location, where: Location, fleet: str, abandon:
                 send(idents[len(idents) // 2:])
 
     failures: list[str] = []
-    wanted = [Snapshot(each.id, {'key': key_of(each)})
-              for each in restic.scan(source, {'fleet': fleet}) if key_of(each)]
-    idents = [each.id for each in missing()]
+    # restic silently leaves out snapshots that it cannot load, and data that the index lacks.
+    unread, broken = restic.idents(source), set(restic.broken(source, {'fleet': fleet}))
+    wanted: dict[str, str] = {}
+    for each in restic.scan(source, {}):
+        unread.discard(each.id)
+        if each.tags.get('fleet') == fleet and key_of(each):
+            wanted[each.id] = key_of(each)
+    idents = [each for each in missing() if each[:8] not in broken]
     for first in range(0, len(idents), _BATCH):
         send(idents[first:first + _BATCH])
-    lacking = sorted({each.tags['key'] for each in missing()})
+    lacking = sorted({*(wanted[each] for each in missing()),
+                      *('snapshot ' + each[:8] for each in unread)})
     if lacking and not abandon:
         raise RotationRefused(
             'The keys are changed, but the new repository outside lacks %s: %s' % (
-                listed(lacking), next(iter(failures), 'restic has left that out')),
+                listed(lacking), next(iter(failures), 'the former repository is damaged')),
             'Keep the former repository and secret, and run this again. ' + _ABANDON)
-    return lacking
+    return Copied(len(idents) - len(failures), lacking)
 
 
 def _identity(restic: Restic, where: Location) -> str:

@@ -10,6 +10,7 @@ import uuid
 from base64 import b64decode, b64encode
 from collections.abc import Callable, Iterator
 from functools import partial
+from ipaddress import ip_address
 from typing import TYPE_CHECKING, Any
 
 from ..cluster.host_states import LEFT
@@ -20,6 +21,7 @@ from ..failover.power.agents import AGENT_KEY
 from ..names import application_of
 from ..network.shared.bookkeeper import BOOK_KEY
 from ..ringadmin.session import certain, conditional
+from ..ringadmin.status import PEERS
 from ..store.encryption import seal, unseal
 
 if TYPE_CHECKING:
@@ -49,6 +51,14 @@ def members(session: Session) -> list[str]:
     """The names of the hosts that have not left."""
     rows = session.execute(certain('SELECT host, state FROM ringfleet.hosts'))
     return [row['host'] for row in rows if row['state'] != LEFT]
+
+
+def strangers(session: Session) -> list[str]:
+    """The addresses of other ring nodes that belong to no member."""
+    rows = session.execute(certain('SELECT address, state FROM ringfleet.hosts'))
+    nodes = {ip_address(row['peer']) for row in session.execute(PEERS)}
+    return sorted(map(str, nodes - {ip_address(row['address']) for row in rows
+                                    if row['state'] != LEFT and row['address']}))
 
 
 def reseal(session: Session, former: bytes, key: bytes) -> None:

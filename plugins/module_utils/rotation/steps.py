@@ -10,7 +10,7 @@ from base64 import b64decode, b64encode
 from dataclasses import replace
 from pathlib import Path
 
-from ..cluster.rotation import DONE, STEPS, SWITCH, TRUST, Rotation
+from ..cluster.rotation import COPY, DONE, RETIRE, STEPS, SWITCH, TRUST, Rotation
 from ..data.history import lineage
 from ..data.history.access import offsite_of, tag_of
 from ..data.history.restic import Location, Restic
@@ -30,11 +30,25 @@ _LOCK = '/run/lock/ringfleet-rotation'
 
 
 def check(request: Request) -> Answer:
-    """Refuse a wrong inventory. Changes nothing. ``steps``: those that remain."""
-    _login, last, wanted = _planned(request)
-    if request.docker_url and wanted.step != DONE:
-        _places(request, wanted)
-    return {'has_begun': last == wanted, 'steps': STEPS[STEPS.index(wanted.step):-1]}
+    """Refuse a wrong inventory. Changes nothing. ``steps``: those that remain.
+
+    ``source``: the id of the repository outside from which this host would copy, or ''.
+    """
+    login, last, wanted = _planned(request)
+    due = {*STEPS[STEPS.index(wanted.step):-1], *_due_again(request, wanted)}
+    source = _places(request, wanted)[0] if request.docker_url and COPY in due else None
+    if last != wanted:
+        with connect(login, ADMIN, login.admin_password) as session:
+            if strangers := ring.strangers(session):
+                raise RotationRefused('The ring node %s belongs to no member' % strangers[0],
+                                      'Finish its join or exit with the former inventory first.')
+        if source and request.former_offsite and last.lineage and not lineage.find(
+                Restic(), source, request.former.lineage, login.ring):
+            raise RotationRefused('ringfleet_former_offsite is not the place of generation %d'
+                                  % last.generation, 'Remove or correct that variable.')
+    return {'has_begun': last == wanted, 'steps': sorted(due, key=STEPS.index),
+            'source': Restic().identity(source) if source else '',
+            'keeps_authority': inventory.keeps_authority(wanted)}
 
 
 def begin(request: Request) -> Answer:
@@ -55,7 +69,8 @@ def turn(request: Request) -> Answer:
         # The last host that lacked the step before may have left.
         ring.change(session, lambda last: last.advanced(ring.members(session)))
         last = ring.read(session)
-    return {'is_due': last.is_due(request.step, request.config.host), 'rotation': {
+    is_due = last.is_due(request.step, request.config.host)
+    return {'is_due': is_due or request.step in _due_again(request, last), 'rotation': {
         'step': request.step, 'lineage': last.lineage, 'authority': last.former_authority}}
 
 
@@ -64,6 +79,9 @@ def finish(request: Request) -> Answer:
     if request.step == SWITCH:
         host.check_certificate(request)
     with connect(request.config, ADMIN, request.keys.admin) as session:
+        if request.step in (TRUST, SWITCH) and ring.read(session).step != request.step:
+            raise RotationRefused('Another run of the playbook has overtaken this one',
+                                  'Run it once more when the other has ended.')
         return {'changed': ring.change(session, lambda last: last.after(
             request.step, request.config.host).advanced(ring.members(session)))}
 
@@ -88,12 +106,17 @@ def copy(request: Request) -> Answer:
     if new is not None and not lineage.find(restic, new, request.keys.lineage, request.config.ring):
         lineage.store(restic, new, fleet, last.lineage)
     if source is None or new is None:
-        return {'abandoned': ['all'] if last.former_offsite else []}
+        return _note(request, 0, ['all'] if last.former_offsite or request.former_offsite else [])
     with open(_LOCK, 'w', encoding='ascii') as lock:
         # The command of an interrupted playbook goes on.
         fcntl.flock(lock, fcntl.LOCK_EX)
-        return {'changed': True,
-                'abandoned': repositories.copy(restic, source, new, fleet, request.abandon)}
+        return _note(request, *repositories.copy(restic, source, new, fleet, request.abandon))
+
+
+def _note(request: Request, sent: int, abandoned: list[str]) -> Answer:
+    with connect(request.config, ADMIN, request.keys.admin) as session:
+        changed = ring.change(session, lambda last: replace(last, is_copied=not abandoned))
+    return {'changed': changed or sent > 0, 'abandoned': abandoned}
 
 
 def report(request: Request) -> Answer:
@@ -105,7 +128,17 @@ def report(request: Request) -> Answer:
         specs = ring.specs(session, request.keys.seal)
         return {'applications': {name: found for name, spec in specs if (found := exposed(spec))},
                 'roles': access.foreign_roles(session),
-                'keeps_authority': last.former_authority.strip() == request.authority.strip()}
+                'keeps_authority': inventory.keeps_authority(last), 'is_copied': last.is_copied}
+
+
+def _due_again(request: Request, rotation: Rotation) -> list[str]:
+    """The steps that have ended, but left something undone."""
+    found = []
+    if rotation.step in (RETIRE, COPY, DONE) and host.has_former_keys(request):
+        found.append(RETIRE)
+    if rotation.step == DONE and request.former_offsite and not rotation.is_copied:
+        found.append(COPY)
+    return found
 
 
 def _planned(request: Request) -> tuple[Config, Rotation, Rotation]:

@@ -1625,7 +1625,7 @@ class Watcher:
 
     def _follow_tunnel(self) -> float:
         """With a new key, no packet passes until the other hosts know it."""
-        before = self.tunnel.key or self.heartbeats.former.tunnel_key
+        before = self.tunnel.key
         pause_s = self.tunnel.run()
         if before and self.tunnel.key not in ('', before):
             self.heartbeats.announce()

@@ -11,7 +11,19 @@
     rotate_down: "{{ rotate_present | selectattr('liveness.status', 'equalto', 'down') | map(attribute='host') | union(rotate_unreachable) | sort }}"
     rotate_outside: "{{ fleet_members.keys() | difference(ansible_play_hosts_all) | difference(rotate_down) | sort }}"
     rotate_older: "{{ rotate_present | rejectattr('heartbeat.version', 'equalto', rotate_version) | map(attribute='host') | difference(rotate_down) }}"
+    rotate_unused: "{{ rotate_present | rejectattr('state', 'equalto', 'normal') | map(attribute='host') | difference(rotate_down) | sort }}"
+    rotate_secret: "{{ ringfleet_secret | default('', true) | trim }}"
     rotate_reasons:
+      # Otherwise the fleet would get a new secret that nobody knows of.
+      - >-
+        {{ 'The inventory has no ringfleet_secret. Set it to the secret that the fleet should have.'
+           if not rotate_secret and (member_former_secret or fleet_secret_file is not file) else '' }}
+      - >-
+        {{ 'ringfleet_secret equals ringfleet_former_secret. Choose a new secret, or remove the former one to keep it.'
+           if rotate_secret and rotate_secret == member_former_secret | trim else '' }}
+      - >-
+        {{ 'Drained or joining: %s. Bring each back with "ringfleet resume", or remove it with the playbook ringfleet.core.exit.'
+           % (rotate_unused | join(', ')) if rotate_unused else '' }}
       - "{{ 'All members change their keys together. Run this without ringfleet_target.' if fleet_targets else '' }}"
       - >-
         {{ 'Down or unreachable: %s. Repair each, or remove it with the playbook ringfleet.core.exit and "-e ringfleet_target=%s -e ringfleet_dead=true".'
@@ -47,12 +59,15 @@
     member_command: check
   when: inventory_hostname in fleet_members
 
+- name: Refuse hosts with different repositories outside
+  ansible.builtin.fail:
+    msg: Nothing was changed. The members have or read different repositories outside, and only one would be copied. Give all the same ringfleet_offsite.
+  when: rotate_keepers | map(attribute='member_rotated.source') | unique | length > 1
+
 - name: Choose the host that acts for the fleet
   ansible.builtin.set_fact:
-    rotate_leader: "{{ rotate_first.inventory_hostname }}"
-    rotate_steps: "{{ [] if ansible_check_mode else rotate_first.member_rotated.steps }}"
-  vars:
-    rotate_first: "{{ fleet_members | map('extract', hostvars) | selectattr('rotate_has_docker') | first }}"
+    rotate_leader: "{{ rotate_keepers[0].inventory_hostname }}"
+    rotate_steps: "{{ [] if ansible_check_mode else rotate_remaining }}"
 
 - name: Check that each member can be changed
   ansible.builtin.include_role:
@@ -72,10 +87,15 @@
         timeout: 60
       when: rotate_has_spare and not member_rotated.has_begun
 
+    - name: Warn of an authority that stays
+      ansible.builtin.debug:
+        msg: "WARNING: ringfleet_ca_key is the former one, so the ring will still accept the former certificates."
+      when: member_rotated.keeps_authority
+
     - name: Show the steps
       ansible.builtin.debug:
-        msg: "{{ member_rotated.steps | map('extract', rotate_texts) | list or rotate_nothing }}"
-      changed_when: ansible_check_mode and member_rotated.steps | length > 0
+        msg: "{{ rotate_remaining | map('extract', rotate_texts) | list or rotate_nothing }}"
+      changed_when: ansible_check_mode and rotate_remaining | length > 0
       vars:
         rotate_nothing: None. To change the keys again, set ringfleet_key_generation to {{ member_key_generation | int + 1 }}.
 

@@ -12,3 +12,5 @@ rotate_version: >-
   {{ (rotate_program | regex_search("VERSION = '[0-9.]+'")).split("'")[1] }}
 # Smaller fleets cannot do without a host, and never fail over.
 rotate_has_spare: "{{ fleet_members | length > 2 }}"
+rotate_keepers: "{{ fleet_members | map('extract', hostvars) | selectattr('rotate_has_docker') | list }}"
+rotate_remaining: "{{ fleet_members | map('extract', hostvars, ['member_rotated', 'steps']) | flatten | unique }}"

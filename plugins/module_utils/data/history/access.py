@@ -77,7 +77,7 @@ class Access:
         self.offsite = offsite
         self.lineage = lineage
         self.password, self.fleet = password_of(key), tag_of(key, ring)
-        self._seed = password_of(keyring(key).first)
+        self._key = keyring(key)
 
     def folder(self, *below: str) -> str:
         """A folder on the disk of Docker's volumes. Raises as the engine does, the first time."""
@@ -87,11 +87,15 @@ class Access:
     def local(self) -> Location:
         """The repository of this host."""
         return Location(self.folder('repository'), self.password, self.folder('cache'),
-                        seed=self._seed)
+                        seed=password_of(self._key.first))
 
     def parcel(self, folder: str) -> Location:
         """A repository in a folder, in which points travel from one host to another."""
-        return Location(folder + '/repository', self.password, folder + '/cache')
+        return Location(folder + '/repository', password_of(self._key.writing), folder + '/cache')
+
+    def passwords(self) -> list[str]:
+        """Those that the parcel of another host may have. There are two during a rotation."""
+        return [password_of(each) for each in self._key.accepted]
 
     def outside(self) -> Location:
         """The repository outside the fleet. :raises ConfigError: there is none."""

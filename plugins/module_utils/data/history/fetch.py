@@ -145,7 +145,7 @@ class Fetcher:
             self._files.create_empty(parcel.repository, FOLDER)
             yield from self._receive(place, keys[0], size, parcel.repository,
                                      parcel=' '.join(keys))
-            writer.write(size, lambda _tags: self._local.take(parcel))
+            writer.write(size, lambda _tags: self._local.take(parcel, self._access.passwords()))
         except RingfleetError:
             self.drop_parcel()
             raise

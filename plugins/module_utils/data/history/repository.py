@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import threading
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
 
 from ...errors import HistoryError, NoRepository
@@ -112,8 +112,13 @@ class Repository:
         if lacking := [key for key in keys if not other.has(key)]:
             raise HistoryError('restic copy has left out %s' % lacking[0])
 
-    def take(self, parcel: Location) -> None:
-        """Copy all that ``export`` has written. Call ``refresh`` afterwards."""
+    def take(self, parcel: Location, passwords: Sequence[str]) -> None:
+        """Copy all that ``export`` has written. Call ``refresh`` afterwards.
+
+        :param passwords: those that the parcel may have instead of its own.
+        """
+        parcel = next((each for password in passwords if password != parcel.password
+                       if self._restic.key_of(each := replace(parcel, password=password))), parcel)
         # restic's cache of the parcel is deleted with it.
         self._restic.copy(parcel, replace(self.where(), scratch=parcel.scratch), ())
 

@@ -175,6 +175,11 @@ class Restic:
         self._run(where, ['unlock'], is_idle=False)
         self._run(where, ['key', 'remove', *_WAIT_FOR_LOCK, ident], is_idle=False)
 
+    def idents(self, where: Location) -> set[str]:
+        """The ids of all snapshots, also of those that cannot be read."""
+        with self._listing(where, ['list', '--no-lock', 'snapshots']) as lines:
+            return {line.strip() for line in lines}
+
     def snapshots(self, where: Location, tags: Mapping[str, str]) -> list[Snapshot]:
         """The snapshots that have all these tags. :raises NoRepository: there is none."""
         return list(self.scan(where, tags))

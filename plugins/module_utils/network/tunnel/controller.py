@@ -19,7 +19,7 @@ from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
 from ...lib.texts import listed
 from ...model import HostRow
-from .paths import Path, after
+from .paths import Path, after, with_new_key
 from .peers import DEVICE, Peer, peers
 from .ruleset import Plan
 
@@ -189,9 +189,15 @@ class Tunnel:
             self._keys = self._device.keys()
         self._find_peers(self._numbers)
         closed = self._read_answers()
+        own, others = self.key, self._keys
         if now >= self._due:
             self._look_around()
         self._find_keys()
+        self._paths.update({
+            address: with_new_key(self._paths[address]) for each in self._peers
+            if each.address in others
+            if (own, others[each.address]) != (self.key, self._keys.get(each.address))
+            for address in each.addresses if address in self._paths})
         open_ = (each for each, path in self._paths.items() if path.is_open and not self._filtered)
         plan = Plan(
             self._port, self.mtu, (*self._own, *self._virtual_ip), self._interfaces, self._peers,

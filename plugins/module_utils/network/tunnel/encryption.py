@@ -37,6 +37,7 @@ class Encryption:
 
     def __init__(self, device: str = 'ringfleet-wg', generation: int = 1) -> None:
         self._alias = 'generation-%d' % generation if generation > 1 else ''
+        self._was_asked = False
         self.device = device
         self._route = '{dst} dev %s table %d' % (device, _TABLE)
 
@@ -50,12 +51,14 @@ class Encryption:
         if not link:
             self._create()
         (private, public, present, *_mark), *_others = self._dump()
-        is_outdated = self._alias not in ('', link.get('ifalias'))
+        # Not at the first call, when the tunnel does not know yet which paths to keep open.
+        is_outdated = self._was_asked and self._alias not in ('', link.get('ifalias'))
+        self._was_asked = True
         if private == '(none)' or is_outdated:
             _run('wg', 'set', self.device, 'private-key', '/dev/stdin', text=_run('wg', 'genkey'))
             public = self._dump()[0][1]
-        if is_outdated:
-            _run('ip', 'link', 'set', self.device, 'alias', self._alias)
+            if self._alias:
+                _run('ip', 'link', 'set', self.device, 'alias', self._alias)
         if present != str(port):
             _run('wg', 'set', self.device, 'listen-port', str(port))
         if not link or link['mtu'] != mtu or 'UP' not in link['flags']:

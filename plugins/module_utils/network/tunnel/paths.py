@@ -8,6 +8,8 @@ from dataclasses import dataclass, replace
 
 # Rounds of pings in a row that change the decision, so that a lost packet does not.
 _ROUNDS = 3
+# Further rounds after a new key. WireGuard repeats a handshake every five seconds.
+_EXCHANGE = 12
 
 
 @dataclass(frozen=True)
@@ -27,3 +29,8 @@ def after(path: Path | None, answered: bool) -> Path:
     if path.doubts + 1 == _ROUNDS:
         return Path(answered)
     return replace(path, doubts=path.doubts + 1, age=path.age + 1)
+
+
+def with_new_key(path: Path) -> Path:
+    """An open path stays open for a while, because other ways are not encrypted."""
+    return replace(path, doubts=-_EXCHANGE) if path.is_open else path

@@ -46,18 +46,24 @@ def test_a_place_with_the_former_master_key_is_refused(restic, old, tmp_path):
         repositories.source_of(restic, old, new, True)
 
 
-def test_only_this_fleet_is_copied_and_a_damaged_snapshot_is_named(restic, old, tmp_path):
+@pytest.mark.parametrize("lost", ["data/*/*", "index/*", "snapshots/*"])
+def test_only_this_fleet_is_copied_and_a_damaged_snapshot_is_named(restic, old, tmp_path, lost):
     new = replace(old, repository=f"{tmp_path}/new", password="new")
     restic.init(new)
     restic.backup_image(old, [b"damaged"], {"fleet": "ours", "image": "damaged"})
-    for pack in tmp_path.glob("old/data/*/*"):
-        pack.unlink()
+    name = "damaged"
+    for file in list(tmp_path.glob(f"old/{lost}")):
+        file.unlink()
+        if lost == "snapshots/*":
+            file.write_text("unreadable" * 9)
+            name = f"snapshot {file.name[:8]}"
+    shutil.rmtree(old.scratch)
     for fleet in ("ours", "theirs"):
         restic.backup_image(old, [fleet.encode()], {"fleet": fleet, "image": fleet})
     files = set(tmp_path.glob("old/**/*"))
-    with pytest.raises(RotationRefused, match="lacks damaged"):
+    with pytest.raises(RotationRefused, match=f"lacks {name}"):
         repositories.copy(restic, old, new, "ours", False)
-    assert repositories.copy(restic, old, new, "ours", True) == ["damaged"]
+    assert repositories.copy(restic, old, new, "ours", True) == (0, [name])
     assert ([each.tags["image"] for each in restic.scan(new, {})], set(tmp_path.glob("old/**/*"))) == (["ours"], files)
 
 
