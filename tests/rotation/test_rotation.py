@@ -8,6 +8,7 @@ from __future__ import annotations
 from contextlib import contextmanager
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.data.history.points import VERSION
 from integration.fleet import Fleet
 from lab import hosts, inventory
 from lab.shell import run
@@ -32,7 +33,7 @@ def undisturbed(fleet, shop):
     def state():
         containers = fleet[1].inspect(shop.container), fleet[2].inspect("site")
         return ([(each["Id"], each["State"]["StartedAt"], each["State"]["Running"]) for each in containers],
-                {each["release"] for each in shop.points()}, fleet[1].sh("ringfleet", "password", "--fleet"))
+                {each["id"] for each in shop.points() if each["why"] == VERSION}, fleet[1].sh("ringfleet", "password", "--fleet"))
 
     before = state()
     with Visitors([f"http://{hosts.address(number + 1)}:8080/" for number in range(len(fleet.hosts))], pause_s=0.3) as visitors:

@@ -22,7 +22,7 @@
         {{ 'ringfleet_secret equals ringfleet_former_secret. Choose a new secret, or remove the former one to keep it.'
            if rotate_secret and rotate_secret == member_former_secret | trim else '' }}
       - >-
-        {{ 'Drained or joining: %s. Bring each back with "ringfleet resume", or remove it with the playbook ringfleet.core.exit.'
+        {{ 'Drained or joining: %s. Bring each back with "ringfleet undrain", or remove it with the playbook ringfleet.core.exit.'
            % (rotate_unused | join(', ')) if rotate_unused else '' }}
       - "{{ 'All members change their keys together. Run this without ringfleet_target.' if fleet_targets else '' }}"
       - >-
