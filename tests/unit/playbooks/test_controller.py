@@ -61,7 +61,7 @@ def test_every_playbook_begins_with_the_check(path: Path) -> None:
     first = play["roles"][0] if "roles" in play else play["tasks"][0]["ansible.builtin.import_role"]
     assert first.get("role", first.get("name")) == "ringfleet.core.fleet"
     assert first.get("tasks_from") in (None, "controller")
-    assert play.get("vars", {}).get("fleet_installs", False) == (path.stem in ("join", "upgrade"))
+    assert play.get("vars", {}).get("fleet_installs", False) == (path.stem in ("join", "rotate", "upgrade"))
 
 
 def test_join_without_pip_ends_before_it_connects_to_a_host(tmp_path: Path) -> None:
