@@ -14,6 +14,7 @@ from base64 import b64decode
 
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.hints import message
 from ansible_collections.ringfleet.core.plugins.module_utils.data.history.access import password_of
+from ansible_collections.ringfleet.core.plugins.plugin_utils import trust
 from lab import hosts
 from lab.shell import run
 
@@ -36,7 +37,9 @@ with session.connect(ring, own.store_user, own.store_password) as node:
     specs = [opens(*row.values()) for row in node.execute(session.certain('SELECT name, hash, sealed FROM ringfleet.specs'))]
     books = {row['key'].split()[-1]: json.loads(row['value']) for row in node.execute(session.certain('SELECT * FROM ringfleet.fleet'))
              if row['key'].startswith('containers on shared')}
-print(json.dumps({'login': auth.accepted(ring, held['store_user'], held['store_password']), 'specifications': any(specs),
+print(json.dumps({**{user: any(auth.accepted(config.Config(each, '', ''), user, password) for each in sys.argv[1:])
+                     for user, password in held['logins'].items()},
+                  'specifications': any(specs),
                   'shared networks': any(opens(host, str(each['number']), base64.b64decode(each['text'])) for host, each in books.items())}))
 """
 # Prints the next heartbeat that arrives from an address.
@@ -53,12 +56,15 @@ _PYTHON = "/opt/ringfleet/venv/bin/python"
 
 
 class HeldFiles:
-    """A copy of the keys of h3, also of the one that is only in its memory."""
+    """A copy of the keys of h3, also of the one that is only in its memory, and the passwords of its generation."""
 
     def __init__(self, operator, folder):
         self.operator, self.fleet, self.folder = operator, operator.fleet, folder
         run("docker", "cp", f"{self.fleet[3].name}:/etc/ringfleet", str(folder))
         self.secrets = json.loads((folder / "secret.json").read_text())
+        root = trust.for_generation(operator.variables["ringfleet_secret"], self.secrets["generation"])
+        self.secrets["logins"] = {self.secrets["store_user"]: self.secrets["store_password"],
+                                  **{user: trust.password(root, user) for user in ("ringfleet_admin", "ringfleet_reader")}}
         self.key = b64decode(self.secrets["seal_key"])
         self.tunnel_key = self.fleet[3].sh("wg", "show", "ringfleet-wg", "public-key").strip()
         self.token = hmac.digest(self.key, b"page", "sha256").hex()[:32]
@@ -70,7 +76,8 @@ class HeldFiles:
                         "-r /var/lib/docker/ringfleet/history/repository cat config", check=False)
         page = host.sh("curl", "-so", "/dev/null", "-w", "%{http_code}", "-H", "Host: elsewhere", f"http://127.0.0.1:9044/?token={self.token}")
         generation = host.call("rotation.info")["generation"]
-        started, ring = map(json.loads, host.sh(_PYTHON, "-c", _IN_THE_RING, hosts.address(1), text=json.dumps(self.secrets)).splitlines())
+        addresses = [hosts.address(number + 1) for number in range(len(self.fleet.hosts))]
+        started, ring = map(json.loads, host.sh(_PYTHON, "-c", _IN_THE_RING, *addresses, text=json.dumps(self.secrets)).splitlines())
         return {**ring,
                 "authority": self._is_trusted(), "ssh": self._logs_in(), "tunnel": self.tunnel_key in host.sh("wg", "show", "ringfleet-wg", "peers"),
                 "heartbeats": self._reads_heartbeats(started), "page": page == "200", "points of a host": bool(local),

@@ -24,7 +24,7 @@ KILLS = (("Check the variables", "command begin", 3),
          ("Let each host use", "read its certificates again", 0),
          ("Seal the rows", "command seal", 2),
          ("Let each host refuse", "Restart the node of a member", 3),
-         ("Copy the restore points", "command copy", 8))
+         ("Copy the restore points", "command copy", 2))
 
 
 @contextmanager
@@ -44,6 +44,8 @@ def undisturbed(fleet, shop):
 
 def test_a_new_secret_although_the_playbook_is_killed_at_each_step(operator, fleet, shop, tmp_path):
     held = HeldFiles(operator, tmp_path / "held")
+    tags = {"fleet": fleet[1].sh("ringfleet", "password", "--fleet").strip(), "image": "only-outside"}
+    operator.restic.backup_image(operator.place(1, fleet[1].sh("ringfleet", "password", "--offsite").strip()), [b"no host has it"], tags)
     operator.prepare(2, ringfleet_secret=SECOND_SECRET, ringfleet_former_secret=FIRST_SECRET)
     assert "lacks the secret" in operator.run("rotate", fails=True, ringfleet_former_secret=FIRST_SECRET + "!")
     assert "retire: " in operator.run("rotate", "--check")
@@ -55,6 +57,7 @@ def test_a_new_secret_although_the_playbook_is_killed_at_each_step(operator, fle
         output = operator.run("rotate")
     assert "site: API_TOKEN" in output and "hunter2" not in output
     assert [name for name, opens in held.opens().items() if opens] == []
+    assert operator.restic.snapshots(operator.place(2, fleet[1].sh("ringfleet", "password", "--offsite").strip()), tags)
     del operator.variables["ringfleet_former_secret"]
     for playbook in ("rotate", "join"):
         assert set(fleet.changes(operator.run(playbook)).values()) == {0}
@@ -66,8 +69,8 @@ def test_the_files_of_a_removed_host_open_nothing(operator, fleet, shop, tmp_pat
     stolen.relay.close()
     hosts.kill(stolen.name)
     operator.prepare(3)
-    assert "ringfleet.core.exit" in operator.run("rotate", fails=True)
     fleet.until(lambda: "down" in {each["state"] for each in fleet[1].call("host.info")["hosts"]}, "the vote")
+    assert "ringfleet.core.exit" in operator.run("rotate", fails=True)
     assert "ringfleet.core.rotate" in operator.run("exit", ringfleet_target=stolen.name, ringfleet_dead=True, ringfleet_disarm=True)
     inventory.write([each.name for each in fleet.hosts])
     with undisturbed(fleet, shop):

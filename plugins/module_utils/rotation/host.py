@@ -44,6 +44,25 @@ def has_former_keys(request: Request) -> bool:
             or keyring(load_secrets(request.secret_file).seal_key).accepted != (request.keys.seal,))
 
 
+def check_authority(request: Request) -> None:
+    """:raises RotationRefused: the clients on this host would refuse its new certificate."""
+    serving = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    with open(os.memfd_create('certificate'), 'w', encoding='ascii') as file:
+        file.write(request.certificate)
+        file.flush()
+        serving.load_cert_chain('/proc/self/fd/%d' % file.fileno())
+    there, back = ssl.MemoryBIO(), ssl.MemoryBIO()
+    client = ssl.create_default_context(cadata=request.authority).wrap_bio(
+        back, there, server_hostname=NODE_NAME)
+    try:
+        for side in (client, serving.wrap_bio(there, back, server_side=True)) * 3:
+            with contextlib.suppress(ssl.SSLWantReadError):
+                side.do_handshake()
+    except ssl.SSLError as exc:
+        raise RotationRefused('Certificates of ringfleet_ca_certificate do not work: %s' % exc,
+                              'Use a valid root authority, or that of the fleet.') from exc
+
+
 def check_certificate(request: Request) -> None:
     """:raises RotationRefused: the new authority alone does not accept the running ring node."""
     config, context = request.config, ssl.create_default_context(cadata=request.authority)

@@ -63,7 +63,7 @@ def adopt(request: Request) -> Answer:
     config, restic = request.config, Restic()
     with connect(config, ADMIN, config.admin_password) as session:
         changed = ring.change(session, lambda last: last if last.lineage else Rotation(
-            request.generation, lineage=request.lineage))
+            request.generation, lineage=request.lineage, authority=request.authority))
     if not request.docker_url:
         return {'changed': changed}
     file = host.lineage_file(request)

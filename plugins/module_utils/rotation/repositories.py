@@ -11,6 +11,7 @@ repository, so a new password is enough there. Functions raise HistoryError or R
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import NamedTuple
@@ -21,8 +22,10 @@ from ..errors import HistoryError, NoRepository, RotationRefused, WrongPassword
 from ..lib.texts import listed
 
 _BATCH = 500
-_NEW_PLACE = ('Name an empty place in ringfleet_offsite, such as another folder of the bucket. '
-              'The playbook copies all points there.')
+# After the copy, restic checks all structure, and reads one of so many shares of the data.
+_SHARES = 100
+_NEW_PLACE = ('Name an empty place in ringfleet_offsite: another bucket, or a folder beside the '
+              'former one. The playbook copies all points there.')
 _ABANDON = 'To go on without these points, add "-e ringfleet_abandon=true".'
 
 
@@ -69,10 +72,15 @@ def source_of(restic: Restic, former: Location | None, new: Location | None,
     identity = _identity(restic, new)
     if former is None:
         return None
+    one, other = (re.sub('//.*@', '//', each.repository).rstrip('/') + '/'
+                  for each in (former, new))
+    if one.startswith(other) or other.startswith(one):
+        # People delete the former place afterwards.
+        raise RotationRefused('The new place outside overlaps the former one', _NEW_PLACE)
     # One run of restic has one value for each variable, and the former credentials may be revoked.
     source = replace(former, environment={**former.environment, **new.environment})
     try:
-        is_same = new.repository == former.repository or restic.identity(source) == identity
+        is_same = restic.identity(source) == identity
     except HistoryError as exc:
         if abandon:
             return None
@@ -84,6 +92,13 @@ def source_of(restic: Restic, former: Location | None, new: Location | None,
         raise RotationRefused('ringfleet_offsite names the former repository, or a copy of its '
                               'files', _NEW_PLACE)
     return source
+
+
+def check_unused(restic: Restic, where: Location, fleet: str) -> None:
+    """Refuse a repository whose master key the fleet has had before."""
+    if _identity(restic, where) and any(restic.scan(where, {'fleet': fleet})):
+        raise RotationRefused('ringfleet_offsite names a repository that former keys have opened',
+                              _NEW_PLACE)
 
 
 def create(restic: Restic, where: Location) -> None:
@@ -105,7 +120,7 @@ def copy(restic: Restic, source: Location, where: Location, fleet: str, abandon:
         except HistoryError as exc:
             # These raise if a storage is the cause. restic ends at the first damaged snapshot.
             restic.identity(source)
-            restic.identity(where)
+            restic.check_writing(where)
             if len(idents) == 1:
                 failures.append(str(exc))
             else:
@@ -125,6 +140,11 @@ def copy(restic: Restic, source: Location, where: Location, fleet: str, abandon:
         send(idents[first:first + _BATCH])
     lacking = sorted({*(wanted[each] for each in missing()),
                       *('snapshot ' + each[:8] for each in unread)})
+    if damage := restic.check(where, 1, _SHARES):
+        raise RotationRefused('The keys are changed, but the new repository outside seems damaged: '
+                              + damage.cause, 'Keep the former repository, and run this again.')
+    if not wanted and not lacking:
+        return Copied(0, ['the former repository has none of this fleet'])
     if lacking and not abandon:
         raise RotationRefused(
             'The keys are changed, but the new repository outside lacks %s: %s' % (

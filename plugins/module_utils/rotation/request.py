@@ -28,6 +28,7 @@ class Request:
     """``former``: the keys of the generation before. ``earlier``: the sealing keys that the
     present secret gives for all former generations. ``abandon``: the variable ringfleet_abandon.
     ``step``, ``lineage``: for the commands that need them. ``docker_url``: '' for a witness.
+    ``certificate``: the new one of this host, after its key, as PEM.
     """
 
     config: Config
@@ -36,6 +37,7 @@ class Request:
     former: Keys
     earlier: tuple[bytes, ...] = ()
     authority: str = ''
+    certificate: str = ''
     offsite: Offsite | None = None
     former_offsite: Offsite | None = None
     abandon: bool = False

@@ -18,7 +18,7 @@ from ..errors import RotationRefused
 from ..ringadmin import access, auth
 from ..ringadmin.access import Answer
 from ..ringadmin.config import Config
-from ..ringadmin.session import ADMIN, UnknownUser, connect
+from ..ringadmin.session import ADMIN, UnknownUser, Unreachable, connect
 from ..settings import load_secrets
 from ..store.encryption import seal, unseal
 from . import host, inventory, repositories, ring
@@ -38,17 +38,26 @@ def check(request: Request) -> Answer:
     due = {*STEPS[STEPS.index(wanted.step):-1], *_due_again(request, wanted)}
     source = _places(request, wanted)[0] if request.docker_url and COPY in due else None
     if last != wanted:
-        with connect(login, ADMIN, login.admin_password) as session:
-            if strangers := ring.strangers(session):
-                raise RotationRefused('The ring node %s belongs to no member' % strangers[0],
-                                      'Finish its join or exit with the former inventory first.')
-        if source and request.former_offsite and last.lineage and not lineage.find(
-                Restic(), source, request.former.lineage, login.ring):
-            raise RotationRefused('ringfleet_former_offsite is not the place of generation %d'
-                                  % last.generation, 'Remove or correct that variable.')
+        _check_beginning(request, login, last, source)
     return {'has_begun': last == wanted, 'steps': sorted(due, key=STEPS.index),
             'source': Restic().identity(source) if source else '',
             'keeps_authority': inventory.keeps_authority(wanted)}
+
+
+def _check_beginning(request: Request, login: Config, last: Rotation,
+                     source: Location | None) -> None:
+    host.check_authority(request)
+    with connect(login, ADMIN, login.admin_password) as session:
+        if strangers := ring.strangers(session):
+            raise RotationRefused('The ring node %s belongs to no member' % strangers[0],
+                                  'Finish its join or exit with the former inventory first.')
+    if source and request.former_offsite and last.lineage and not lineage.find(
+            Restic(), source, request.former.lineage, login.ring):
+        raise RotationRefused('ringfleet_former_offsite is not the place of generation %d'
+                              % last.generation, 'Remove or correct that variable.')
+    if request.docker_url and (new := host.outside(request, request.keys.seal, request.offsite)):
+        repositories.check_unused(
+            Restic(), new, tag_of(inventory.former_keys(request, last)[0], login.ring))
 
 
 def begin(request: Request) -> Answer:
@@ -82,6 +91,9 @@ def finish(request: Request) -> Answer:
         if request.step in (TRUST, SWITCH) and ring.read(session).step != request.step:
             raise RotationRefused('Another run of the playbook has overtaken this one',
                                   'Run it once more when the other has ended.')
+        if request.step == RETIRE and not ring.read(session).is_due(RETIRE, request.config.host):
+            # This host had got the former key again, and may have written with it.
+            reseal(request)
         return {'changed': ring.change(session, lambda last: last.after(
             request.step, request.config.host).advanced(ring.members(session)))}
 
@@ -136,7 +148,7 @@ def _due_again(request: Request, rotation: Rotation) -> list[str]:
     found = []
     if rotation.step in (RETIRE, COPY, DONE) and host.has_former_keys(request):
         found.append(RETIRE)
-    if rotation.step == DONE and request.former_offsite and not rotation.is_copied:
+    if rotation.step == DONE and request.former_offsite:
         found.append(COPY)
     return found
 
@@ -151,6 +163,9 @@ def _planned(request: Request) -> tuple[Config, Rotation, Rotation]:
             last = ring.read(session)
     except UnknownUser as exc:
         raise inventory.refusal_of_the_ring(request, secrets.seal_key) from exc
+    except Unreachable as exc:
+        raise Unreachable('%s. Start ringfleet-node there, or remove the host with the playbook '
+                          'ringfleet.core.exit' % exc) from exc
     keys = inventory.former_keys(request, last)
     if last.generation == request.generation:
         return login, last, last
@@ -166,6 +181,11 @@ def _places(request: Request, rotation: Rotation) -> tuple[Location | None, Loca
     if offsite is None and rotation.former_offsite:
         offsite = offsite_of(unseal(request.keys.lineage, _OFFSITE, '',
                                     b64decode(rotation.former_offsite)))
-    former = host.outside(request, inventory.former_keys(request, rotation)[-1], offsite)
+    keys = inventory.former_keys(request, rotation)
+    former = host.outside(request, keys[-1], offsite)
+    if rotation.step == DONE:
+        # A missed copy may be several rotations ago.
+        places = (host.outside(request, each, offsite) for each in reversed(keys))
+        former = next((each for each in places if each and Restic().key_of(each)), former)
     new = host.outside(request, request.keys.seal, request.offsite)
     return repositories.source_of(Restic(), former, new, request.abandon), new

@@ -65,6 +65,7 @@ member_key_request:
     {% set found = [] %}{% for each in range(1, member_key_generation | int) -%}
     {% set _ = found.append(member_secret | ringfleet.core.for_generation(each) | ringfleet.core.derived_key('seal')) %}{% endfor %}{{ found }}
   authority: "{{ member_certificate.ca }}"
+  certificate: "{{ member_certificate.key }}{{ member_certificate.certificate }}"
   offsite: "{{ member_offsite }}"
   former_offsite: "{{ member_former_offsite }}"
   step: "{{ member_step }}"

@@ -41,8 +41,8 @@ _LAST_BYTES = 4000
 # The last two are from ssh, whose errors restic reports only as a closed connection.
 _CAUSE = re.compile('error|fatal|fail|unable|denied|ssh: ssh:', re.IGNORECASE)
 # A refusal of a REST server, of object storage or of a file system.
-_REFUSED = re.compile(r'Remove\(<snapshot/.*(\(40[35]\)|forbidden|denied|read-only|immutab|'
-                      'not (permitted|allowed|authorized))', re.IGNORECASE)
+_REFUSED = re.compile(r'Remove\(<snapshot/.*(\(40[135]\)|forbidden|denied|read-only|immutab|'
+                      'unauthorized|WORM|not (permitted|allowed|authorized|entitled))', re.IGNORECASE)
 # With the same time, all probes share their data.
 _PROBE_TIME = '2000-01-01 00:00:00'
 # The values of these variables are no secrets, and have words that errors need.
@@ -156,6 +156,10 @@ class Restic:
                          timeout_s=_LIST_S) as ended:
             return str(json.load(ended.checked())['id'])
 
+    def check_writing(self, where: Location) -> None:
+        """Write and remove a shared lock."""
+        self._run(where, ['cat', 'config'], timeout_s=_LIST_S)
+
     def key_of(self, where: Location) -> str:
         """The id of a key file that the password opens, or ''."""
         with self._ended(where, ['key', 'list', '--no-lock', '--json'], is_idle=False,
@@ -241,12 +245,8 @@ class Restic:
         """Remove snapshots. Their room is free after ``prune``. :param waits: for other locks."""
         self._run(where, ['forget', *(_WAIT_FOR_LOCK if waits else ()), *snapshots])
         # restic also exits with 0 if the storage has refused to delete.
-        if self._has_any(where, snapshots):
+        if self.idents(where).intersection(snapshots):
             raise HistoryError('restic forget failed: the storage refuses to delete')
-
-    def _has_any(self, where: Location, snapshots: Sequence[str]) -> bool:
-        with self._listing(where, ['list', '--no-lock', 'snapshots']) as left:
-            return not set(snapshots).isdisjoint(line.strip() for line in left)
 
     def deletes(self, where: Location, tags: Mapping[str, str]) -> bool:
         """Whether the storage deletes a snapshot with exactly these tags, which is made if needed.
@@ -257,12 +257,12 @@ class Restic:
         probe = self._probe(where, tags)
         # Storage that keeps locks too keeps this shared one. That prevents the exclusive one of
         # "forget", which would end all backups there.
-        self._run(where, ['cat', 'config'], timeout_s=_LIST_S)
+        self.check_writing(where)
         with self._ended(where, ['forget', probe], is_idle=False, timeout_s=_LIST_S) as ended:
             said = ended.errors.read()
         # restic leaves its lock after a time-out.
         self._run(where, ['unlock'], is_idle=False, timeout_s=_LIST_S)
-        if not self._has_any(where, [probe]):
+        if probe not in self.idents(where):
             return True
         if _REFUSED.search(said):
             return False

@@ -24,6 +24,8 @@ _RULE = 'pref %d ipproto {ipproto} dport {dport} table {table} protocol kernel' 
 _REMEDY = ('Load the module wireguard, install the package wireguard-go, '
            'or set ringfleet_tunnel_encryption_port to 0 and run the playbook join.')
 _START_S = 5.0
+# So long after the watcher's start, the tunnel knows its open paths, and other hosts accept hints.
+_SETTLE_S = 15.0
 _PROGRAMS = Commands('wireguard-tools and iproute2')
 _execute, _run = _PROGRAMS.execute, _PROGRAMS.run
 
@@ -37,7 +39,7 @@ class Encryption:
 
     def __init__(self, device: str = 'ringfleet-wg', generation: int = 1) -> None:
         self._alias = 'generation-%d' % generation if generation > 1 else ''
-        self._was_asked = False
+        self._settled_at = time.monotonic() + _SETTLE_S
         self.device = device
         self._route = '{dst} dev %s table %d' % (device, _TABLE)
 
@@ -51,9 +53,8 @@ class Encryption:
         if not link:
             self._create()
         (private, public, present, *_mark), *_others = self._dump()
-        # Not at the first call, when the tunnel does not know yet which paths to keep open.
-        is_outdated = self._was_asked and self._alias not in ('', link.get('ifalias'))
-        self._was_asked = True
+        is_settled = time.monotonic() >= self._settled_at
+        is_outdated = is_settled and self._alias not in ('', link.get('ifalias'))
         if private == '(none)' or is_outdated:
             _run('wg', 'set', self.device, 'private-key', '/dev/stdin', text=_run('wg', 'genkey'))
             public = self._dump()[0][1]

@@ -50,6 +50,12 @@ class Storage:
     def idents(self, where):
         return {each.id for each in self.scan(where, {})}
 
+    def check(self, *_arguments):
+        return None
+
+    def key_of(self, where):
+        return self.places[where.repository][0] == where.password
+
     def broken(self, _where, _tags):
         return []
 
@@ -78,6 +84,7 @@ class World:
         patch(steps, "access", SimpleNamespace(foreign_roles=lambda _: []))
         patch(host, "DockerEngine", lambda *_: self.engine)
         patch(host, "check_certificate", bool)
+        patch(host, "check_authority", bool)
         patch(ring, "read", lambda _: self.row)
         patch(ring, "change", lambda _, how: setattr(self, "row", how(self.row)))
         patch(ring, "members", lambda _: ["h1"])
@@ -175,3 +182,39 @@ def test_a_forgotten_former_offsite_loses_no_points_in_the_next_rotation(world, 
         world.rotate(generation=3, keys=Keys("c", b"c" * 32, b"d" * 32), former=NEW, offsite=Offsite("s3:third", "three"),
                      former_offsite=first if fault else None)
         assert "between" in [each.tags.get("image") for each in places["s3:third"][1]]
+
+
+THIRD = {"generation": 3, "keys": Keys("c", b"c" * 32, b"d" * 32), "former": NEW, "offsite": Offsite("s3:third")}
+
+
+def test_a_missed_copy_can_be_made_up_after_another_rotation(world):
+    world.storage.down = "s3:old"
+    assert not world.rotate(abandon=True)["is_copied"]
+    world.storage.down = ""
+    assert not world.rotate(**THIRD)["is_copied"]
+    assert world.rotate(**THIRD, former_offsite=Offsite("s3:old"))["is_copied"]
+    assert "1" in [each.id for each in world.storage.places["s3:third"][1]]
+
+
+@pytest.mark.parametrize(("place", "text"), [("s3:old/2", "overlaps"), ("s3:alias", "former keys have opened")])
+def test_a_place_that_is_not_new_is_refused_also_while_the_former_is_away(world, place, text):
+    world.storage.places["s3:alias"], world.storage.down = (password_of(NEW.seal), world.storage.places["s3:old"][1]), "s3:old"
+    with pytest.raises(RotationRefused, match=text):
+        world.rotate(offsite=Offsite(place), abandon=True)
+
+
+def test_a_recovered_fleet_refuses_another_authority_in_the_same_generation(world):
+    world.rotate()
+    text, world.row = world.row.lineage, Rotation()
+    joining.adopt(replace(world.request, lineage=text))
+    with pytest.raises(RotationRefused, match="another ringfleet_ca_certificate"):
+        world.rotate(authority="other")
+
+
+def test_a_certificate_that_clients_would_refuse_is_found_before():
+    secret = "one secret that is long enough for a fleet"
+    made = certificates.host_certificate(secret, certificates.authority(secret), "h1", "192.0.2.1")
+    request = Request(Config("", "", ""), 2, NEW, OLD, authority=made["ca"], certificate=made["key"] + made["certificate"])
+    host.check_authority(request)
+    with pytest.raises(RotationRefused, match="do not work"):
+        host.check_authority(replace(request, authority=certificates.authority(secret + "!").pem))
