@@ -1,7 +1,7 @@
 ---
 namespace: ringfleet
 name: core
-version: 1.15.1
+version: 1.15.2
 readme: README.md
 authors:
   - the ringfleet.core authors

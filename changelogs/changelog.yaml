@@ -631,6 +631,15 @@ releases:
     fragments:
       - 1.15.1.yml
     release_date: '2027-01-02'
+  1.15.2:
+    changes:
+      bugfixes:
+        - For ten minutes after a backup host has booted, a failover with ``wait``
+          takes longer. The announced downtime now includes that.
+      release_summary: The announced downtime is right after a reboot.
+    fragments:
+      - cost.yml
+    release_date: '2027-01-02'
   1.2.0:
     changes:
       breaking_changes:

@@ -132,6 +132,8 @@ class HostLoad(FromDict):
     log_lag_ms: dict = field(default_factory=dict)
     # Streaming workloads that also have files outside the database.
     ahead_of_files: tuple = ()
+    # See failover.copy_delay.boot_wait_until.
+    boot_wait_until: int = 0
 
     @property
     def cpu_free(self):

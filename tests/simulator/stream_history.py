@@ -4,6 +4,7 @@
 """Seeded histories of a PostgreSQL whose log is streamed, in each failover mode.
 
 The model is the list of its commits. After a failover it has a prefix of them, and lacks no more than "ringfleet status" announced.
+Neither is it down for much longer.
 """
 
 from __future__ import annotations
@@ -20,6 +21,8 @@ from simulator.way_back.judge import require
 # The last one is refused for a database.
 _MODES = ("fast", "manual", "wait", "immediate")
 _ROUNDS = 2
+# The announced downtime is an estimate.
+_LATE_S = 30
 
 
 class StreamHistory:
@@ -68,14 +71,14 @@ class StreamHistory:
             self._commit()
             self._fleet.run(1)
 
-    def _until(self, condition, problem):
-        end = self._fleet.time.now + 300
+    def _until(self, condition, problem, limit_s=300):
+        end = self._fleet.time.now + limit_s
         while not condition():
             require(self._fleet.time.now < end, problem)
             self._fleet.run(1)
 
-    def _leave(self, host):
-        self._until(lambda: self._owner() is not host and not self._fleet.row("db").move, f"it has not left {host.name}")
+    def _leave(self, host, limit_s=300):
+        self._until(lambda: self._owner() is not host and not self._fleet.row("db").move, f"it has not left {host.name}", limit_s)
 
     def _move(self):
         host = self._owner()
@@ -111,7 +114,7 @@ class StreamHistory:
             self._fleet.run(60)
             require(self._owner() is host, "it has failed over without use-copy")
             self._other().call("standby.use", name="db")
-        self._leave(host)
+        self._leave(host, (cost["downtime_s"] or 0) + _LATE_S)
         rows = database(self._owner()).rows()
         self._commits, lost = self._commits[:len(rows)], self._commits[len(rows):]
         require(rows == [row for _at, row in self._commits], "its rows are no prefix of its commits")

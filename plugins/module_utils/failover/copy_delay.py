@@ -25,6 +25,12 @@ _AWAY = 'it waits for %s, which is in maintenance and has newer data'
 _REMEDY = ', because it may be booting after an outage. If it is not, run "ringfleet use-copy %s"'
 
 
+def boot_wait_until(clock: Clock, settings: Settings) -> int:
+    """The wall-clock millisecond at which the longer wait after this host's boot ends, or 0."""
+    left_s: float = _OUTAGES * settings.standby_delay_s - clock.boottime()
+    return clock.wall() + round(left_s * 1000) if left_s > 0 else 0
+
+
 class CopyDelay:
     """The waits in the failovers that this host coordinates."""
 

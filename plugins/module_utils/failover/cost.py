@@ -25,6 +25,7 @@ class Exposure:
     ``mode``: as in engine/failover_label.py, '' without copies. ``copy``: the one that would start.
     ``log_lag_s``: how far the log that continues it is behind, None without such a log.
     ``is_spare``: another replica serves. ``maintenance_s``: its host's remaining maintenance.
+    ``boot_wait_until``: the latest of the hosts that may coordinate, as in copy_delay.py.
     """
 
     mode: str = ''
@@ -36,6 +37,7 @@ class Exposure:
     can_start: bool = True
     is_spare: bool = False
     maintenance_s: float = 0.0
+    boot_wait_until: int = 0
 
 
 @dataclass(frozen=True)
@@ -73,10 +75,10 @@ def cost_of(exposure: Exposure, settings: Settings, now: int) -> Cost:
         if exposure.log_lag_s is not None:
             lost_s = min(lost_s, max(1, math.ceil(exposure.log_lag_s)))
     return Cost(exposure.mode, lost_s, files_s if exposure.is_ahead_of_files else lost_s,
-                _downtime_s(exposure, settings))
+                _downtime_s(exposure, settings, now))
 
 
-def _downtime_s(exposure: Exposure, settings: Settings) -> int | None:
+def _downtime_s(exposure: Exposure, settings: Settings, now: int) -> int | None:
     if exposure.is_spare:
         return 0
     if not exposure.can_start or exposure.mode == MANUAL:
@@ -84,7 +86,8 @@ def _downtime_s(exposure: Exposure, settings: Settings) -> int | None:
     wait_s: float = settings.suspect_after_s
     if exposure.has_lease:
         wait_s = settings.lease_ttl_s + settings.lease_margin_s
+    wait_s += exposure.maintenance_s
     if exposure.mode == WAIT:
-        wait_s += settings.standby_delay_s
+        wait_s = max(wait_s + settings.standby_delay_s, (exposure.boot_wait_until - now) / 1000)
     size = exposure.copy.size if exposure.copy is not None else 0
-    return round(exposure.maintenance_s + wait_s + _START_S + size / _BYTES_PER_S)
+    return round(wait_s + _START_S + size / _BYTES_PER_S)

@@ -125,7 +125,8 @@ class Forecast:
         exposure = Exposure(
             mode=mode_in_force(row, copies.failover) if copy else '', has_lease=row.exclusive, has_data=has_data, copy=copy,
             log_lag_s=min(lags, default=None), is_ahead_of_files=row.name in load.ahead_of_files, can_start=can_start and (bool(copy) or not has_data),
-            is_spare=self._is_spare_replica(row.name), maintenance_s=self._members.maintenance_left_s(self._hosts[row.owner]))
+            is_spare=self._is_spare_replica(row.name), maintenance_s=self._members.maintenance_left_s(self._hosts[row.owner]),
+            boot_wait_until=max((self._last_load(host)[0].boot_wait_until for host in self._backups.get(row.owner, ()) if copy), default=0))
         cost = cost_of(exposure, self._settings, self._clock.wall())
         return dict(cost.to_dict(), name=row.name, host=row.owner, text=str(cost))
 

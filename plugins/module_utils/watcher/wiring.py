@@ -116,7 +116,7 @@ from ..engine.interface import Engine
 from ..errors import StoreError
 from ..failover.api import FailoverApi
 from ..failover.controller import FailoverController
-from ..failover.copy_delay import CopyDelay
+from ..failover.copy_delay import CopyDelay, boot_wait_until
 from ..failover.dead_docker import DeadDocker
 from ..failover.drill.controller import Drills
 from ..failover.drill.participant import Participant
@@ -378,6 +378,8 @@ class Watcher:
         self.hooks = Hooks(
             self.settings.hook_command, self.host, self.clock, self.new_pool('hooks', 2),
             outside.run_command, self.metrics.hook_ran, self.log)
+        # Once, because each change of a heartbeat makes all hosts read it.
+        self._boot_wait_until = boot_wait_until(self.clock, self.settings)
         self.hints = Hints(self.host, self.key, outside.datagrams, self.clock)
         self.notice = Notice(self.key, self.host, outside.post.publish, self.new_lock())
         # These wrappers pass on all methods that they do not change.
@@ -1668,7 +1670,7 @@ class Watcher:
             self.load.host(), problems=texts, problem_fields=fields,
             under_way=work_under_way(self.own_problems.all()),
             log_lag_ms=self.streamer.lags_ms(), ahead_of_files=self.streamer.ahead_of_files(),
-            states=self.applications.shared_states(),
+            states=self.applications.shared_states(), boot_wait_until=self._boot_wait_until,
             rehearsed=self.rehearsal.number or former.rehearsed,
             shared=self.shared_networks.number or former.shared, replicas=self.sets.announced(),
             fence_agent=self.fence_agents.number)
