@@ -636,10 +636,13 @@ releases:
       bugfixes:
         - For ten minutes after a backup host has booted, a failover with ``wait``
           takes longer. The announced downtime now includes that.
+        - With ``ringfleet_purge``, ``uninstall`` and ``exit`` no longer fail on the
+          SSH sessions that a host has left behind when it lost its power.
       release_summary: The announced downtime is right after a reboot.
     fragments:
       - cost.yml
-    release_date: '2027-01-02'
+      - purge.yml
+    release_date: '2027-01-03'
   1.2.0:
     changes:
       breaking_changes:

@@ -7,7 +7,7 @@ from __future__ import annotations
 from concurrent.futures import ThreadPoolExecutor
 
 from integration.fleet import IMAGE
-from lab import inventory
+from lab import hosts, inventory
 
 FOLDERS = ('/var/lib/ringfleet', '/etc/ringfleet', '/opt/ringfleet')
 
@@ -23,6 +23,8 @@ def test_a_container_keeps_running_while_its_fleet_is_uninstalled_and_replaced(f
     code, output = fleet.playbook('uninstall')
     assert (code != 0, 'ringfleet_uninstall_confirm=ringfleet' in output) == (True, True)
     assert fleet.row(name)['owner'] == fleet[1].name
+    # Like the session that a host leaves behind when it loses its power.
+    fleet[2].sh('sh', '-c', 'ssh -fN -i /etc/ringfleet/ssh/id_ed25519 -o StrictHostKeyChecking=no ringfleet@%s </dev/null >/dev/null 2>&1' % hosts.address(1))
     confirmed = ('-e', 'ringfleet_uninstall_confirm=ringfleet', '-e', 'ringfleet_purge=true')
     code, output = fleet.playbook('uninstall', *confirmed)
     assert code == 0, output

@@ -307,8 +307,8 @@ class StandbyCopier:
         for notes in (self.taken, self._problems, self._for_stream):
             notes.retain({(row.name, backup.host) for _workload, row in wanted for backup in backups})
         for workload, row in wanted:
-            due = [backup for backup in backups if now >= self._due.get(self._due_key(row, backup), now) or self._refreshes.get(row.name)
-                   or self._is_due_for_stream((row.name, backup.host), now)]
+            due = [backup for backup in backups if now >= self._due.get(self._due_key(row, backup), now) or self._refreshes.get(row.name) or (
+                self._is_due_for_stream((row.name, backup.host), now))]
             if self._recorder.is_shrinking(workload) and not self._asked.get(row.name) or self._is_suspended(row.name):
                 continue
             # What a new version has written must not pass for the last data of the former one.
