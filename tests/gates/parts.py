@@ -15,7 +15,7 @@ from gates.tests import Pytest
 # Worker processes for tests that share no state, lab or fixed port.
 CORES = os.cpu_count() or 1
 _UPGRADE = "tests/life/test_4_released_version.py::test_an_upgrade_loses_nothing"
-# So many shares run simulated variants.
+# So many shares run simulated variants. The first and fourth have no time for them, and the fifth needs idle hosts.
 SLICES = 3
 
 

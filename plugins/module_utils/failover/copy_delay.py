@@ -27,8 +27,12 @@ _REMEDY = ', because it may be booting after an outage. If it is not, run "ringf
 
 def boot_wait_until(clock: Clock, settings: Settings) -> int:
     """The wall-clock millisecond at which the longer wait after this host's boot ends, or 0."""
-    left_s: float = _OUTAGES * settings.standby_delay_s - clock.boottime()
+    left_s = _boot_wait_left_s(clock, settings.standby_delay_s)
     return clock.wall() + round(left_s * 1000) if left_s > 0 else 0
+
+
+def _boot_wait_left_s(clock: Clock, delay_s: float) -> float:
+    return _OUTAGES * delay_s - clock.boottime()
 
 
 class CopyDelay:
@@ -62,7 +66,7 @@ class CopyDelay:
         delay_s = self._settings.standby_delay_s if mode == WAIT else 0.0
         usual, longer = self._ends.get((row.owner, row.name), (now + delay_s, -math.inf))
         # It never shrinks: a host that returns sends heartbeats before it has its lease again.
-        longer = max(longer, now + _OUTAGES * delay_s - self._clock.boottime(),
+        longer = max(longer, now + _boot_wait_left_s(self._clock, delay_s),
                      now + outage.WAIT_S - self._detector.awaited_s(row.owner))
         self._ends[row.owner, row.name] = usual, longer
         left_s, remedy = usual - now, ''
