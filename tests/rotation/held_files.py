@@ -68,6 +68,7 @@ class HeldFiles:
         self.key = b64decode(self.secrets["seal_key"])
         self.tunnel_key = self.fleet[3].sh("wg", "show", "ringfleet-wg", "public-key").strip()
         self.token = hmac.digest(self.key, b"page", "sha256").hex()[:32]
+        self.connection = subprocess.Popen(self._ssh("-N"), stdin=subprocess.DEVNULL)
 
     def opens(self):
         """{service of h1: whether the files open it}"""
@@ -78,7 +79,7 @@ class HeldFiles:
         generation = host.call("rotation.info")["generation"]
         addresses = [hosts.address(number + 1) for number in range(len(self.fleet.hosts))]
         started, ring = map(json.loads, host.sh(_PYTHON, "-c", _IN_THE_RING, *addresses, text=json.dumps(self.secrets)).splitlines())
-        return {**ring,
+        return {**ring, "open connection": self.connection.poll() is None,
                 "authority": self._is_trusted(), "ssh": self._logs_in(), "tunnel": self.tunnel_key in host.sh("wg", "show", "ringfleet-wg", "peers"),
                 "heartbeats": self._reads_heartbeats(started), "page": page == "200", "points of a host": bool(local),
                 "points outside": bool(self.operator.restic.key_of(self.operator.place(generation, password)))}
@@ -95,10 +96,13 @@ class HeldFiles:
                 return False
         return True
 
-    def _logs_in(self):
+    def _ssh(self, last):
         (public,) = self.folder.glob("ssh/*.pub")
-        done = subprocess.run(["ssh", "-F", "none", "-i", str(public.with_suffix("")), "-oIdentitiesOnly=yes", "-oBatchMode=yes", "-oStrictHostKeyChecking=no",
-                               "-oUserKnownHostsFile=/dev/null", f"ringfleet@{hosts.address(1)}", "true"], capture_output=True, text=True, check=False)
+        return ["ssh", "-F", "none", "-i", str(public.with_suffix("")), "-oIdentitiesOnly=yes", "-oBatchMode=yes", "-oStrictHostKeyChecking=no",
+                "-oUserKnownHostsFile=/dev/null", "-oServerAliveInterval=60", f"ringfleet@{hosts.address(1)}", last]
+
+    def _logs_in(self):
+        done = subprocess.run(self._ssh("true"), capture_output=True, text=True, check=False)
         assert done.returncode != 255 or "Permission denied" in done.stderr, done.stderr
         return done.returncode != 255
 

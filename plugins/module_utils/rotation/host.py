@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What this host has now: its keys, its repositories, and the certificate of its ring node."""
+"""What this host has now: its keys, repositories, certificates and SSH connections."""
 
 from __future__ import annotations
 
@@ -9,6 +9,8 @@ import contextlib
 import os
 import socket
 import ssl
+import subprocess
+import time
 from pathlib import Path
 
 from ..data.history.access import Access, Offsite
@@ -16,11 +18,15 @@ from ..data.history.restic import Location
 from ..engine.docker import DockerEngine
 from ..errors import RotationRefused
 from ..keyring import keyring
+from ..lib.ssh import USER
+from ..network.tunnel.encryption import Encryption
 from ..ringadmin.session import NODE_NAME
 from ..settings import load_secrets
 from .request import Request
 
 _TIMEOUT_S = 30.0
+_TUNNEL_KEY_S = 90
+_ACCEPTED_KEYS = '/var/lib/ringfleet/transfer/authorized_keys'
 
 
 def access_of(request: Request, key: bytes, offsite: Offsite | None = None) -> Access:
@@ -76,3 +82,36 @@ def check_certificate(request: Request) -> None:
             raise RotationRefused(
                 'The ring node does not show its new certificate on port %d: %s' % (port, exc),
                 'Run "systemctl restart ringfleet-node" on this host, and this again.') from exc
+
+
+def wait_for_tunnel_key(request: Request) -> None:
+    """:raises RotationRefused: the watcher does not replace the key of WireGuard."""
+    device = Encryption(generation=request.generation)
+    for _second in range(_TUNNEL_KEY_S):
+        # Where encryption was turned off, the device stays, without other hosts.
+        if not (device.is_outdated() and device.keys()):
+            return
+        time.sleep(1)
+    raise RotationRefused('The tunnel of this host still has its former key',
+                          'Mend what "ringfleet status" says about the tunnel, and run this again.')
+
+
+def end_former_connections() -> None:
+    """End the SSH connections that are older than the list of accepted keys.
+
+    sshd checks a key only at the login. Younger ones stay, because one may carry a deployment.
+
+    :raises RotationRefused: pkill is missing or fails.
+    """
+    try:
+        age_s = max(0, int(time.time() - os.stat(_ACCEPTED_KEYS).st_mtime) - 2)
+        # Not by the user alone: a container may have the same id.
+        done = subprocess.run(['pkill', '--older', str(age_s), '-u', USER,
+                               '-f', '^sshd(-session)?: %s(@| |$)' % USER],
+                              capture_output=True, check=False)
+        # With 1, there was none.
+        if done.returncode != 1:
+            done.check_returncode()
+    except (OSError, subprocess.CalledProcessError) as exc:
+        raise RotationRefused('SSH connections with former keys cannot be ended: %s' % exc,
+                              'Install the package procps, and run this again.') from exc

@@ -87,6 +87,9 @@ def finish(request: Request) -> Answer:
     """Record that this host has taken ``step``."""
     if request.step == SWITCH:
         host.check_certificate(request)
+    if request.step == RETIRE:
+        host.wait_for_tunnel_key(request)
+        host.end_former_connections()
     with connect(request.config, ADMIN, request.keys.admin) as session:
         if request.step in (TRUST, SWITCH) and ring.read(session).step != request.step:
             raise RotationRefused('Another run of the playbook has overtaken this one',

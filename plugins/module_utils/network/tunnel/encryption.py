@@ -43,6 +43,11 @@ class Encryption:
         self.device = device
         self._route = '{dst} dev %s table %d' % (device, _TABLE)
 
+    def is_outdated(self) -> bool:
+        """Whether the device exists, and has its key from a former generation."""
+        link = self._link() if self._alias else None
+        return bool(link and link.get('ifalias') != self._alias)
+
     def own_key(self, port: int, mtu: int) -> str:
         """The public key of this host. Creates the device, or changes what differs.
 
@@ -53,9 +58,7 @@ class Encryption:
         if not link:
             self._create()
         (private, public, present, *_mark), *_others = self._dump()
-        is_settled = time.monotonic() >= self._settled_at
-        is_outdated = is_settled and self._alias not in ('', link.get('ifalias'))
-        if private == '(none)' or is_outdated:
+        if private == '(none)' or time.monotonic() >= self._settled_at and self.is_outdated():
             _run('wg', 'set', self.device, 'private-key', '/dev/stdin', text=_run('wg', 'genkey'))
             public = self._dump()[0][1]
             if self._alias:

@@ -85,6 +85,8 @@ class World:
         patch(host, "DockerEngine", lambda *_: self.engine)
         patch(host, "check_certificate", bool)
         patch(host, "check_authority", bool)
+        patch(host, "wait_for_tunnel_key", bool)
+        patch(host, "end_former_connections", bool)
         patch(ring, "read", lambda _: self.row)
         patch(ring, "change", lambda _, how: setattr(self, "row", how(self.row)))
         patch(ring, "members", lambda _: ["h1"])

@@ -14,6 +14,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import NetworkError
+from ansible_collections.ringfleet.core.plugins.module_utils.network.tunnel import encryption
 from ansible_collections.ringfleet.core.plugins.module_utils.network.tunnel.device import Device
 from ansible_collections.ringfleet.core.plugins.module_utils.network.tunnel.encryption import Encryption
 from ansible_collections.ringfleet.core.plugins.module_utils.network.tunnel.peers import peers
@@ -136,3 +137,16 @@ def test_a_kernel_without_wireguard_is_named(tmp_path: Path, monkeypatch: pytest
     monkeypatch.setenv("PATH", str(tmp_path))
     with pytest.raises(NetworkError, match="the kernel has no WireGuard"):
         Encryption("ringfleet-none").own_key(ENCRYPTED, 1440)
+
+
+def test_a_new_generation_gets_one_new_key(pair, monkeypatch):
+    pair.encrypt("h1", "h2")
+    monkeypatch.setattr(encryption, "_SETTLE_S", 0)
+    rotated = Encryption(pair.encryptions["h1"].device, generation=2)
+    with pair.network.inside("h1"):
+        assert rotated.is_outdated()
+        first, second = (Device(rotated).own_key(ENCRYPTED, pair.outer_mtu) for _each in range(2))
+        assert not rotated.is_outdated()
+    assert pair.keys[pair.addresses["h1"]] != first == second
+    pair.encrypt("h1", "h2")
+    assert pair.answers()
