@@ -643,6 +643,35 @@ releases:
       - cost.yml
       - purge.yml
     release_date: '2027-01-03'
+  1.16.0:
+    changes:
+      minor_changes:
+        - The playbook ``prune`` removes expired points from an append-only repository,
+          from a machine outside the fleet. See docs/backup.md.
+        - The playbook ``rotate`` changes all keys, with the same or a new secret,
+          while applications keep running. See docs/security.md.
+        - With ``append_only``, the fleet tests every day whether the server refuses
+          to delete, and reports ``offsite-unprotected`` if not.
+      release_summary: The fleet's keys can be changed, and restore points can be
+        protected from root on a host.
+    fragments:
+      - rotation.yml
+    modules:
+      - description: Remove expired restore points from an append-only repository
+        name: prune
+        namespace: ''
+      - description: Take one step in changing the fleet's keys
+        name: rotation
+        namespace: ''
+    plugins:
+      filter:
+        - description: Get the secret of a generation of keys
+          name: for_generation
+          namespace: null
+        - description: Open the lineage of a rotated fleet
+          name: former_keys
+          namespace: null
+    release_date: '2027-01-03'
   1.2.0:
     changes:
       breaking_changes:

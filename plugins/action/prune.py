@@ -64,6 +64,10 @@ def _location(params: dict[str, Any], scratch: str) -> Location:
         raise ConfigError('The repository or its environment is missing or invalid',
                           'Set ringfleet_prune_repository to a repository of restic or an absolute '
                           'path, and ringfleet_prune_environment to names and values.')
+    config = os.path.join(given.repository.removeprefix('local:'), 'config')
+    if os.path.exists(config) and (owner := os.stat(config).st_uid) != os.geteuid():
+        raise ConfigError('The repository belongs to the user %d, who could not read the files '
+                          'that this run writes' % owner, 'Run the playbook as that user.')
     password = params['password'] or access.password_of(_key(params, 'seal_key'))
     return Location(given.repository, password, scratch, given.environment)
 
@@ -98,11 +102,13 @@ def _prune(params: dict[str, Any], scratch: str, is_check: bool) -> dict[str, An
         raise HistoryError('The repository has no snapshot of this fleet (%s)' % fleet, _REMEDY)
     path = os.path.join(params['records'] or '.', '%s-%s.json' % (fleet, new_id(identity)))
     before, now = arrivals.load(path), int(time.time() * 1000)
-    seen = before.after((each.id for each in snapshots), now)
+    # A rotation follows a theft, and copies forged points too.
+    believes = not any(lineage.TAG in each.tags for each in snapshots)
+    seen = before.after((each.id for each in snapshots), now, believes)
     plan = pruning.plan_of(snapshots, seen, now, min_age_ms)
     if not before.listed_at:
-        Display().warning('This run believes the times of all snapshots, because %s is missing. '
-                          'Keep that file between runs.' % path)
+        Display().warning('This run %s, because %s is missing. Keep that file between runs.' % (
+            'believes the times of all snapshots' if believes else 'removes nothing', path))
     if plan.suspicious:
         Display().warning('Snapshots are from the future or arrived late: %s. Unless a clock or an '
                           'outage explains that, see "Forged points" in docs/backup.md.'

@@ -199,6 +199,10 @@ class WrongPassword(HistoryError):
     """A repository of restic has no key for a password."""
 
 
+class CannotSave(HistoryError):
+    """A storage does not take the data of restic, for example because it is full."""
+
+
 class RotationRefused(RingfleetError):
     """The fleet's keys cannot be changed or found."""
 

@@ -24,7 +24,8 @@ class Rotation(FromDict):
 
     ``lineage``: see data/history/lineage.py. ``authority``, ``former_authority``: as PEM.
     ``former_offsite``: the former variable ringfleet_offsite, sealed like the lineage.
-    ``is_copied``: whether the new place outside is known to have all former points.
+    ``copied``, ``uncopied``: the names of the former places outside whose points the present one
+    has, and may lack.
     """
 
     generation: int = 1
@@ -34,7 +35,8 @@ class Rotation(FromDict):
     authority: str = ''
     former_authority: str = ''
     former_offsite: str = ''
-    is_copied: bool = False
+    copied: tuple[str, ...] = ()
+    uncopied: tuple[str, ...] = ()
 
     def is_due(self, step: str, host: str) -> bool:
         """A host never repeats a step, because that would give it former keys again."""
@@ -43,6 +45,11 @@ class Rotation(FromDict):
     def after(self, step: str, host: str) -> Rotation:
         """The same after a host has taken a step."""
         return replace(self, hosts=(*self.hosts, host)) if self.is_due(step, host) else self
+
+    def with_copy(self, place: str) -> Rotation:
+        """The same after all points of a place were copied."""
+        return replace(self, copied=tuple(sorted({*self.copied, place})),
+                       uncopied=tuple(each for each in self.uncopied if each != place))
 
     def advanced(self, members: Collection[str]) -> Rotation:
         """The same at the next step, if no member lacks the present one."""

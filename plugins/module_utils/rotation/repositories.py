@@ -17,8 +17,9 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from ..data.history.repository import key_of
-from ..data.history.restic import Location, Restic
-from ..errors import HistoryError, NoRepository, RotationRefused, WrongPassword
+from ..data.history.restic import Location, Restic, Snapshot
+from ..errors import CannotSave, HistoryError, NoRepository, RotationRefused, WrongPassword
+from ..lib.redaction import credentials_in, redacted
 from ..lib.texts import listed
 
 _BATCH = 500
@@ -58,6 +59,25 @@ def change_password(restic: Restic, where: Location, former: Sequence[str],
     return is_changed
 
 
+def name_of(repository: str) -> str:
+    """A place outside for people, without its login."""
+    name = re.sub('(//|^sftp:(?!//)).*@', r'\1', repository).rstrip('/')
+    return redacted(name, credentials_in(name))
+
+
+def check_apart(former: Location | None, new: Location | None) -> None:
+    """Refuse a new place that a former password opens, or that would be deleted with the former."""
+    if former is None or new is None:
+        return
+    if former.password == new.password:
+        raise RotationRefused('The password in ringfleet_offsite is still the former one',
+                              'Choose another one, or leave it out.')
+    paths = [re.findall('[^:/]+', re.sub('^local:|https?://', '', name_of(each.repository)))
+             for each in (former, new)]
+    if all(one == other for one, other in zip(*paths, strict=False)):
+        raise RotationRefused('The new place outside overlaps the former one', _NEW_PLACE)
+
+
 def source_of(restic: Restic, former: Location | None, new: Location | None,
               abandon: bool) -> Location | None:
     """Check both places outside. Returns that from which to copy, if any. Changes nothing."""
@@ -66,17 +86,10 @@ def source_of(restic: Restic, former: Location | None, new: Location | None,
             raise RotationRefused('The fleet has points outside, but the inventory has no '
                                   'ringfleet_offsite', '%s %s' % (_NEW_PLACE, _ABANDON))
         return None
-    if former is not None and former.password == new.password:
-        raise RotationRefused('The password in ringfleet_offsite is still the former one',
-                              'Choose another one, or leave it out.')
+    check_apart(former, new)
     identity = _identity(restic, new)
     if former is None:
         return None
-    one, other = (re.sub('//.*@', '//', each.repository).rstrip('/') + '/'
-                  for each in (former, new))
-    if one.startswith(other) or other.startswith(one):
-        # People delete the former place afterwards.
-        raise RotationRefused('The new place outside overlaps the former one', _NEW_PLACE)
     # One run of restic has one value for each variable, and the former credentials may be revoked.
     source = replace(former, environment={**former.environment, **new.environment})
     try:
@@ -91,6 +104,13 @@ def source_of(restic: Restic, former: Location | None, new: Location | None,
     if is_same:
         raise RotationRefused('ringfleet_offsite names the former repository, or a copy of its '
                               'files', _NEW_PLACE)
+    if only_former := sorted(set(former.environment) - set(new.environment)):
+        try:
+            _identity(restic, replace(new, environment=source.environment))
+        except HistoryError as exc:
+            raise RotationRefused(
+                'The new place outside fails with the former %s: %s' % (listed(only_former), exc),
+                'Give ringfleet_former_offsite an environment that suits both places.') from exc
     return source
 
 
@@ -109,14 +129,11 @@ def create(restic: Restic, where: Location) -> None:
 
 def copy(restic: Restic, source: Location, where: Location, fleet: str, abandon: bool) -> Copied:
     """Copy all points and images of a fleet."""
-    def missing() -> list[str]:
-        # Hosts send their own points meanwhile.
-        have = {key_of(each) for each in restic.scan(where, {'fleet': fleet})}
-        return [ident for ident, key in wanted.items() if key not in have]
-
     def send(idents: Sequence[str]) -> None:
         try:
             restic.copy(source, where, idents)
+        except CannotSave:
+            raise
         except HistoryError as exc:
             # These raise if a storage is the cause. restic ends at the first damaged snapshot.
             restic.identity(source)
@@ -130,15 +147,18 @@ def copy(restic: Restic, source: Location, where: Location, fleet: str, abandon:
     failures: list[str] = []
     # restic silently leaves out snapshots that it cannot load, and data that the index lacks.
     unread, broken = restic.idents(source), set(restic.broken(source, {'fleet': fleet}))
-    wanted: dict[str, str] = {}
+    wanted: dict[str, tuple[str, ...]] = {}
     for each in restic.scan(source, {}):
         unread.discard(each.id)
         if each.tags.get('fleet') == fleet and key_of(each):
-            wanted[each.id] = key_of(each)
-    idents = [each for each in missing() if each[:8] not in broken]
+            wanted[each.id] = _content(each)
+    have = set(map(_content, restic.scan(where, {'fleet': fleet})))
+    idents = [each for each, it in wanted.items() if it not in have and each[:8] not in broken]
     for first in range(0, len(idents), _BATCH):
         send(idents[first:first + _BATCH])
-    lacking = sorted({*(wanted[each] for each in missing()),
+    # A host may have sent its own snapshot of a damaged point.
+    keys = set(map(key_of, restic.scan(where, {'fleet': fleet})))
+    lacking = sorted({*(key for key, *_rest in wanted.values() if key not in keys),
                       *('snapshot ' + each[:8] for each in unread)})
     if damage := restic.check(where, 1, _SHARES):
         raise RotationRefused('The keys are changed, but the new repository outside seems damaged: '
@@ -151,6 +171,11 @@ def copy(restic: Restic, source: Location, where: Location, fleet: str, abandon:
                 listed(lacking), next(iter(failures), 'the former repository is damaged')),
             'Keep the former repository and secret, and run this again. ' + _ABANDON)
     return Copied(len(idents) - len(failures), lacking)
+
+
+def _content(snapshot: Snapshot) -> tuple[str, ...]:
+    """What a copy keeps. A forged snapshot may have the key of a real one."""
+    return key_of(snapshot), snapshot.tree, snapshot.tags.get('taken_at', '')
 
 
 def _identity(restic: Restic, where: Location) -> str:

@@ -39,7 +39,8 @@ def check(request: Request) -> Answer:
     source = _places(request, wanted)[0] if request.docker_url and COPY in due else None
     if last != wanted:
         _check_beginning(request, login, last, source)
-    return {'has_begun': last == wanted, 'steps': sorted(due, key=STEPS.index),
+    return {'has_begun': last == wanted, 'has_ended': due <= {COPY} and wanted.step == DONE,
+            'steps': sorted(due, key=STEPS.index),
             'source': Restic().identity(source) if source else '',
             'keeps_authority': inventory.keeps_authority(wanted)}
 
@@ -87,8 +88,10 @@ def finish(request: Request) -> Answer:
     """Record that this host has taken ``step``."""
     if request.step == SWITCH:
         host.check_certificate(request)
-    if request.step == RETIRE:
+    if request.step in (TRUST, RETIRE):
+        # A watcher that restarts while another host changes its key would close their path.
         host.wait_for_tunnel_key(request)
+    if request.step == RETIRE:
         host.end_former_connections()
     with connect(request.config, ADMIN, request.keys.admin) as session:
         if request.step in (TRUST, SWITCH) and ring.read(session).step != request.step:
@@ -121,16 +124,14 @@ def copy(request: Request) -> Answer:
     if new is not None and not lineage.find(restic, new, request.keys.lineage, request.config.ring):
         lineage.store(restic, new, fleet, last.lineage)
     if source is None or new is None:
-        return _note(request, 0, ['all'] if last.former_offsite or request.former_offsite else [])
+        return {'abandoned': ['all'] if last.former_offsite or request.former_offsite else []}
     with open(_LOCK, 'w', encoding='ascii') as lock:
         # The command of an interrupted playbook goes on.
         fcntl.flock(lock, fcntl.LOCK_EX)
-        return _note(request, *repositories.copy(restic, source, new, fleet, request.abandon))
-
-
-def _note(request: Request, sent: int, abandoned: list[str]) -> Answer:
+        sent, abandoned = repositories.copy(restic, source, new, fleet, request.abandon)
+    place = repositories.name_of(source.repository)
     with connect(request.config, ADMIN, request.keys.admin) as session:
-        changed = ring.change(session, lambda last: replace(last, is_copied=not abandoned))
+        changed = ring.change(session, lambda now: now if abandoned else now.with_copy(place))
     return {'changed': changed or sent > 0, 'abandoned': abandoned}
 
 
@@ -143,7 +144,8 @@ def report(request: Request) -> Answer:
         specs = ring.specs(session, request.keys.seal)
         return {'applications': {name: found for name, spec in specs if (found := exposed(spec))},
                 'roles': access.foreign_roles(session),
-                'keeps_authority': inventory.keeps_authority(last), 'is_copied': last.is_copied}
+                'keeps_authority': inventory.keeps_authority(last),
+                'copied': last.copied, 'uncopied': last.uncopied}
 
 
 def _due_again(request: Request, rotation: Rotation) -> list[str]:
@@ -173,17 +175,21 @@ def _planned(request: Request) -> tuple[Config, Rotation, Rotation]:
     if last.generation == request.generation:
         return login, last, last
     offsite = seal(request.keys.lineage, _OFFSITE, '', secrets.offsite) if secrets.offsite else b''
+    present = offsite_of(secrets.offsite)
+    owed = (*last.uncopied, repositories.name_of(present.repository)) if present else last.uncopied
     return login, last, Rotation(
         request.generation, TRUST, (), lineage.sealed(request.keys.lineage, login.ring, keys),
-        request.authority, Path(login.ca_file).read_text('utf-8'), b64encode(offsite).decode())
+        request.authority, Path(login.ca_file).read_text('utf-8'), b64encode(offsite).decode(),
+        uncopied=owed)
 
 
 def _places(request: Request, rotation: Rotation) -> tuple[Location | None, Location | None]:
     """(the repository outside from which to copy, the new one), both checked."""
-    offsite = request.former_offsite
-    if offsite is None and rotation.former_offsite:
-        offsite = offsite_of(unseal(request.keys.lineage, _OFFSITE, '',
-                                    b64decode(rotation.former_offsite)))
+    recorded = None
+    if rotation.former_offsite:
+        recorded = offsite_of(unseal(request.keys.lineage, _OFFSITE, '',
+                                     b64decode(rotation.former_offsite)))
+    offsite = request.former_offsite or recorded
     keys = inventory.former_keys(request, rotation)
     former = host.outside(request, keys[-1], offsite)
     if rotation.step == DONE:
@@ -191,4 +197,5 @@ def _places(request: Request, rotation: Rotation) -> tuple[Location | None, Loca
         places = (host.outside(request, each, offsite) for each in reversed(keys))
         former = next((each for each in places if each and Restic().key_of(each)), former)
     new = host.outside(request, request.keys.seal, request.offsite)
+    repositories.check_apart(host.outside(request, keys[-1], recorded), new)
     return repositories.source_of(Restic(), former, new, request.abandon), new

@@ -67,6 +67,7 @@
 - name: Choose the host that acts for the fleet
   ansible.builtin.set_fact:
     rotate_leader: "{{ rotate_keepers[0].inventory_hostname }}"
+    rotate_had_ended: "{{ fleet_members | map('extract', hostvars, ['member_rotated', 'has_ended']) is all }}"
     rotate_steps: "{{ [] if ansible_check_mode else rotate_remaining }}"
 
 - name: Check that each member can be changed

@@ -190,3 +190,8 @@ def test_it_finds_a_rotated_fleet_and_never_creates_the_secret(restic, folder, p
                                           ({"repository": "somewhere"}, "missing or invalid")])
 def test_a_mistake_is_an_error(folder, play, given, error):
     assert error in play(**{"repository": folder.repository, "password": folder.password, **FLEET, **given})
+
+
+def test_the_folder_of_another_user_is_refused(folder, play):
+    os.chown(f"{folder.repository}/config", 4711, -1)
+    assert "belongs to the user 4711" in play(repository=folder.repository, password=folder.password, **FLEET)

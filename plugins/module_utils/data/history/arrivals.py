@@ -17,15 +17,15 @@ from ...errors import HistoryError
 @dataclass(frozen=True)
 class Arrivals:
     """``between``: {id of a snapshot: the last listing without it, and the first with it}, in
-    wall-clock milliseconds. Both are 0 for the snapshots of the first listing.
+    wall-clock milliseconds. Both are 0 for the snapshots of a first listing that is believed.
     """
 
     listed_at: int = 0
     between: Mapping[str, tuple[int, int]] = field(default_factory=dict)
 
-    def after(self, snapshots: Iterable[str], now: int) -> Arrivals:
+    def after(self, snapshots: Iterable[str], now: int, believes: bool = True) -> Arrivals:
         """The arrivals after another listing."""
-        new = (self.listed_at, now) if self.listed_at else (0, 0)
+        new = (self.listed_at, now) if self.listed_at or not believes else (0, 0)
         return Arrivals(now, {each: self.between.get(each, new) for each in snapshots})
 
 

@@ -18,7 +18,7 @@ from dataclasses import dataclass, field, replace
 from typing import IO, Any, ContextManager
 from urllib.parse import quote, unquote
 
-from ...errors import HistoryError, NoRepository, WrongPassword
+from ...errors import CannotSave, HistoryError, NoRepository, WrongPassword
 from ...lib.commands import scope
 from ...lib.redaction import credentials_in, redacted
 from ...lib.timestamps import time_of
@@ -78,6 +78,8 @@ class Snapshot:
     added: int = 0
     size: int = 0
     day: str = ''
+    # restic's digest of its files.
+    tree: str = field(default='', compare=False)
 
 
 @dataclass(frozen=True)
@@ -198,7 +200,7 @@ class Restic:
                 yield Snapshot(each['id'], {key: unquote(value) for key, _sign, value in (
                     tag.partition('=') for tag in each.get('tags', ()))},
                     summary.get('data_added_packed', 0), summary.get('total_bytes_processed', 0),
-                    each.get('time', '')[:10])
+                    each.get('time', '')[:10], each.get('tree', ''))
 
     @contextlib.contextmanager
     def _listing(self, where: Location, words: Sequence[str]) -> Iterator[IO[str]]:
@@ -405,6 +407,8 @@ class Restic:
 def _kind_of(status: int, said: str) -> type[HistoryError]:
     if status == _MISSING:
         return NoRepository
+    if 'Save(<data/' in said:
+        return CannotSave
     # restic 0.17.0 has no exit status for it.
     return WrongPassword if 'wrong password or no key found' in said else HistoryError
 

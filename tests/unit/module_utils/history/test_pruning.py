@@ -107,3 +107,8 @@ def test_a_damaged_record_is_not_taken_for_a_missing_one(tmp_path):
     path.write_text("{}", encoding="utf-8")
     with pytest.raises(HistoryError, match="is damaged"):
         arrivals.load(str(path))
+
+
+def test_a_first_listing_that_is_not_believed_removes_nothing():
+    believed, doubted = (pruning.plan_of(REAL, FIRST.after([each.id for each in REAL], NOW, believes), NOW, 30 * DAY) for believes in (True, False))
+    assert believed.points and doubted == pruning.Plan([], [], [])

@@ -15,6 +15,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.rotation import Rotation
 from ansible_collections.ringfleet.core.plugins.module_utils.data.history.access import Access, Offsite, password_of, tag_of
+from ansible_collections.ringfleet.core.plugins.module_utils.data.history.points import Point, tags_of
 from ansible_collections.ringfleet.core.plugins.module_utils.data.history.restic import Snapshot
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import HistoryError, NoRepository, RotationRefused, WrongPassword
 from ansible_collections.ringfleet.core.plugins.module_utils.keyring import Keyring
@@ -25,6 +26,10 @@ from ansible_collections.ringfleet.core.plugins.plugin_utils import certificates
 
 OLD, NEW = Keys("a", b"o" * 32, b"p" * 32), Keys("b", b"n" * 32, b"m" * 32)
 WITH_CONTROL = pytest.mark.parametrize("fault", [False, True], ids=["control", "fault"])
+
+
+def point(ident, **more):
+    return Snapshot(ident, {"fleet": tag_of(OLD.seal, "ringfleet"), **tags_of(Point(ident, "shop", **more))})
 
 
 class Storage:
@@ -191,10 +196,11 @@ THIRD = {"generation": 3, "keys": Keys("c", b"c" * 32, b"d" * 32), "former": NEW
 
 def test_a_missed_copy_can_be_made_up_after_another_rotation(world):
     world.storage.down = "s3:old"
-    assert not world.rotate(abandon=True)["is_copied"]
+    assert world.rotate(abandon=True)["uncopied"] == ("s3:old",)
     world.storage.down = ""
-    assert not world.rotate(**THIRD)["is_copied"]
-    assert world.rotate(**THIRD, former_offsite=Offsite("s3:old"))["is_copied"]
+    world.storage.places["s3:new"][1].append(point("between"))
+    assert world.rotate(**THIRD)["uncopied"] == ("s3:old",)
+    assert world.rotate(**THIRD, former_offsite=Offsite("s3:old"))["uncopied"] == ()
     assert "1" in [each.id for each in world.storage.places["s3:third"][1]]
 
 
@@ -220,3 +226,41 @@ def test_a_certificate_that_clients_would_refuse_is_found_before():
     host.check_authority(request)
     with pytest.raises(RotationRefused, match="do not work"):
         host.check_authority(replace(request, authority=certificates.authority(secret + "!").pem))
+
+
+@pytest.mark.parametrize(("former", "beside", "inside"), [
+    ("sftp:old@nas:/fleet", "sftp:new@nas:/fleet2", "sftp:new@nas:/fleet/2"), ("b2:bucket", "b2:bucket2", "b2:bucket:2"),
+    ("rclone:box:", "rclone:other:", "rclone:box:2"), ("s3:https://old:old@example.com/b", "s3:example.com/c", "s3:example.com/b/2")])
+def test_a_place_inside_the_former_is_refused_in_each_notation(world, former, beside, inside):
+    world.storage.places[former], world.secrets.offsite = world.storage.places["s3:old"], {"repository": former}
+    with pytest.raises(RotationRefused, match="overlaps"):
+        world.rotate(offsite=Offsite(inside))
+    (copied,) = world.rotate(offsite=Offsite(beside))["copied"]
+    assert "old" not in copied
+
+
+def test_a_repeated_copy_is_no_change_of_keys(world):
+    assert not steps.check(world.request)["has_ended"]
+    world.rotate()
+    assert steps.check(replace(world.request, former_offsite=Offsite("s3:old")))["has_ended"]
+
+
+def test_an_older_place_does_not_count_for_that_of_the_hosts(world):
+    world.storage.places["s3:2025"] = password_of(OLD.seal), [point("ancient")]
+    report = world.rotate(former_offsite=Offsite("s3:2025"))
+    assert (report["copied"], report["uncopied"]) == (("s3:2025",), ("s3:old",))
+
+
+def test_the_password_of_the_hosts_is_refused_although_the_inventory_omits_it(world):
+    world.storage.places["s3:old"], world.secrets.offsite["password"] = ("stolen", []), "stolen"
+    with pytest.raises(RotationRefused, match="still the former one"):
+        world.rotate(offsite=Offsite("s3:new", "stolen"), former_offsite=Offsite("s3:old"), abandon=True)
+
+
+def test_a_resumed_copy_takes_both_snapshots_of_one_point(world):
+    twin = replace(point("real"), id="twin", tree="other files")
+    world.storage.places["s3:old"][1][:] = twin, point("real")
+    world.rotate(until="copy")
+    world.storage.places["s3:new"][1].append(twin)
+    world.rotate()
+    assert point("real") in world.storage.places["s3:new"][1]
