@@ -46,8 +46,9 @@ def lineage_file(request: Request) -> Path:
 
 def has_former_keys(request: Request) -> bool:
     """Whether the files of this host accept a former authority or sealing key."""
-    return (Path(request.config.ca_file).read_text('utf-8').strip() != request.authority.strip()
-            or keyring(load_secrets(request.secret_file).seal_key).accepted != (request.keys.seal,))
+    if Path(request.config.ca_file).read_text('utf-8').strip() != request.authority.strip():
+        return True
+    return keyring(load_secrets(request.secret_file).seal_key).accepted != (request.keys.seal,)
 
 
 def check_authority(request: Request) -> None:

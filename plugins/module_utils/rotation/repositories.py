@@ -162,7 +162,8 @@ def copy(restic: Restic, source: Location, where: Location, fleet: str, abandon:
                       *('snapshot ' + each[:8] for each in unread)})
     if damage := restic.check(where, 1, _SHARES):
         raise RotationRefused('The keys are changed, but the new repository outside seems damaged: '
-                              + damage.cause, 'Keep the former repository, and run this again.')
+                              '%s' % damage.cause,
+                              'Keep the former repository, and run this again.')
     if not wanted and not lacking:
         return Copied(0, ['the former repository has none of this fleet'])
     if lacking and not abandon:
