@@ -102,8 +102,8 @@ def test_the_probe_touches_nothing_else_and_does_not_pile_up(restic, folder, ser
     assert sorted(each.tags.get("image", "") for each in restic.snapshots(where, {})) == (["a"] if deletes else ["", "a"])
 
 
-# restic repeats a request after 503 until it is ended, and gives up after 401.
-@pytest.mark.parametrize("kind, status, error", [("snapshots", 503, "no answer"), ("snapshots", 401, "forget failed.*401"), ("locks", 403, "lock")])
+# restic repeats a request after 503 until it is ended, and gives up after 404.
+@pytest.mark.parametrize("kind, status, error", [("snapshots", 503, "no answer"), ("snapshots", 404, "forget failed"), ("locks", 403, "lock")])
 def test_a_failure_is_no_answer_and_leaves_no_lock_against_backups(restic, served, monkeypatch, kind, status, error):
     restic.backup_image(served, [b"probe"], PROBE)
     monkeypatch.setattr(restic_module, "_LIST_S", 15.0)
@@ -111,6 +111,11 @@ def test_a_failure_is_no_answer_and_leaves_no_lock_against_backups(restic, serve
         with pytest.raises(HistoryError, match=error):
             restic.deletes(where, PROBE)
         restic.backup_image(where, [b"an image"], FLEET)
+
+
+def test_a_login_that_may_write_but_not_delete_is_a_refusal(restic, served):
+    with failing(served, "snapshots", 401) as where:
+        assert not restic.deletes(where, PROBE)
 
 
 def test_a_running_backup_is_no_answer_and_goes_on(restic, folder, served):
