@@ -9,7 +9,7 @@ import io
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cli.main import COMMANDS, HEALTHY, UNHEALTHY, _parser, main
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify.receivers import Receivers
-from gates import manual
+from gates import manual, tutorial
 from gates.manual import PAGES
 from simulator.fake_images import image_of
 from simulator.fleet import Fleet
@@ -59,7 +59,8 @@ def fleet(tmp_path_factory):
     live.close()
 
 
-@pytest.mark.parametrize('page', [page for page in PAGES if commands(page.read_text(encoding='utf-8'))], ids=lambda page: page.stem)
+# tests/life/test_6_tutorial.py runs the tutorial.
+@pytest.mark.parametrize('page', [page for page in PAGES if page != tutorial.PAGE and commands(page.read_text(encoding='utf-8'))], ids=lambda page: page.stem)
 def test_the_commands_on_a_page_work(fleet, page):
     for words in commands(page.read_text(encoding='utf-8')):
         if any(' '.join(words).startswith(each) for each in {*NOT_RUN, UNDO}):
