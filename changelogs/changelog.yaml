@@ -177,51 +177,20 @@ releases:
           run and does not. An interrupted or unfinished ``ringfleet drain`` counts
           as a failure too.
       bugfixes:
-        - Compose - projects on external networks can move, and so can services on
-          the network of their host that also list ports.
-        - Data - a move and a standby copy notice every change, also if somebody sets
-          the clock or starts a container meanwhile.
-        - Data - if a volume or folder of an application is gone or new, the application
-          no longer starts empty, and its copies on other hosts stay as they are.
-        - Deploying again - Compose projects of the same name in different folders
-          no longer stop each other.
-        - Disk space - the disk of containerd counts too.
-        - Docker - ``systemctl stop docker`` is no longer undone by the watcher.
-        - Docker 28 - containers on physical Intel machines can move again.
-        - Docker 28 and 29 - after ``docker compose build``, the state of the running
-          application is shown again.
-        - Docker 28 and 29 - no registry is asked for images that were built on a
-          host.
-        - Docker 28 and 29 - with the image store of containerd, files that were changed
-          inside a container and its log move too, also to and from hosts with the
-          older store.
-        - Images - of an image without a tag, only ``latest`` is copied.
-        - Published ports - connections through a host are no longer refused for a
-          moment while its watcher starts, for example in an upgrade.
+        - An application no longer starts empty if its volume or folder is gone. Moves
+          and copies notice changes also after the clock was set.
+        - Moves work with Docker 28 and 29, containerd's image store and external
+          networks.
+        - Projects of one name in different folders no longer stop each other, and
+          the watcher no longer undoes ``systemctl stop docker``.
       minor_changes:
-        - Containers - a container that uses ``/dev/net/tun``, ``/dev/fuse``, ``/dev/kvm``,
-          a graphics card or an NVIDIA GPU moves to hosts that have the device. ``ringfleet
-          why`` lists these hosts.
-        - Containers - a fixed MAC address, the network of the default route, networks
-          without IPv4 and mounted images survive a move.
-        - Former names - the modules ``container``, ``container_info``, ``container_hold``
-          and ``broadcast_info`` work again, with their options and return values.
-          They redirect to ``workload``, ``workload_info``, ``workload_lock`` and
-          ``event_info``. The commands ``ringfleet containers`` and ``ringfleet log``
-          work again too.
-        - Labels - a label with a separator other than a dot, such as ``ringfleet_managed``,
-          is reported.
-        - Labels - values work as people write them, such as ``"true"`` with the quotes
-          that a YAML list keeps, ``15 min``, ``1h30m`` or ``Start_First``.
-        - Placement labels - ``container=web-*`` means the same as ``workload=web-*``,
-          unless the host has a fact of this name.
-        - Settings - numbers may have quotes, and times may have units, such as ``2
-          min``.
-        - Status - every host shows the problems of all hosts and applications. The
-          alerts RingfleetWorkloadTroubled and RingfleetDockerSilent are new.
-        - The command ``ringfleet release APPLICATION`` releases an application from
-          the fleet, also if its containers are missing.
-        - migrate - without ``host``, the module moves the workload to the best host.
+        - Containers that use ``/dev/net/tun``, ``/dev/fuse``, ``/dev/kvm`` or a GPU
+          move to hosts that have the device.
+        - The former names of modules (``container``, ``container_info``, ``container_hold``,
+          ``broadcast_info``) and commands (``containers``, ``log``) work again.
+        - Labels and settings accept quotes and units, such as ``15 min``.
+        - New are ``ringfleet release``, the condition ``container=``, ``migrate``
+          without ``host``, and the alerts RingfleetWorkloadTroubled and RingfleetDockerSilent.
       release_summary: Support for Docker 28, and better protection of data. The tables
         keep version 10, so hosts with 1.0.0 and 1.1.0 work together.
       security_fixes:
@@ -278,46 +247,22 @@ releases:
   1.11.0:
     changes:
       bugfixes:
-        - A move or failover is no longer aborted while its target pulls or loads
-          images, or restores a standby copy.
-        - A move with several rounds of copying could lose the last writes to a file
-          that the application had mapped into memory.
-        - A renamed host joined a second time, and its applications ran twice. ``join``
-          and ``upgrade`` now refuse renamed members, clones of members, and two names
-          for one machine.
-        - A standby copy could lack the last writes to a file or folder at the top
-          of a volume whose name begins with ``#`` or ``;``, such as the redo log
-          of MySQL 8.
-        - An application with data keeps the host names of its containers in a move,
-          a failover and a restore. RabbitMQ without ``hostname:`` opened an empty
-          database. ``ringfleet why`` shows the ``hostname:`` that also survives Compose's
-          next recreation.
-        - If ring nodes take each other for dead after ``upgrade`` has restarted one,
-          it restarts that node again. ``status`` names such a split also while the
-          other hosts are older than 1.6.
-        - Moves and standby copies to a host with rsync before 3.3, as in Ubuntu 22.04
-          and 24.04, kept the old bytes where the end of a file had been overwritten
-          with zeros. Once all hosts are upgraded, the next two standby copies compare
-          all contents while the application runs, which takes longer and corrects
-          them. Existing restore points stay as they are.
-        - Saving or loading an image no longer fails after 60 s, and a retry does
-          not run beside a request that Docker still works on. The setting ``transfer_s``
+        - Moves and copies could lose the last writes to files that are mapped into
+          memory, or whose names begin with ``#`` or ``;``, such as the redo log of
+          MySQL 8.
+        - With rsync before 3.3 (Ubuntu 22.04 and 24.04), a target kept old bytes
+          where the end of a file had been overwritten with zeros. Once all hosts
+          are upgraded, the next two standby copies take longer and correct that.
+          Existing restore points stay as they are.
+        - Applications with data keep their host names. RabbitMQ without ``hostname:``
+          opened an empty database after a move.
+        - '``join`` and ``upgrade`` refuse renamed and cloned members, whose applications
+          ran twice.'
+        - Large images and copies no longer abort a move or failover. ``transfer_s``
           now limits the time without progress.
-        - The drill opens new SSH connections, so it notices that sshd has begun to
-          refuse the user ``ringfleet``.
-        - The firewall of a host is also read if nft has written into the tables of
-          iptables, as Tailscale does in its mode for nftables.
-        - The holes of sparse files are no longer sent to other hosts.
-        - The playbook ``recover`` accepts ``-e ringfleet_applications=shop,wiki``,
-          also in one command with ``join``.
-        - With containerd's image store, the load of an image that Docker cannot unpack,
-          for example on a full disk, no longer counts as a success.
-        - '``join`` starts a ring in which several nodes are stopped, as after ``uninstall``
-          without ``ringfleet_purge``.'
-        - history - a misspelt or missing label ``ringfleet.history`` deletes no restore
-          points, and a restore, rollback or recovery does not bring back an old rule.
-          A rule ends only when you deploy another valid one. If you have shortened
-          a rule before this version, the longer one may apply until your next change.
+        - A misspelt or missing ``ringfleet.history`` deletes no points. If you have
+          shortened a rule before this version, the longer one may apply until your
+          next change.
       minor_changes:
         - The default Cassandra is 5.0.9, which fixes nodes that take each other for
           dead. Inventories with their own archive or checksum keep their version.
@@ -360,63 +305,28 @@ releases:
   1.12.0:
     changes:
       bugfixes:
-        - A container that Watchtower updates after a move or a restore stays managed.
-        - A point of a stopped application can be restored.
-        - A project that cannot move is protected from an empty duplicate on another
-          host.
-        - A requested restore point no longer waits behind images or other applications.
-        - A service that has failed and was pruned is reported, and its project no
-          longer fails over without its data.
-        - A token in the address of a log driver is masked in the errors of Docker.
-        - An application with ``ringfleet.standby`` that gets no points is a problem
-          that ``--accept`` does not hide.
-        - Applications whose image is named by its digest can be restored, also without
-          the registry.
-        - Hosts whose repositories this version creates no longer store the same data
-          twice in the repository outside.
-        - The playbook ``exit`` no longer takes the last copy of a restore point with
-          it.
-        - The script ``start.sh`` of a restore point restores external and anonymous
-          volumes, the files inside containers and host names, also without Compose.
-        - The watcher's memory no longer grows with the number of points in a repository
-          with ``append_only``.
-        - recover - brings configuration that was edited after the last deployment.
-        - restore - a wrong clock, the trial of a recovery, or an empty database on
-          new hosts no longer becomes ``latest``, and displaces no point.
-        - restore - after ``docker compose down``, the question names the present
-          data, and that becomes a point.
-        - rollback - ``docker rename`` of a service makes no version, so a rollback
-          after it undoes the last deployment.
-        - rollback - undoes an update under the same tag, a change of a mounted file,
+        - rollback - undoes an update under the same tag, an edit of a mounted file,
           and a deployment of a second ago. It reported success with another version
           or older data.
+        - restore - a wrong clock, the trial of a recovery or an empty database no
+          longer becomes ``latest``.
+        - '``start.sh`` restores all volumes and the files inside containers, also
+          without Compose.'
+        - '``exit`` no longer takes the last copy of a point, and a project with a
+          pruned service no longer fails over without its data.'
+        - A container that Watchtower updates after a move stays managed.
+        - A token in the address of a log driver is masked in errors.
       minor_changes:
-        - A container that only reads the data of an application no longer prevents
-          its restore.
-        - A stopped application gets a copy of its final state, and ``ringfleet backup``
-          works for it.
-        - Applications that cannot move get standby copies, versions and restore points,
-          and can be restored and rolled back in place.
-        - Restore points, versions and their images are kept on two hosts, and are
-          copied again after a host has left or lost its disk.
-        - The command ``history`` and the module ``history_info`` say what would be
-          lost with all hosts. ``backup`` says where its point is not.
-        - Weekly trials read the images, and take turns with the repository outside.
-          A twelfth of its data is downloaded and checked each week. Damage is reported,
-          and mended from the hosts.
-        - history - shows what each deployment has changed, and whether it became
+        - Applications that are stopped or cannot move get standby copies and restore
+          points.
+        - Points and their images are kept on two hosts. The repository outside is
+          checked weekly, which downloads a twelfth of it, and is mended from the
+          hosts.
+        - New are ``restore --to copy``, times with ``local``, ``rollback --to`` and
+          ``password --fleet``. A rollback passes over versions that never became
           healthy.
-        - password - ``--fleet`` prints the tag that selects the points of this fleet
-          in a shared repository.
-        - recover - the playbook and the new module give each application a result
-          with its own reason, and choose hosts by ports, room and placement labels.
-          They fail if an application was deployed without its former data.
-        - restore - ``--to copy`` takes the newest standby copy. ``latest`` takes
-          it if the data is gone.
-        - restore - a time is shown in UTC and in the zone of the host, ``local``
-          chooses that zone, and a time in the future is refused.
-        - rollback - passes over versions that never became healthy, shows what differs,
-          and takes ``--to`` (``to`` in the module).
+        - recover - gives each application a result, and chooses hosts by ports, room
+          and placement labels.
       release_summary: Rollback, restore and recover bring back the right version
         with the right data, also for applications that cannot move.
     fragments:
@@ -468,56 +378,23 @@ releases:
   1.13.0:
     changes:
       bugfixes:
-        - A backup survives a restart of the watcher, and ends with the reason if
-          its host dies or the application moves. It used to wait for six hours.
-        - A container that was only unhealthy, paused or slow to start is not reported
-          as crashing, and a crash has its true exit code.
-        - A copy that exceeds ``standby_pause_s`` names that setting. One that a deployment
-          interrupts is no problem.
+        - Notifications keep their order, fit into ntfy's limit and no longer repeat
+          endlessly. They use the host's certificate authorities and proxy.
+        - A backup, and the result of a restore, survive a restart of the watcher.
         - A restore does not bring back the ``authorized_keys`` of a deleted subfolder.
-        - After ``docker compose down -v``, ``status`` reports the lost data once,
-          and names the restore.
-        - Notifications - a long message is cut to the 4,096 bytes that ntfy takes.
-          It says how many lines are missing, and keeps its last line.
-        - Notifications - a slow service, a change of the sender, a refused ``cc``
-          address or a delay of over an hour no longer repeats a message again and
-          again.
-        - Notifications - messages and pings use the certificate authorities of the
-          host, and the proxy in ``/etc/environment``. Errors name their cause and
-          a remedy.
-        - Notifications - waiting messages keep their order. They have ``(delayed)``
-          in the title, and end with the present state.
-        - The result of a restore outlives a restart of the watcher, and a rollback
-          of replicas is followed to its end.
-        - '``restore --into`` warns if other users can enter the folder.'
-        - '``ringfleet copies`` shows the true age of a copy after a restore, and
-          why a copy is not usable.'
-        - '``rollback --to latest`` notices edited files as ``rollback`` does.'
-        - '``status`` and ``why`` show that an exclusive application is down when
-          only the watcher of its host has failed.'
-        - recover - the message of a failure lists the result of every application.
+        - '``status`` no longer calls a slow container crashing, and shows an exclusive
+          application as down if its watcher has failed.'
       minor_changes:
-        - A host that is down is notified within a minute. What followed may come
-          in a second message.
-        - Commands that wait show their step on standard error at least every ten
-          seconds, and transfers show their bytes and the time left.
         - Each problem has a stable code and a severity, in ``status``, its JSON (``problem_details``),
           the metric ``ringfleet_problem``, the page, notifications and the hook.
-        - The first copy of data or images after a deployment is no problem until
-          it fails or is overdue. ``status --wait`` still waits for it.
-        - '``ringfleet --help`` groups the commands by task.'
-        - '``ringfleet history`` lists a copy once, and calls periodic points ``automatic``.
-          Its JSON is unchanged.'
-        - '``ringfleet operations`` and the module ``operation_info`` list backups,
-          restores, rollbacks, drills, moves, drains and updates of replicas on any
-          host. ``--wait`` follows one again, and ``--cancel`` ends it where that
-          is safe.'
-        - '``ringfleet undrain HOST`` ends a drain, and ``ringfleet unpause`` a pause.
+        - '``ringfleet operations`` lists, follows and cancels operations. Commands
+          that wait show their progress on standard error.'
+        - '``ringfleet undrain`` ends a drain, and ``ringfleet unpause`` a pause.
           ``resume`` still does both.'
-        - '``ringfleet why`` begins with whether the application runs, where and why.
-          Scores, ids and the epoch come with ``-o wide``.'
-        - '``status`` shows a dead host as one problem, with its consequences below
-          it, and without advice about its ports.'
+        - '``ringfleet why`` shows scores and ids only with ``-o wide``. ``history``
+          lists each copy once; its JSON is unchanged.'
+        - The first copy after a deployment is no problem until it fails or is overdue.
+          ``status --wait`` still waits for it.
       release_summary: Problems have codes, and ``status`` shows their causes. Operations
         can be listed, followed and cancelled on any host.
     fragments:
@@ -682,40 +559,13 @@ releases:
           but only if the present host confirms that it has all of it. Version 1.1.0
           kept this data until a person deleted it.
       bugfixes:
-        - A folder that containers only read was taken from its host when the workload
-          moved. It stays there now.
-        - A folder that was deleted under a running workload no longer counts as an
-          empty standby copy.
-        - A small SQLite database in a bind mount counted as configuration after its
-          container was recreated, so a failover could start it with old content.
-        - A volume with a disk of its own can be put aside.
-        - After an outage of the ring, a failover no longer starts a copy that is
-          older than ``ringfleet.standby.max_age`` allows.
-        - Failover - files that only the containers of a lost host had are kept when
-          these are removed.
-        - Local file systems such as mergerfs and tmpfs were taken for network storage
-          if their source has a colon, and Ceph for a local disk if its source has
-          none.
-        - Moves - a host declines a project if the subnet of its network or the address
-          of a published port is not available, and if its Docker does not answer.
-        - Moves - a new copy that a prune removed while its data arrived was created
-          again without the data, and the move went on.
-        - Moves - the data is on the disk of the target before the source gives its
-          copy up.
-        - Moves - the writes of a container that starts and ends during the last copy
-          are copied too.
-        - Moves and standby copies - a hard link that was replaced between two copies
-          changed the content of the other names on the target.
-        - Moves and standby copies - files that vanish or shrink while an application
-          runs do not end the copy.
-        - Projects with symbolic links that are not UTF-8 can be inspected.
-        - Standby copies - the longest pause (``standby_pause_s``) includes the search
-          for modified files.
-        - Standby copies are no longer replaced after the data of a workload was deleted
-          inside its volume or folder. ``ringfleet accept-data`` allows it.
-        - Standby copies of two folders with long paths could replace each other.
-        - upgrade - two runs at the same time, or one of reboot and one of upgrade,
-          never restart two hosts at once.
+        - Moves could lose data after a prune, a power cut, a replaced hard link,
+          or a write during the last copy.
+        - Emptied data no longer replaces standby copies until you run ``ringfleet
+          accept-data``.
+        - A failover could start a small SQLite database with old content, or a copy
+          beyond ``ringfleet.standby.max_age``.
+        - Two runs of ``upgrade`` or ``reboot`` never restart two hosts at once.
       major_changes:
         - Forecast - while all hosts are healthy, ``ringfleet status``, ``plan`` and
           ``why`` show which applications no other host could start, and what to do
@@ -724,34 +574,15 @@ releases:
           for example with a disk, the application starts on a host with a standby
           copy.
       minor_changes:
-        - A small folder that containers can write to stays configuration when a person
-          edits it. Only writes of containers make it data.
-        - An empty volume that no container uses does not keep a workload of the same
-          volume name away any more.
         - Docker 29 and Compose 5 are supported. With Docker's firewall ``nftables``,
           single requests can time out during a move.
-        - Failover - an application that waits starts within seconds after the reason
-          is gone. The reason of each host is named.
-        - Failover - bridge networks that are declared as external are created on
-          the new host if they are missing there.
-        - Failover - each host keeps its own ``.env``. Different content no longer
-          keeps a project off a host.
-        - Failover - hundreds of applications of one host do not block the watcher,
-          also if the ring answers slowly.
-        - Metrics - the new metric ``ringfleet_failover_impossible`` and the alert
-          RingfleetFailoverImpossible.
-        - The command ``ringfleet start APPLICATION --without-ring`` starts an exclusive
-          application with the data on its host after the loss of the ring.
-        - The command ``ringfleet status`` names the applications that wait for the
-          ring after a reboot.
-        - The commands ``ringfleet status`` and ``ringfleet why`` report an application
-          that cannot move because its image was rebuilt, and name the remedy.
-        - upgrade - the playbook also upgrades fleets whose tables have version 6
-          (the earlier release of 1.0.0), and keeps their locks. Install the packages
-          ``nftables`` and ``conntrack`` first. All hosts are upgraded at once, and
-          there is no way back.
-        - workload_info - return ``refused``, the hosts that could not start a workload
-          and their reasons.
+        - A failover creates missing external bridge networks. Each host keeps its
+          own ``.env``.
+        - New are ``ringfleet start --without-ring``, the metric ``ringfleet_failover_impossible``
+          with its alert, and ``refused`` in ``workload_info``.
+        - upgrade - also works for tables of version 6 (the earlier release of 1.0.0).
+          Install ``nftables`` and ``conntrack`` first. All hosts are upgraded at
+          once, and there is no way back.
       release_summary: The fleet checks in advance whether each application could
         fail over, and a database survives the loss of its disk. The tables keep version
         10. Placeholders, the deletion of old data and the failover after a lost disk
@@ -782,36 +613,14 @@ releases:
         - failover_plan - in a plan for all hosts of a fleet with more than 200 hosts,
           ``before`` and ``after`` have only the hosts that would take over workloads.
       bugfixes:
-        - A host that waits for an image from another host asks the next one as soon
-          as that host is down.
-        - After an outage of the ring, ``ringfleet status`` reported the error of
-          a rare task for up to five minutes. A task that has failed runs again within
-          ten seconds.
-        - Data - a clock that was wrong for a moment could end the week for which
-          a host keeps the data that a move left behind.
-        - Data - a missing folder was forgotten if the application had other data
-          too, so the application could start with an empty one.
-        - Data - containers that ``docker compose up`` created beside a placeholder
-          no longer keep an application from moving back.
-        - Failover - a host whose Docker does not answer can coordinate the failover
-          of another host.
-        - Failover - the coordinator of an earlier failover could act for a living
-          host that hands an application over, and start it elsewhere too early.
-        - Hosts with hundreds of applications - on a slow ring, systemd could restart
-          the watcher again and again while it adopted, stopped or released them,
-          while they replaced those of another host, or while their host was down
-          and many of them could not move.
-        - Moves - an application whose data was gone or replaced, for example because
-          its disk was not mounted, could move and start empty on the target. The
-          move is now refused.
-        - Page and metrics - clients that connected and sent nothing could use up
-          the threads and files of the watcher.
-        - Ports - while Docker does not answer, its host passes connections on to
-          applications that have moved.
-        - Standby copies - an application that has come back to a host is copied again.
-          Its copies stayed as they were until somebody ran ``ringfleet accept-data``.
-        - Standby copies - with Docker 20.10, a database stayed paused for good if
-          it was paused for a copy just when its health check started.
+        - An application whose data was missing could move or start empty, and a wrong
+          clock could delete old data early.
+        - Standby copies stopped after an application had returned to a host. With
+          Docker 20.10, a copy could leave a database paused.
+        - A failover could start an application too early while its host handed it
+          over.
+        - Hundreds of applications on a slow ring, or idle clients of the page, could
+          bring the watcher down.
       major_changes:
         - Compose - the command ``ringfleet compose`` and the module ``compose`` run
           Docker Compose on the host where a project runs, from any host. Configuration
@@ -830,36 +639,16 @@ releases:
           for a fleet that recovers by itself. Set ``ringfleet_witness`` for that
           machine. Upgrade all members before it joins.
       minor_changes:
-        - A failover plan for all hosts and ``ringfleet status`` take about a second
-          in a fleet of 1,000 hosts with 3,000 workloads, and need few requests to
-          the ring.
-        - Alerts - the alerts about failovers quote the reason of each host, from
-          the new metric ``ringfleet_failover_refused``.
-        - Compose - project folders between 4 MiB and 1 GiB move as a whole, so that
-          images can be built on the new host.
-        - Compose projects - with the new label ``ringfleet.docker=any``, a reverse
-          proxy that finds containers through the Docker socket can move.
-        - Data - the placeholder of a volume names the command that brings the application
-          back.
-        - Failover - if Docker on a living host is dead, applications with data but
-          without standby copies start on other hosts, too. Their host sends the data.
-        - In fleets with more than 50 hosts, the reason why no host can take a workload
-          names ten of them.
-        - Moves - a Git repository in a project's folder that has changed on the target
-          does not prevent a move any more. It stays as it is.
-        - Moves - the refusal says so if Docker on the host of the workload does not
-          answer, and ``ringfleet why`` shows what the workload waits for.
-        - Ports - the published ports of applications on other hosts answer at ``127.0.0.1``,
-          too, and containers reach them at the address of their bridge.
-        - Standby copies - a host whose Docker has not answered for ``docker_wait_s``
-          gets no new copies.
-        - Standby copies - they contain project folders of more than 4 MiB and up
-          to 1 GiB, too. After a failover, images can be built on the new host.
-        - The variable ``ringfleet_tunnel_range`` sets the addresses that containers
-          on shared networks have in the tunnel. The playbook ``join`` refuses a host
-          with a route into this range.
-        - exit - the playbook always deletes the fleet's password, key and certificates
-          from the host that leaves.
+        - Project folders of up to 1 GiB move and are in standby copies, so images
+          can be built on the new host.
+        - With the label ``ringfleet.docker=any``, a proxy that reads Docker's socket
+          can move.
+        - Ports of other hosts also answer at ``127.0.0.1``.
+        - '``ringfleet_tunnel_range`` sets the addresses of the tunnel. ``join`` refuses
+          a host with a route into this range.'
+        - Alerts quote the reason of each host, from the new metric ``ringfleet_failover_refused``.
+        - exit - always deletes the fleet's password, key and certificates from the
+          host.
       release_summary: Replicas, shared networks across hosts, deployments from any
         host, real client addresses, and fleets of two hosts and a witness. The tables
         keep version 10. Most new features start to work when all hosts are upgraded.
@@ -898,203 +687,26 @@ releases:
         - Network storage - an application stays on its host if the storage is mounted
           inside one of its bind mounts. A move copied the whole storage.
       bugfixes:
-        - A container could stay stopped after an aborted move, if Docker's event
-          of its earlier start arrived late or was repeated.
-        - A container that waits for its start after a boot now runs on the target
-          of a move. It stayed stopped there.
-        - A container with a health check no longer counts as unhealthy because it
-          was paused or stopped. The watcher could start such a container again after
-          ``docker stop``, or during the update of a replica.
-        - A drain no longer stops an application after the drain was undone, or for
-          a target that has entered maintenance or is drained itself.
-        - A move is aborted if its data is changed on the target before the application
-          starts there.
-        - A move is aborted if the new containers are started while data is still
-          being copied.
-        - A move no longer overwrites the files of a volume that Docker does not know,
-          because their disk was mounted after Docker had started.
-        - A move no longer undoes a stop, a start or a new restart policy from just
-          before or after its planning. It waits 10 s for a recent stop to be confirmed.
-        - A move or failover no longer overwrites the data on a disk that is mounted
-          on its target while the containers are created there.
-        - After a failed start on another host, a database no longer waits for ``standby_delay_s``
-          a second time.
-        - After a power failure of most hosts, the one that boots last now has ten
-          minutes to return with its data. It had less with a short ``standby_delay_s``,
-          or if the coordinating host had kept its power. ``ringfleet use-copy`` ends
-          this wait.
-        - After its clock had been ahead and was corrected, a host learned of changes
-          on other hosts up to a minute late.
-        - After the loss of the last replica, the new one no longer goes to a host
-          that lacks the memory for it.
-        - An aborted move restores the restart policy of an application that still
-          runs.
-        - An application no longer returns to older data if its containers are removed
-          right after a move and do not start again.
-        - An application that mounts Docker's socket is adopted even if Docker refuses
-          ``docker cp`` for it. ``ringfleet status`` reports applications that cannot
-          be inspected.
-        - An application that started before its disk was mounted can no longer be
-          moved, because the move would copy the wrong data.
-        - An application that vanished on the target of a move no longer returns to
-          a source that has removed its containers.
-        - An application with copies waits for a host whose maintenance began after
-          its lease had expired.
-        - An emptied database no longer overwrites good standby copies. This happened
-          with small databases, with a larger second volume, and when the database
-          was emptied during a copy.
-        - Applications start again after a crash of Docker, or a restart that takes
-          over 10 s. They counted as stopped by a person. Check ``ringfleet ps`` for
-          such applications.
-        - Compose - ``ringfleet compose exec`` and ``run`` lock the replica that they
-          use.
-        - Compose - a compressed file of 1 to 4 MiB in the project folder no longer
-          prevents moves and failovers.
-        - Compose - a database in the mounted folder of a replica is no longer sent
-          or overwritten like configuration.
-        - Compose - a project folder with a data folder in it keeps its owner and
-          mode on the new host. New YAML and ``.env`` files in it reach a failover,
-          and deleted files do not return.
-        - Compose - a returning project no longer deletes the files of another project
-          in a subfolder, nor its own source after the failover of a large folder.
-        - Copies of data - a database no longer stays frozen if ``docker cp`` begins
-          while it is paused for a copy.
-        - Data - after a reboot, an application could start in an empty local folder
-          because its network storage was not mounted yet. It now waits.
-        - Failover - a database waits for a missing disk during maintenance, and for
-          at least two minutes after a boot.
-        - Failover - a host with a leftover copy of the application puts its data
-          aside instead of declining.
-        - Failover - a long ``docker cp`` for any container no longer keeps its host
-          from taking over applications.
-        - Failover - a restart of the watcher no longer makes other hosts forget for
-          a moment how much memory an application needs, and why it cannot move.
-        - Failover - an application does not start with data that a job has changed
-          while its volumes were filled.
-        - Failover - an application no longer stays pinned to its host after the obstacle
-          has gone, such as a backup container. ``docker compose run`` and temporary
-          files of editors do not pin it at all.
-        - Failover - with a short ``standby_delay_s``, a database no longer starts
-          from its copy after its user has stopped it and deleted its data.
-        - Fixed a race that could recreate a removed project if only some of its services
-          had the label ``ringfleet.managed``.
-        - If a move is aborted because the source data is gone, the target keeps the
-          data that it has received.
-        - If the watcher restarts while it recreates a missing Compose project, all
-          services start and get their restart policies.
-        - In a drain, the clients of an application that is ready no longer wait for
-          the start of another one.
-        - In a failover, applications with a lower priority took the room of an exclusive
-          one while that waited for its lease or its host.
-        - Moves - a container that mounts ``/var/lib/docker/volumes``, such as Portainer's
-          agent, does not count as a user of each volume.
-        - Moves - a file may take the place of a folder between two copies.
-        - Moves - a host keeps its own ``.env`` when an application returns to it.
-        - Moves - a move is aborted if a container starts with the data on the old
-          host after the last copy.
-        - Moves - a move is aborted if another container uses the incoming data on
-          the target host, for example through ``docker compose run``.
-        - Moves - a move is refused if a firewall would cut the application off from
-          the other containers on its shared networks.
-        - Moves - a project could overwrite the data of another application in its
-          project folder with an older version.
-        - Moves - a service no longer stays stopped if the watcher crashes right after
-          an aborted move.
-        - Moves - a service that a prune removes on the target before its start is
-          created again.
-        - Moves - a transfer no longer overwrites files that somebody has put into
-          its target folder.
-        - Moves - an application no longer starts with the wrong data if a disk is
-          mounted over its new copy during the move.
-        - Moves - an application starts again on its old host if its data cannot be
-          searched for changes.
-        - Moves - the last copy compares all data, also if the times of its files
-          show no change.
-        - Moves and rolling updates no longer wait ten seconds for nginx to stop.
-          Unused connections from a reverse proxy delayed its shutdown.
-        - Moves and standby copies - a file is copied also if a program has changed
-          it and set its time back.
-        - Network storage - a move or failover could write old files over network
-          storage in a project folder, and damage a database there.
-        - Network storage - a server that did not answer blocked the moves of applications
-          that do not use it.
-        - Network storage - an NFS server that hangs no longer blocks the moves and
-          standby copies of local applications, and an idle automount is no longer
-          copied like a local folder.
-        - Network storage - an application could move from its NFS volume to an empty
-          local volume of the same name.
-        - Placement - a drain or failover no longer sends all idle applications to
-          one host because its load is slightly lower.
-        - Replicas - a new version is no longer removed as surplus while it starts.
-          One that cannot be copied is reported until the next deployment.
-        - Replicas - after the loss of a host, hosts that had refused a replica are
-          asked again at once.
-        - Replicas - an edited configuration file has to work in one replica before
-          it reaches the others.
-        - Replicas - an update no longer deletes or overwrites files that only one
-          host has, including its ``.env``. An unused file does not stop it.
-        - Replicas - an update no longer takes the only remaining replica. It waits
-          for another one, or refuses if no host can take one.
-        - Replicas - an update puts the files inside the original container aside,
-          or logs why it cannot.
-        - Replicas - the original container is not removed if its writable layer cannot
-          be put aside.
-        - Route times no longer include the time that the watcher waits for the CPU.
-          A busy host could send all its applications to one target.
-        - Shared networks - a request that a lost host had received fails when that
-          host is marked down, instead of waiting for the time-out of the proxy.
-        - Shared networks - an application does not move to a host that has another
-          unmanaged database of the same name as its own.
-        - Shared networks - an application finds containers of other hosts from its
-          start, also on a host where nothing else uses the network.
-        - Shared networks - fixed connections being briefly refused at an application's
-          old address during a move, with Docker older than 28.
-        - Standby - ``ringfleet use-copy`` also starts an application that was pinned
-          when its host failed.
-        - Standby copies - a failover no longer undoes a deployment by starting a
-          copy of the former version, and no longer starts a copy that somebody has
-          changed. ``ringfleet use-copy`` starts either one.
-        - Standby copies - data behind a symbolic link had the size 0, so emptied
-          data could replace good copies.
-        - Standby copies - small data that has lost all its files does not replace
-          its copies.
-        - Standby copies - the longest pause (``standby_pause_s``) also holds on a
-          slow disk.
-        - Standby copies - time in failsafe mode counts towards ``max_age`` also after
-          a restart of the other watchers.
-        - Standby copies are kept after a backup was unpacked into the volume of a
-          stopped application, until ``ringfleet accept-data`` is run.
-        - The alert RingfleetFailoverImpossible fires when all other Docker hosts
-          are drained.
-        - The command ``ringfleet accept-data`` now triggers a standby copy, and automatic
-          failover no longer uses the older copies.
-        - The command ``ringfleet status`` reports standby copies that were modified.
-        - The command ``why`` says so if no other host can take an application.
-        - The exit of a dead host with ``ringfleet_abandon`` gave up applications
-          that only waited for their lease, for ``standby_delay_s`` or for their turn.
-          It now refuses until their failover has ended.
-        - The first start of an exclusive container after a reboot does not count
-          as a crash.
-        - The gateways of shared networks keep their packet size while the watcher
-          restarts.
-        - The hook ``fenced`` runs only once for a container that ignores SIGTERM.
-        - The old host keeps its data after a move if the database was emptied and
-          reinitialised on the new host.
-        - The rules that queue connections during a move are now restored after a
-          firewalld reload.
-        - The watcher restarts the services of a project in the order of ``depends_on``.
-          It started those of an exclusive project all at once.
-        - The watcher stops an application that Docker has started at boot with an
-          empty folder, and starts it again when its disk is mounted.
-        - Two hosts no longer mark a third one down at the same moment, which delayed
-          the failover by 1.5 s.
-        - While a move copies data, ``ringfleet moves`` shows its progress instead
-          of an earlier reason to wait.
-        - With containerd's image store on a disk of its own, the files of a leftover
-          copy or a replica can be put aside.
-        - With containerd's image store, the check of a container's writable layer
-          is repeated if a path vanishes during it, instead of refusing the move.
-        - reboot - the next host waits until the replicas are healthy again.
+        - Applications start again after a crash or a slow restart of Docker. They
+          counted as stopped by a person, so check ``ringfleet ps`` for such applications.
+        - Moves and failovers could overwrite data or start with the wrong data if
+          a disk was mounted late, another container used the data, or a file's time
+          was set back.
+        - A move or failover could write old files over network storage, or start
+          an application without it. A hanging NFS server no longer blocks other applications.
+        - Emptied or restored data no longer replaces good standby copies until you
+          run ``ringfleet accept-data``.
+        - A failover no longer starts a copy of a former version, or one that somebody
+          has changed. ``ringfleet use-copy`` starts either.
+        - After a power failure of most hosts, the last one has ten minutes to return
+          with its data.
+        - Moves and updates of replicas no longer overwrite a host's own ``.env``
+          or the files of another project. An update never takes the last replica.
+        - A move no longer undoes a stop or a start, and an aborted move leaves no
+          service stopped.
+        - '``docker cp`` no longer blocks failovers or leaves a database frozen.'
+        - exit - ``ringfleet_abandon`` no longer gives up applications that only wait
+          for their failover.
       major_changes:
         - Power fencing - with ``ringfleet_fence``, another host switches off a host
           that is down, so that its exclusive applications need not wait for its lease.
@@ -1102,40 +714,15 @@ releases:
           is cut off stops these applications in time even if its agent reports a
           false success.
       minor_changes:
-        - A failover is prepared after 1.5 s of silence. Its targets pull images and
-          create containers, and remove the containers after a false alarm.
-        - Failover - a standby copy fills its volumes faster. On XFS and Btrfs, the
-          time no longer grows with the size of the files.
-        - Failure detection - hosts send each other heartbeats and hints on UDP port
-          9043, so they poll less and notice a failure sooner. Open this port between
-          the hosts. Everything works without it too.
-        - Gateways and ambassadors name their image by its id, so ``docker ps`` stays
-          quick with containerd's image store.
-        - Modules and playbooks - options and variables that take seconds also take
-          durations such as ``15min``. The filter ``seconds`` converts them.
-        - Moves and scaling need fewer requests to the ring, and the command ``ringfleet``
-          starts faster.
-        - Moves, failovers and drains send fewer requests to the ring and to Docker.
-        - Replicas - a new replica behind a reverse proxy no longer waits for the
-          helper containers of its shared network before it starts.
-        - The command ``ringfleet back HOST`` ends the maintenance of a host that
-          will not return.
-        - The command ``ringfleet status`` names the applications that wait for a
-          host in maintenance.
-        - The ring node needs less memory. The upgrade restarts it with the new settings.
-        - Tunnel - received packets are spread over all CPUs, which raises the throughput
-          of connections through another host.
-        - Watcher - a quiet host no longer reloads its packet filter every 20 s. It
-          asks the kernel whether another program has changed the filter.
-        - Watcher - hosts with many containers send fewer requests to Docker, both
-          while quiet and during moves.
-        - Watcher - the output of ``docker version`` and ``docker info`` is cached
-          until Docker restarts, which saves CPU time.
-        - While all hosts are healthy and hear each other over UDP, they read heartbeats
-          only every three seconds. ``ringfleet_host_heartbeat_age_seconds`` is then
-          up to 4.
-        - drain - while the module waits, it no longer reads each move every second.
-        - fleet_health - the option ``replicas`` waits for healthy replicas.
+        - Open UDP port 9043 between the hosts, so that they notice a failure sooner.
+          Everything works without it too.
+        - Failovers, moves, drains and the tunnel are faster. The watcher needs less
+          CPU time, and the ring node less memory.
+        - '``ringfleet_host_heartbeat_age_seconds`` can reach 4 in a healthy fleet.'
+        - '``ringfleet back HOST`` ends the maintenance of a host that will not return.'
+        - Options and variables in seconds also take durations such as ``15min``.
+        - fleet_health - the option ``replicas`` waits for healthy replicas, as the
+          playbook ``reboot`` now does.
       release_summary: Power fencing, faster failovers and drains, and many fixes
         that protect data during moves and failovers. The tables keep version 10.
         The upgrade restarts each ring node.
@@ -1210,42 +797,14 @@ releases:
   1.6.0:
     changes:
       bugfixes:
-        - A copy to a host whose watcher was restarting showed a Python traceback
-          as its cause.
-        - A host whose clock was more than a second behind lost its contact with the
-          ring.
-        - A host without a tunnel created gateways for shared networks.
-        - A move during a standby copy showed a problem for some seconds.
-        - A power failure soon after ``join`` could leave installed files empty.
-        - A ring node did not start if its folder was mounted with ``noexec``.
-        - A ring node whose disk was full stayed down until a person restarted it.
-        - An SSH server that systemd starts through ``ssh.socket`` is restarted instead
-          of reloaded, which ended it.
+        - The ring copes with a full disk, ``noexec`` and a clock that is behind.
+          A power failure after ``join`` leaves no empty files.
         - Connections between the hosts no longer read ``/etc/ssh/ssh_config`` and
           root's SSH configuration.
-        - Containers with systemd inside seemed idle.
-        - In languages such as German, a copy of data counted as 0 bytes, so that
-          a move stopped its application for longer.
-        - No port was passed on where ``ip -d`` crashes, as reported for Ubuntu 24.04
-          with kernel 6.14.
-        - Published ports answered only on their own host if the chain ``FORWARD``
-          ended with a rule that refuses everything.
-        - The container of a failed ``pre_start`` hook counted as a service of its
-          project.
-        - The playbooks restarted a ring node while two others took each other for
-          dead, which cost the quorum.
-        - The port of a container that started slowly was reported as used by another
-          program.
-        - With Compose 5.4 or newer and containerd's image store, ``docker compose
-          up -d`` recreated all containers after each move.
-        - With rsync 3.5, data could not be copied back to a path that leads through
-          a user's link.
-        - With the coreutils of Ubuntu 26.04, the checks for emptied and restored
-          data did not work, and disks were not always flushed.
-        - Without a quorum, each ring node wrote hundreds of lines per second to the
-          journal.
-        - '``ringfleet status`` said that an application was starting on other hosts
-          if its host had failed during a move.'
+        - Ports are passed on also if the chain ``FORWARD`` ends with a refusal, or
+          if ``ip -d`` crashes.
+        - Fixes for Compose 5.4, rsync 3.5, ``ssh.socket``, the coreutils of Ubuntu
+          26.04, and hosts in other languages.
       major_changes:
         - A drill tries moves, published ports, shared networks and a failover with
           an application of the fleet's own. Run ``ringfleet drill``, or the module
@@ -1254,31 +813,15 @@ releases:
           that fails. ``upgrade`` only warns. Both install ``busybox-static`` if a
           host has no BusyBox. ``ringfleet_drill: false`` turns all that off.'
       minor_changes:
-        - A failed repair is repeated every hour, and one that is overdue is a problem
-          in ``ringfleet status``.
-        - Backup hosts create the containers of each version of an application once,
-          so ``ringfleet status`` names what Docker would refuse in a failover.
-        - Cassandra is downloaded from Apache's content delivery network if that has
-          the version, and a failed download is repeated.
-        - Operating systems that are not supported get a warning instead of a refusal,
-          if they have Java.
-        - Running ring nodes that take each other for dead are a problem in ``ringfleet
-          status``, and the fleet restarts one of them if that costs no quorum.
-        - The key ``agent_timeout`` of ``ringfleet_fence`` gives a slow fence agent
-          more than 60 s.
-        - The playbook ``join`` shows the journal of a ring node that fails to start,
-          and warns about a kernel without the memory controller.
-        - The playbooks ``join`` and ``upgrade`` refuse a host whose SSH server would
-          keep the other hosts out, because of another port, a missing ``Include``
-          or ``AllowUsers`` in a ``Match`` block. The message has the remedy.
-        - The ring remembers deletions for 90 days instead of ten, so that a host
-          can be off for weeks.
-        - Ubuntu 26.04 is accepted.
-        - host_check - new option ``ssh_port`` and return value ``ssh_unit``.
-        - host_check - new return value ``busybox``.
-        - needrestart does not restart the services of the fleet after unattended
-          upgrades.
-        - ring_admin - new command ``listens``.
+        - The fleet repeats failed repairs, and restarts ring nodes that take each
+          other for dead. A host can be off for 90 days instead of ten.
+        - '``ringfleet status`` names what Docker would refuse in a failover.'
+        - '``join`` and ``upgrade`` refuse a host whose SSH server would keep the
+          other hosts out.'
+        - Ubuntu 26.04 is accepted, and unsupported systems with Java get only a warning.
+          needrestart leaves the fleet's services alone.
+        - New are ``agent_timeout`` in ``ringfleet_fence``, ``ssh_port``, ``ssh_unit``
+          and ``busybox`` in ``host_check``, and ``listens`` in ``ring_admin``.
       release_summary: The fleet proves itself on its own hosts, the ring looks after
         itself, and more kinds of servers work. The tables keep version 10. The upgrade
         restarts the ring nodes, one after the other.
@@ -1293,39 +836,27 @@ releases:
   1.7.0:
     changes:
       bugfixes:
-        - Check - the playbook failed on hosts with a Compose project.
-        - Command - ``ps`` listed released applications after their removal, and ``status``
-          called an application missing right after ``docker compose down``.
-        - Compose - ``ringfleet compose`` sent files to a host whose ``compose_from``
-          excludes the sender.
-        - Images - a move or failover gave the name of its image, such as ``latest``,
-          to that image, so ``docker compose up -d`` could downgrade another project.
-        - Moves - a refusal could advise removing data that another container uses.
-        - Standby copies - containers with a health check were ``unhealthy`` after
-          each pause, so Traefik dropped them. They are now frozen in their control
-          groups.
+        - A move could take over a tag such as ``latest``, and so downgrade another
+          project.
+        - The pause of a copy no longer makes containers unhealthy.
+        - The playbook ``check`` works on hosts with Compose projects, and ``compose_from``
+          also applies to sending files.
       major_changes:
         - Surroundings - an application stays on its host if it uses a program there,
           or if a systemd unit, a cron job or Portainer starts it. No host takes it
           on which its private files would belong to another user. The label ``ringfleet.ignore``
           overrules that. See ``docs/deploy.md``.
       minor_changes:
-        - Command - ``move`` says what it does and that it still waits. ``status``
-          shows each problem once. ``why`` names the files that a move would lose
-          on every host.
-        - Command - ``status`` reports files that were renewed on an application's
-          old host, and ``ringfleet send-files`` or ``ringfleet compose`` brings them.
-        - Command - ``why``, ``status``, ``plan`` and the playbook ``check`` name
-          files and addresses that do not move with an application.
-        - Command - members of the group in the new setting ``deploy_group`` can run
-          ``ringfleet compose`` without root. That makes them root on all hosts.
-        - Command - messages and tables say "application" instead of "workload". Keys
-          in JSON, metrics and modules keep their names.
-        - Module ``workload_check`` - new options ``members``, ``ports`` and ``others``,
-          and new return values ``dependencies`` and ``refusals``.
-        - Moves - a service that has ended runs again if it has writable volumes and
-          all of them start empty.
-        - Standby copies - one pause serves both backup hosts.
+        - '``ringfleet send-files`` brings files that were renewed on an application''s
+          old host.'
+        - Members of the setting ``deploy_group`` can run ``ringfleet compose``. That
+          makes them root on all hosts.
+        - Messages say "application" instead of "workload". JSON, metrics and modules
+          keep their names.
+        - After a move, a service that has ended runs again if all its writable volumes
+          start empty.
+        - workload_check - new options ``members``, ``ports`` and ``others``, and
+          return values ``dependencies`` and ``refusals``.
       release_summary: The fleet finds what an application takes from its host, such
         as firewall rules, a database at ``host.docker.internal`` or a unit that starts
         it, and no longer moves it into harm. Run the playbook ``upgrade`` with ``--check``
