@@ -16,6 +16,7 @@ HOSTS = {
     "github.com", "www.gnu.org", "fsf.org", "www.fsf.org", "docs.ansible.com", "cassandra.apache.org", "maven.apache.org", "www.apache.org", "docs.docker.com",
     "datatracker.ietf.org", "www.kernel.org", "docs.kernel.org", "www.haproxy.org", "docs.haproxy.org", "www.freedesktop.org", "patents.google.com",
     "archive.apache.org", "dlcdn.apache.org", "json-schema.org", "www.jsonrpc.org", "docs.python.org", "docs.pytest.org", "localhost", "127.0.0.1",
+    "www.w3.org",
 }
 _URL = re.compile(r"\bhttps?://([A-Za-z0-9.-]+)")
 _EXAMPLE = re.compile(r"(^|\.)(example|test|invalid|localdomain)(\.(com|org|net))?\.?$|^\.*$|^(10|192\.168|172\.(1[6-9]|2\d|3[01]))\.[\d.]+$")
