@@ -132,6 +132,24 @@ def test_old_data_can_be_taken_back_in_place_of_a_placeholder(fleet):
     backup(fleet['h1'])
 
 
+def test_the_application_goes_on_with_old_data_as_the_manual_says(fleet):
+    write(fleet['h2'], 'row 2')
+    for name in states(fleet['h2']):
+        fleet['h2'].engine.remove_running(name)
+    fleet['h2'].engine.remove_network('shop_default')
+    fleet.run_until(lambda: fleet.row('shop').owner == '')
+    (old,) = fleet['h1'].call('cleanup.check')['data']
+    fleet['h1'].call('data.take_back', instance=old['instance'])
+    up(fleet['h1'], DATA)
+    fleet.run(20)
+    assert 'is in doubt' in str(fleet['h1'].call('fleet.status')['problems'])
+    fleet['h1'].call('data.accept', name='shop')
+    fleet.run(65)
+    assert 'is in doubt' not in str(fleet['h1'].call('fleet.status')['problems'])
+    assert_project_runs_once(fleet, DATA)
+    assert (fleet.row('shop').owner, read(fleet['h1']), read(fleet['h2'])) == ('h1', ['row 1'] * 2, ['row 2'] * 2)
+
+
 def test_there_are_none_while_a_host_has_an_older_version():
     fleet = Fleet()
     fleet['h3'].watcher.heartbeats._version = '1.0.0'
