@@ -122,7 +122,9 @@ SHARES = (
         # It keeps two slow cores busy for over 40 minutes.
         _on_lab("projects", "Compose projects move and fail over as a whole, or are refused", "tests/projects", minutes=70),
     )),
-    Plan("share 12", background=(_variants(3),)),
+    Plan("share 12", background=(_variants(3),), setup=(_LAB,), on_lab=(
+        _on_lab("tutorial", "the commands and files of the tutorial", "tests/life/test_6_tutorial.py"),
+    )),
     Plan("share 13", setup=(_LAB,), on_lab=(
         _on_lab("rotation", "the keys change under load; a stolen host's files open nothing", "tests/rotation", minutes=70),
     )),

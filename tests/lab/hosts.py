@@ -73,20 +73,20 @@ def existing() -> list[str]:
     return sorted((n for n in names if re.fullmatch(rf"{PREFIX}\d+", n)), key=lambda n: int(n[len(PREFIX):]))
 
 
-def up(count: int, web_on: str = "all", mixed: bool = True) -> list[str]:
+def up(count: int, web_on: str = "all", mixed: bool = True, suite: str = image.SUITE) -> list[str]:
     """Start the hosts 1 to ``count`` and return their names. Running hosts stay as they are, unless one is of another kind: then all are replaced.
 
     :param web_on: which hosts get the test image: "all", "none", or one name, so that a move has to copy the image.
-    :param mixed: False gives a new lab Debian 12 and cgroup v2 on all hosts, which saves building two images."""
-    return _up(prepare(count, mixed), web_on, mixed)
+    :param mixed: False gives a new lab Debian's ``suite`` and cgroup v2 on all hosts, which saves building two images."""
+    return _up(prepare(count, mixed, suite), web_on, mixed)
 
 
-def prepare(count: int, mixed: bool = True) -> list[str]:
+def prepare(count: int, mixed: bool = True, suite: str = image.SUITE) -> list[str]:
     """Build and download what these hosts need, and return the image of each."""
     with concurrent.futures.ThreadPoolExecutor() as pool:
         # Download while the images are built. The inventory needs the archive.
         downloads = [pool.submit(jars.archive), pool.submit(compose.plugin)]
-        bases = list(pool.map(_base, range(1, count + 1))) if mixed else [image.ensure()] * count
+        bases = list(pool.map(_base, range(1, count + 1))) if mixed else [image.ensure(suite)] * count
         for each in downloads:
             each.result()
     return bases

@@ -6,8 +6,6 @@
 Only the addresses, the image and the source of Cassandra differ, because the lab has no internet access."""
 from __future__ import annotations
 
-import json
-import os
 import re
 import subprocess
 import urllib.error
@@ -15,8 +13,10 @@ import urllib.request
 
 import pytest
 from gates.part import ROOT
-from integration.fleet import IMAGE, Fleet, sh
-from lab import hosts, inventory, jars, restic
+from integration.fleet import IMAGE, sh
+from lab import hosts
+
+from life import newcomer
 
 BLOCK = re.compile(r'^   ```(sh|yaml)\n(.*?)^   ```$', re.MULTILINE | re.DOTALL)
 
@@ -30,8 +30,7 @@ def blocks():
 @pytest.fixture
 def run(tmp_path):
     """Runs a command as a user of a machine on which only Ansible is installed, in a folder of its own."""
-    environment = dict(os.environ, ANSIBLE_COLLECTIONS_PATH=str(tmp_path / 'collections'), ANSIBLE_PRIVATE_KEY_FILE=str(tmp_path / 'key'),
-                       ANSIBLE_HOST_KEY_CHECKING='False', ANSIBLE_NOCOLOR='1')
+    environment = newcomer.environment(tmp_path)
 
     def command(text):
         done = subprocess.run(text, shell=True, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False)
@@ -44,16 +43,8 @@ def run(tmp_path):
 @pytest.fixture
 def bare(tmp_path):
     """New hosts without ringfleet. Their user admin has sudo and the key of the test."""
-    hosts.down()
-    made = Fleet(hosts.up(3, mixed=False))
-    sh('ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', str(tmp_path / 'key'))
-    for host in made.hosts:
-        host.sh('sh', '-c', 'useradd -m -p "*" admin && echo "admin ALL=NOPASSWD: ALL" > /etc/sudoers.d/admin')
-        host.sh('runuser', '-u', 'admin', '--', 'sh', '-c', 'mkdir -m 700 ~admin/.ssh && cat > ~admin/.ssh/authorized_keys',
-                text=(tmp_path / 'key.pub').read_text(encoding='utf-8'))
-    yield made
-    # No other test can use this fleet, because it knows its hosts by other names than the lab.
-    hosts.down()
+    with newcomer.servers(tmp_path) as made:
+        yield made
 
 
 def answers(port):
@@ -73,12 +64,7 @@ def test_the_quick_start_works_as_written(bare, run, tmp_path):
     assert [host.engine('info')['CgroupVersion'] for host in bare.hosts] == ['2', '2', '2']
     assert len(install.splitlines()) == 1
     run('cd %s && %s' % (ROOT, install))
-    archive = jars.archive()
-    (tmp_path / 'hosts.yml').write_text(re.sub(r'10\.0\.0\.1(\d)', lambda found: hosts.address(int(found.group(1))), listed), encoding='utf-8')
-    (tmp_path / 'group_vars').mkdir()
-    (tmp_path / 'group_vars' / 'ringfleet.yml').write_text(json.dumps({
-        'ringfleet_cassandra_archive': str(archive), 'ringfleet_cassandra_checksum': 'sha256:%s' % jars.sha256(archive),
-        'ringfleet_restic_archive': str(restic.archive()), 'ringfleet_cache': str(inventory.LAB_CACHE / 'controller')}), encoding='utf-8')
+    newcomer.write_inventory(tmp_path / 'hosts.yml', listed)
     output = run(join)
     assert re.search(r'All is well: \d+ applications? on 3 hosts\.', output), output[-3000:]
     assert (tmp_path / 'ringfleet-secret').stat().st_mode & 0o777 == 0o600
