@@ -23,7 +23,7 @@ RELEASE ?=
 FAULTS ?=
 
 .DEFAULT_GOAL := help
-.PHONY: help bootstrap test test-share test-all fast parts simulate lab demo molecule bench chaos endure mutants clean distclean fmt shell build constraints
+.PHONY: help bootstrap test test-share test-all fast parts simulate lab demo picture molecule bench chaos endure mutants clean distclean fmt shell build constraints
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -56,6 +56,9 @@ lab: bootstrap ## start the lab (HOSTS=3)
 demo: ## show ringfleet on this machine: a shop with a database moves, and survives the power failure of its host
 	@PYTHONPATH= $(ROOT)/tests/gates/bootstrap.sh demo
 	@$(PY) -m demo
+
+picture: bootstrap ## make the pictures of the live page in docs/images from a simulated fleet (install fonts-inter first)
+	@$(PY) -m page
 
 molecule: bootstrap ## run all Molecule scenarios, from create to destroy
 	@molecule test --all

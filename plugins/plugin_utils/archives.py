@@ -52,7 +52,7 @@ def program(python: Python, packages: list[str], cache: pathlib.Path, wheels: st
     """(key, path) of the archive with this collection's program for hosts with this Python. The key identifies its content.
 
     :param packages: exact versions, including all dependencies. :param wheels: folder with the wheels; by default, pip downloads them."""
-    files = sorted([*SOURCE.rglob("*.py"), *SOURCE.rglob("*.html")])
+    files = sorted([*SOURCE.rglob("*.py"), *SOURCE.rglob("assets/*")])
     code = {path.relative_to(SOURCE).as_posix(): path.read_bytes() for path in files if "__pycache__" not in path.parts}
     recipe = hashlib.sha256(repr((python, packages, sorted(code.items()))).encode()).hexdigest()[:12]
     path = cache / f"program-{recipe}.tar.gz"

@@ -16,6 +16,7 @@ class FakeCgroups:
     """
 
     CAPACITY = 0.5
+    MEMORY = 512 << 20
 
     def __init__(self, clock, engine):
         self._clock = clock
@@ -27,6 +28,8 @@ class FakeCgroups:
         self.full = {'memory': 0.0, 'io': 0.0}
         self.memory_limit = 0
         self.folder = 'top'
+        # {label: by how much the figures of containers differ from it now}
+        self.factors = {}
 
     def of_process(self, pid):
         return {'': str(pid)}
@@ -37,7 +40,7 @@ class FakeCgroups:
     def _label_of(self, pid, label, otherwise):
         for box in self._engine.boxes.values():
             if str(box['State']['Pid']) == pid:
-                return float(box['Config']['Labels'].get(label, otherwise))
+                return float(box['Config']['Labels'].get(label, otherwise)) * self.factors.get(label, 1)
         return 0.0
 
     def wanted(self):
@@ -62,5 +65,5 @@ class FakeCgroups:
         rate = min(self.CAPACITY, self.wanted()) if who == self.folder else self._label_of(who, 'simulator.cores', self.cores)
         self._sums[who] = (now, total + (now - then) * rate)
         if who == self.folder:
-            return Counters(cpu_s=self._sums[who][1], cpu_limit=self.CAPACITY, memory=self._memory(), memory_limit=512 << 20)
+            return Counters(cpu_s=self._sums[who][1], cpu_limit=self.CAPACITY, memory=self._memory(), memory_limit=self.MEMORY)
         return Counters(cpu_s=self._sums[who][1], memory=int(self._label_of(who, 'simulator.memory', self.memory)), memory_limit=self.memory_limit)

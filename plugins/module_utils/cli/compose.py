@@ -110,7 +110,8 @@ def _become(
                         host=place['host'], name=project.name)
     if words.command in ('exec', 'run'):
         start = arguments.words[:len(arguments.words) - len(words.arguments)]
-        run([*start, *exec_options(client, place['host']), *words.arguments], environment)
+        options = exec_options(client, place['host'], project.name)
+        run([*start, *options, *words.arguments], environment)
     run(arguments.words, environment)
 
 

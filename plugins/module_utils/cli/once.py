@@ -19,7 +19,7 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any
 
-from ..errors import JobRefused, RingfleetError, StoreError, WatcherUnavailable
+from ..errors import JobRefused, ProtocolError, RingfleetError, StoreError, WatcherUnavailable
 from ..lib.job_processes import JOB_VARIABLE, RUN_VARIABLE, JobProcess, of_run
 from ..rpc.client import Client
 
@@ -67,14 +67,19 @@ def once(client: Client, arguments: Namespace) -> int:
     return status
 
 
-def exec_options(client: Client, host: str) -> list[str]:
+def exec_options(client: Client, host: str, application: str) -> list[str]:
     """Within a job: options for "compose exec" and "run" on a host, by which the fleet finds the
     process in the container if it outlives the job.
     """
     name, ident = os.environ.get(JOB_VARIABLE), os.environ.get(RUN_VARIABLE)
     if not name or not ident:
         return []
-    _repeated(partial(client.call, 'job.enter', name=name, ident=ident, host=host), _BEGIN_S)
+    enter = partial(client.call, 'job.enter', name=name, ident=ident, host=host)
+    try:
+        _repeated(partial(enter, application=application), _BEGIN_S)
+    except ProtocolError:
+        # During an upgrade, the watcher may still be older than this command.
+        _repeated(enter, _BEGIN_S)
     return ['-e', '%s=%s' % (RUN_VARIABLE, ident)]
 
 

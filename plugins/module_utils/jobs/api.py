@@ -93,10 +93,11 @@ class JobApi:
         return self._rows.change_run(name, ident, lambda run: replace(run, state=RUNNING))
 
     @method('job.enter')
-    def enter(self, name: str, ident: str, host: str) -> None:
+    def enter(self, name: str, ident: str, host: str, application: str = '') -> None:
         """Note that a run is about to start a process in a container on a host."""
-        self._rows.change_run(
-            name, ident, lambda run: replace(run, entered=tuple(sorted({*run.entered, host}))))
+        self._rows.change_run(name, ident, lambda run: replace(
+            run, entered=tuple(sorted({*run.entered, host})),
+            applications=tuple(sorted({*run.applications, application} - {''}))))
 
     @method('job.end')
     def end(self, name: str, ident: str, exit_status: int, is_interrupted: bool = False) -> None:
@@ -140,7 +141,8 @@ class JobApi:
         return {
             'jobs': [{'name': each, 'every_s': job.every_s, 'state': job.run.state,
                       'host': job.run.host, 'began_at': job.run.began_at,
-                      'ended_at': job.run.ended_at, 'exit_status': job.run.exit_status}
+                      'ended_at': job.run.ended_at, 'exit_status': job.run.exit_status,
+                      'applications': list(job.run.applications or job.previous.applications)}
                      for each, job in jobs.items()],
             'problem_details': [problem.to_dict() for each, job in jobs.items()
                                 for problem in problems_of(each, job, self._clock.wall())]}

@@ -43,6 +43,8 @@ class JobRun(FromDict):
     exit_status: int | None = None
     # The hosts in whose containers it has started processes.
     entered: tuple[str, ...] = ()
+    # The applications of those containers.
+    applications: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)

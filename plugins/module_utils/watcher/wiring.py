@@ -47,6 +47,7 @@ from ..cluster.load.controller import LoadMonitor
 from ..cluster.load.engine_watch import EngineWatch
 from ..cluster.load.host import HostSampler
 from ..cluster.load.inhibition import Inhibition
+from ..cluster.load.last_hour import LastHour
 from ..cluster.load.sampler import Sampler
 from ..cluster.locks.api import LockApi
 from ..cluster.lookups import Lookups
@@ -269,6 +270,7 @@ from .operation_api import OperationApi
 from .outside import Outside
 from .status.api import UNCOPIED, StatusApi
 from .status.fleet_api import FleetApi
+from .status.load_charts import LoadCharts
 from .status.logs import Logs
 from .status.metric import ProblemMetric
 from .status.page import Page
@@ -1134,8 +1136,12 @@ class Watcher:
             last_pass=self.last_pass, ledger=self.ledger, lookups=self.lookups,
             records=self.records, replicas=self.replicas, settings=self.settings, store=self.store,
             workloads=self.workloads)
+        self.last_hour = LastHour(self.clock)
+        charts = LoadCharts(
+            self.last_hour, self.new_pool('load of the page', 4), clock=self.clock, host=self.host,
+            lock=self.new_lock(), members=self.members, transfer=self.transfer)
         self.page = Page(
-            api=self.api, clock=self.clock, key=self.key, new_lock=self.new_lock,
+            api=self.api, charts=charts, clock=self.clock, key=self.key, new_lock=self.new_lock,
             settings=self.settings)
         self.logs = Logs(
             clock=self.clock, engine=self.engine, host=self.host, last_pass=self.last_pass,
@@ -1394,6 +1400,7 @@ class Watcher:
         register(self.job_api)
         self.peer_api.register(self.run_hosts)
         self.peer_api.register(self.logs)
+        self.peer_api.register(self.last_hour)
         register(self.supervision_api)
         self.peer_api.register(self.supervision_api)
         self.api.add('history.password', self.history.password)
@@ -1512,6 +1519,7 @@ class Watcher:
         # Until the applications are known, the reports of the former watcher stay.
         is_known = self.last_pass.last_run_at is not None
         self.load.sample()
+        self.last_hour.add(self.load.reports())
         self.applications.update()
         if self.members.registered and is_known:
             self.heartbeats.share()

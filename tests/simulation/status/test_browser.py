@@ -1,169 +1,213 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The page in a real browser: well and during an outage, on a phone and on a screen. Leaves screenshots in .cache/screenshots."""
+"""The page in a real browser, over plain HTTP with the token. "make picture" takes screenshots."""
+
 from __future__ import annotations
 
-import html.parser
-import json
 import re
-import subprocess
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.lib.observability.prometheus import Metrics
-from ansible_collections.ringfleet.core.plugins.module_utils.watcher.status.server import serve
-from gates.part import ROOT
+from bench.scale import IdleFleet
+from page.browser import PHONE, SCREEN, started
+from page.site import served
 from simulator.fake_images import image_of
-from simulator.fixtures.everything import fleet_with_everything
-from simulator.fixtures.history import fleet_with_history
+from simulator.fixtures import history
+from simulator.fixtures.everything import INJECTION, fleet_with_everything
+from simulator.fixtures.exclusive import cut_off
 from simulator.fixtures.replicas import fleet_with_replicas
 from simulator.fleet import Fleet
 
-BROWSER = ['chromium-headless-shell', '--no-sandbox', '--disable-gpu', '--hide-scrollbars']
-SCREENSHOTS = ROOT / '.cache' / 'screenshots'
-PHONE, SCREEN = (390, 844), (1280, 900)
-# Opens all parts of the page and stores measurements of its layout in the page itself.
-PROBE = '''<script>
-for (const each of document.querySelectorAll('details')) each.open = true;
-const wide = [...document.querySelectorAll('body *')].filter(each => each.getBoundingClientRect().right > innerWidth + 1).map(each => each.tagName);
-document.documentElement.dataset.seen = JSON.stringify({
-  width: innerWidth, scroll: document.documentElement.scrollWidth, wide: wide.slice(0, 5), hosts: document.querySelectorAll('tr.host').length,
-  ground: getComputedStyle(document.body).backgroundColor, ink: getComputedStyle(document.body).color, text: document.body.innerText,
-  marks: [...document.querySelectorAll('.timeline')].map(line => [...line.children].map(each => each.className)),
-  cards: getComputedStyle(document.querySelector('tr.host')).display});
-</script></body>'''
+FOCUS = "document.activeElement"
 
 
-class Measurements(html.parser.HTMLParser):
-    """Reads the measurements of the probe."""
-
-    found = None
-
-    def handle_starttag(self, tag, attrs):
-        if tag == 'html' and dict(attrs).get('data-seen'):
-            self.found = json.loads(dict(attrs)['data-seen'])
+@pytest.fixture(scope="module")
+def chromium():
+    with started() as made:
+        yield made
 
 
-def browse(size, *options):
-    """Run the browser with a window of this size. Returns what it prints."""
-    return subprocess.run([*BROWSER, '--window-size=%d,%d' % size, *options], capture_output=True, text=True, check=True, timeout=120).stdout
+@pytest.fixture
+def browser(chromium):
+    chromium.errors.clear()
+    yield chromium
+    assert chromium.errors == []
 
 
-def measured(text, folder, size, *options):
-    """The measurements of a page."""
-    assert text.count('</body>') == 1
-    (folder / 'page.html').write_text(text.replace('</body>', PROBE), encoding='utf-8')
-    reader = Measurements()
-    reader.feed(browse(size, *options, '--dump-dom', 'file://%s/page.html' % folder))
-    return reader.found
+@pytest.fixture(scope="module")
+def everything():
+    with served(fleet_with_everything()["h3"]) as site:
+        yield site
 
 
-@pytest.fixture(scope='module')
-def full_page():
-    """The page of a fleet with everything that it can show."""
-    return fleet_with_everything()['h3'].call('page.html')
+@pytest.fixture
+def fleet():
+    made = Fleet()
+    for host in made.hosts.values():
+        host.engine.add_image(image_of("web:1"))
+    # Every object of JavaScript has a "constructor".
+    for host, name in (("h1", "web"), ("h3", "constructor")):
+        made[host].engine.run(name, "web:1", {"ringfleet.managed": "true"})
+    made.run(30)
+    return made
 
 
-@pytest.mark.parametrize('size, display', [(PHONE, 'block'), (SCREEN, 'table-row')])
-def test_the_page_fits_the_width_of_the_screen(full_page, tmp_path, size, display):
-    found = measured(full_page, tmp_path, size)
-    assert (found['width'], found['wide'], found['hosts'], found['cards']) == (size[0], [], 5, display)
-    assert found['scroll'] <= size[0]
+def unfold(browser):
+    browser.value("for (let each; each = $('details:not([open]) > summary');) each.click()")
 
 
-def test_each_application_has_a_time_line(tmp_path):
-    found = measured(fleet_with_history()['h3'].call('page.html'), tmp_path, PHONE)
-    assert ('History (1)' in found['text'], found['wide']) == (True, [])
-    assert [sorted(each) for each in found['marks']] == [['deployment', 'point']]
+def too_wide(browser, size):
+    return browser.value(f"$$('body *').filter(each => each.getBoundingClientRect().right > {size[0] + 1}).map(each => each.outerHTML.slice(0, 80))")
 
 
-def test_texts_of_users_are_shown_and_never_executed(full_page, tmp_path):
-    text = measured(full_page, tmp_path, SCREEN)['text']
-    # In the reasons of the pause and the lock, and in an invalid label.
-    assert text.count('<script>alert(') >= 3
-    assert '{{ 7 * 191 }}' in text
+def tab_to(browser, text):
+    for _press in range(30):
+        browser.press("Tab")
+        if text in browser.value(f"{FOCUS}.ariaLabel || {FOCUS}.id"):
+            return
+    raise AssertionError(f"Tab does not reach {text}")
 
 
-def test_each_replica_has_a_line_that_says_how_many_are_healthy(tmp_path):
-    fleet = fleet_with_replicas()
-    fleet['h3'].engine.stop('shop', 1)
+@pytest.mark.parametrize("size", [PHONE, SCREEN])
+@pytest.mark.parametrize("view", ["", "#/applications", "#/app/shop"])
+def test_each_view_fits_the_screen_and_shows_texts_of_users_as_text(browser, everything, view, size):
+    browser.open(everything.url + view, size)
+    unfold(browser)
+    assert too_wide(browser, size) == []
+    assert INJECTION in browser.texts("main")[0]
+    assert not re.search(r"undefined|NaN|\[object", browser.texts("main")[0])
+    assert browser.texts("main script") == []
+
+
+@pytest.mark.parametrize("name", ["<img src=x>", "100%"])
+def test_the_address_of_an_unknown_application_says_so(browser, everything, name):
+    browser.open(f"{everything.url}#/app/{name}")
+    assert browser.texts("header") == [f"{name} The fleet has no application of this name. See all applications"]
+
+
+@pytest.mark.parametrize("scheme", ["dark", "light"])
+def test_the_page_follows_the_preferred_color_scheme(browser, everything, scheme):
+    browser.open(everything.url, scheme=scheme)
+    ground, ink = (sum(map(int, re.findall(r"\d+", browser.value(f"getComputedStyle(document.body).{each}")))) / 3 for each in ("backgroundColor", "color"))
+    assert (ground < 64, ink > 192) == (scheme == "dark",) * 2
+
+
+def test_a_remedy_is_copied_by_keyboard_without_https(browser, everything):
+    browser.open(everything.url)
+    assert not browser.value("isSecureContext")
+    assert browser.value("$$('.problem').map(each => each.querySelectorAll('button').length)") == [1] * 4
+    tab_to(browser, "unpause")
+    browser.press("Enter")
+    assert (browser.texts("#toast"), browser.texts(":focus"), browser.clipboard()) == (["Copied"], ["Copy"], "sudo ringfleet unpause")
+
+
+def test_the_keyboard_leads_to_an_application_and_back_to_the_same_place(browser, everything):
+    browser.open(everything.url, PHONE)
+    browser.press("/", *"shop")
+    assert browser.texts(".placed strong") == ["shop"]
+    tab_to(browser, "workload shop")
+    top = browser.value("scrollY")
+    browser.press("Enter")
+    browser.wait("$('.chart')")
+    assert (browser.value("location.href"), browser.texts("h1:focus"), browser.value("scrollY")) == (f"{everything.url}#/app/shop", ["shop"], 0)
+    browser.value("history.back()")
+    browser.wait("$('.host')")
+    assert top > 0
+    assert browser.value(f"[{FOCUS}.id, scrollY, $('#filter').value]") == ["workload shop", top, "shop"]
+
+
+def test_an_outage_appears_by_itself_and_leaves_the_reader_in_place(browser, fleet):
+    place = f"[{FOCUS}.parentNode.id, {FOCUS}.parentNode.open, Math.round({FOCUS}.getBoundingClientRect().top)]"
+    with served(fleet["h2"]) as site:
+        browser.open(site.url + "#events", (390, 400))
+        browser.value("$('#events summary').focus()")
+        before = browser.value(place)
+        with site.lock:
+            fleet["h1"].alive = False
+            fleet.run_until(lambda: "Now starting" in fleet["h2"].call("fleet.status")["headline"])
+        browser.wait("$('header.bad h1')?.innerText.startsWith('h1 is down.')")
+        assert browser.value(place) == ["events", True, pytest.approx(before[2], abs=1)]
+        assert browser.texts(".host.bad h3") == ["h1 10.0.0.1"]
+    browser.wait("$('#silence')?.innerText.startsWith('No answer from h2')")
+
+
+def test_a_move_shows_on_both_hosts_and_takes_the_focus_along(browser, fleet):
+    with served(fleet["h3"]) as site:
+        browser.open(site.url)
+        browser.press("/", "w")
+        with site.lock:
+            fleet.run(2)
+            fleet["h1"].call("move.ask", name="web", target="h2")
+            fleet.run_until(lambda: fleet.row("web").move)
+        browser.wait("$('.arriving')")
+        browser.press("e")
+        assert browser.value(f"{FOCUS}.value") == "we"
+        assert browser.texts(".placed .pill") == ["moving to h2 \u2192", "\u2192 arriving from h1"]
+        tab_to(browser, "workload web")
+        with site.lock:
+            fleet.run(20)
+        browser.wait(f"{FOCUS}.closest('.host')?.id === 'host h2'")
+        browser.press("Enter")
+        browser.wait("$('.chart')")
+        assert browser.texts(".chart:first-child .pill") == ["h1", "h2"]
+
+
+def test_the_view_of_an_application_has_its_cost_points_operations_and_jobs(browser):
+    fleet = history.fleet_with_history()
+    point = history.backup(fleet)
+    for job, application in (("dump", "shop"), ("other", "wiki")):
+        fleet["h2"].call("job.begin", name=job, ident=job, window_s=30, lease_s=120)
+        fleet["h2"].call("job.enter", name=job, ident=job, host="h1", application=application)
+        fleet["h2"].call("job.end", name=job, ident=job, exit_status=3)
     fleet.run(20)
-    lines = [each for each in measured(fleet['h2'].call('page.html'), tmp_path, SCREEN)['text'].split('\n') if each.startswith('shop@')]
-    assert [(each.split()[0], each.endswith('2 of 3 replicas are healthy')) for each in lines] == [('shop@h%d' % each, True) for each in (1, 2, 3)]
+    with served(fleet["h3"]) as site:
+        browser.open(site.url)
+        assert browser.texts(".host:has(footer a.copy) h3") == ["h2 10.0.0.2", "h3 10.0.0.3"]
+        browser.open(site.url + "#/app/shop", PHONE)
+        browser.wait("$('.curve') && $('.timeline .point') && $('.timeline .deployment')")
+        assert browser.texts("header") == ["shop Running on h1: its health check passes"]
+        assert fleet["h3"].call("fleet.status")["costs"][0]["text"] in browser.texts("[data-key=state]")[0]
+        assert point["id"] in browser.texts("[data-label=Id]")
+        assert "Backup of shop" in browser.texts("[data-label=Operation]")
+        assert (browser.texts("[data-label=Job]"), browser.texts(".command code")) == (["dump"], ["sudo ringfleet jobs dump --clear"])
+        assert too_wide(browser, PHONE) == []
 
 
-def brightness(colour):
-    """The brightness of "rgb(r, g, b)", from 0 to 255."""
-    return sum(int(each) for each in re.findall(r'\d+', colour)[:3]) / 3
+def test_replicas_share_a_view_also_on_a_saved_page(browser, tmp_path):
+    fleet = fleet_with_replicas()
+    fleet["h3"].engine.stop("shop", 1)
+    fleet.run(20)
+    (tmp_path / "saved.html").write_text(fleet["h2"].call("page.html"), encoding="utf-8")
+    browser.open(f"file://{tmp_path}/saved.html#/app/shop")
+    assert browser.texts("header") == ["shop 2 of 3 replicas are healthy"]
+    assert browser.texts("[data-key=state] [data-label=Host]") == ["h1", "h2", "h3"]
+    assert browser.texts("[data-key=load] p") == ["Only the live page shows the load."]
 
 
-@pytest.mark.parametrize('scheme, dark', [(0, True), (1, False)])
-def test_the_page_follows_the_preferred_color_scheme(full_page, tmp_path, scheme, dark):
-    found = measured(full_page, tmp_path, PHONE, '--blink-settings=preferredColorScheme=%d' % scheme)
-    assert (brightness(found['ground']) < 64, brightness(found['ink']) > 192) == (dark, dark)
+def test_without_the_ring_the_view_of_an_application_shows_what_to_do(browser, fleet):
+    cut_off(fleet["h2"], alone=False)
+    fleet.run(5)
+    with served(fleet["h2"]) as site:
+        browser.open(site.url + "#/app/web")
+        assert "Find the cause (on h2) sudo journalctl -n 100 -u ringfleet-watcher Copy" in browser.texts(".command")
 
 
-def shop_fleet():
-    """Three hosts with a few applications, one with copies of its data."""
-    fleet = Fleet()
-    images = {'shop': 'shop:4', 'wiki': 'wiki:2.5', 'crm': 'crm:7', 'mail': 'mail:3', 'db': 'postgres:17'}
-    for host in fleet.hosts.values():
-        for image in images.values():
-            host.engine.add_image(image_of(image))
-    for number, (name, image) in enumerate(images.items()):
-        more = {'ringfleet.standby': '5m'} if name == 'db' else {}
-        fleet['h%d' % (number % 3 + 1)].engine.run(name, image, {'ringfleet.managed': 'true', **more}, Binds=['%s:/data' % name] if more else [])
-    fleet.run(60)
-    return fleet
-
-
-class Recorded:
-    """Serves a page, and newer data when it refreshes itself."""
-
-    token = 'none'
-
-    def __init__(self, first, later):
-        self._first, self._later = first, later
-
-    def html(self):
-        return self._first
-
-    def json(self):
-        return self._later
-
-
-def test_the_page_refreshes_itself_during_an_outage():
-    fleet = shop_fleet()
-    before = fleet['h2'].call('page.html')
-    fleet['h1'].alive = False
-    fleet.run_until(lambda: 'Now starting' in fleet['h2'].call('fleet.status')['headline'])
-    fleet.run(2)
-    end = serve(Recorded(before, fleet['h2'].watcher.page.json()), Metrics(), '127.0.0.1', 19044)
-    try:
-        text = browse(PHONE, '--virtual-time-budget=6000', '--dump-dom', 'http://127.0.0.1:19044/')
-    finally:
-        end()
-    assert re.search(r'<header class="down"><h1>h1 is down\.', text), text[-3000:]
-
-
-def test_screenshots():
-    """For people: look at them after a change of the page."""
-    SCREENSHOTS.mkdir(parents=True, exist_ok=True)
-    fleet = shop_fleet()
-
-    def take(name):
-        page = SCREENSHOTS / 'page.html'
-        page.write_text(fleet['h2'].call('page.html'), encoding='utf-8')
-        for kind, size in (('phone', PHONE), ('screen', SCREEN)):
-            image = SCREENSHOTS / ('%s-%s.png' % (name, kind))
-            browse(size, '--screenshot=%s' % image, 'file://%s' % page)
-            assert image.read_bytes().startswith(b'\x89PNG')
-
-    take('well')
-    fleet['h3'].call('drain.start', host='h1')
-    fleet.run_until(lambda: fleet['h2'].call('move.info', open=True)['moves'])
-    take('drain')
-    fleet.run_until(lambda: not fleet.open_moves())
-    fleet['h3'].alive = False
-    fleet.run_until(lambda: 'is down' in fleet['h2'].call('fleet.status')['headline'])
-    take('down')
+def test_50_hosts_with_1500_containers_stay_short_and_searchable(browser):
+    fleet = IdleFleet(50)
+    fleet.fill(32)
+    fleet.run(8)
+    with served(fleet["h1"]) as site:
+        browser.open(site.url)
+        assert len(browser.texts(".host")) == 50
+        assert browser.value("$$('.squares a').length") >= 1500
+        assert browser.value("$$('a:not([tabindex]), summary, button').length") < 100
+        assert browser.value("document.body.scrollHeight") < 5 * SCREEN[1]
+        assert browser.value("""{
+            const observer = new MutationObserver(() => {});
+            observer.observe(document.body, {subtree: true, childList: true, attributes: true, characterData: true});
+            render();
+            observer.takeRecords().length}""") == 0
+        browser.press("/", *"c47-31", "Tab", "Enter")
+        browser.wait("$('h1').innerText === 'c47-31'")
+        browser.open(site.url, PHONE)
+        assert too_wide(browser, PHONE) == []

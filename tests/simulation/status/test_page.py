@@ -95,7 +95,7 @@ def test_texts_of_users_cannot_end_the_script():
     # A web site whose name leads to 127.0.0.1.
     ({'HTTP_HOST': 'example.com:9044'}, False), ({'HTTP_HOST': ''}, False)])
 def test_only_this_host_may_read_the_page_without_a_token(fleet, environ, may_read):
-    for path in ('/', '/fleet.json'):
+    for path in ('/', '/fleet.json', '/load.json?name=web'):
         assert (get(fleet['h2'], path, **environ)[0] == '200 OK') == may_read
     assert get(fleet['h2'], '/metrics', **environ)[0] == '200 OK'
 

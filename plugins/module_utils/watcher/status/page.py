@@ -8,12 +8,19 @@ import hashlib
 import hmac
 import json
 import os
+from collections import Counter
 from collections.abc import Callable
+from dataclasses import replace
 
 from ...lib.clock import Clock
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...lib.workers import Lock
+from ...rpc.operation_record import OPEN
 from ...rpc.registry import Registry, method, query
 from ...settings import Settings
+from .commands import commands_for
+from .load_charts import LoadCharts, recent_hosts
 from .problems import AskedOnce, examine
 from .server import is_loopback
 
@@ -21,20 +28,55 @@ from .server import is_loopback
 # fleet of 50 hosts that is more than a second, because the data includes a plan for the loss of each host.
 _REUSED_S, _TIMES = 1.5, 5
 _HOURS, _MOVES, _DECISIONS = 24, 50, 50
+_OPERATIONS_EACH = 10
+_SCRIPTS = ('dom.js', 'model.js', 'parts.js', 'fleet.js', 'application.js', 'main.js')
 _QUERIES = {'hosts': 'host.info', 'fleet': 'fleet.info', 'load': 'load.info', 'events': 'event.info',
-            'ports': 'port.info', 'copies': 'standby.info', 'decisions': 'decision.info'}
+            'ports': 'port.info', 'copies': 'standby.info', 'decisions': 'decision.info', 'jobs': 'job.info'}
+
+
+def _asset(name):
+    with open(os.path.join(os.path.dirname(__file__), 'assets', name), encoding='utf-8') as stream:
+        return stream.read()
+
+
+def html_with(data):
+    """The page as one file. :param data: JSON."""
+    page = _asset('page.html').replace('@STYLE@', _asset('page.css')).replace('@SCRIPT@', ''.join(map(_asset, _SCRIPTS)))
+    # In a script element, "<" could end the element.
+    return page.replace('@DATA@', data.replace('<', '\\u003c'))
+
+
+def _commands(status, hosts=(), workloads=()):
+    """{key of a problem: its commands}."""
+    addresses, states = {each['host']: each['address'] for each in hosts}, {each['name']: each['state'] for each in workloads}
+    found = {}
+    for each in map(Problem.from_dict, status['problem_details']):
+        placed = replace(each, host=status['host']) if each.kind == kinds.FLEET_UNKNOWN else each
+        found[each.key] = [command._asdict() for command in commands_for(placed, addresses.get(each.host, ''), states.get(each.application, ''))]
+    return found
+
+
+def _latest(operations):
+    """The open operations and the last ones of each subject, without their results for programs."""
+    counts = Counter()
+    for each in operations:
+        counts[each['subject']] += 1
+        if each['outcome'] == OPEN or counts[each['subject']] <= _OPERATIONS_EACH:
+            yield dict(each, result={})
 
 
 class Page:
     """The page of one watcher."""
 
-    def __init__(self, *, api: Registry, clock: Clock, key: bytes, new_lock: Callable[[], Lock], settings: Settings):
+    def __init__(self, *, api: Registry, charts: LoadCharts, clock: Clock, key: bytes, new_lock: Callable[[], Lock], settings: Settings):
         self._api = api
+        self._charts = charts
         self._clock = clock
         self._key = key
         self._settings = settings
         self._lock = new_lock()
         self._text, self._due = '', 0.0
+        self._recent_hosts = {}
 
     @property
     def token(self):
@@ -51,11 +93,16 @@ class Page:
                 self._due = max(began + _REUSED_S, ended + _TIMES * (ended - began))
             return self._text
 
+    def load_json(self, name):
+        """The load of an application in the last hour as JSON. An unknown application has no hosts."""
+        self.json()
+        return json.dumps({'name': name, 'hosts': self._charts.of(name, self._recent_hosts.get(name, {}))})
+
     def _data(self):
         api = AskedOnce(self._api)
         found = {'at': self._clock.wall(), 'status': examine(api)}
         if found['status']['failures']:
-            return found
+            return dict(found, commands=_commands(found['status']))
         found.update({name: api.call(wanted) for name, wanted in _QUERIES.items()})
         found['workloads'] = api.call('workload.info', prefetched=False)
         found['history'] = api.call('history.info', recent=True)['applications']
@@ -65,14 +112,15 @@ class Page:
         for each in found['workloads']['workloads']:
             # Large, and not shown.
             each['requests'] = None
+        found['operations'] = list(_latest(api.call('operation.info', ended=True)['operations']))
+        found['commands'] = _commands(found['status'], found['hosts']['hosts'], found['workloads']['workloads'])
+        self._recent_hosts = recent_hosts(found)
         return found
 
     @query('page.html')
     def html(self):
         """The page with the present data. It can be saved as a file."""
-        with open(os.path.join(os.path.dirname(__file__), 'page.html'), encoding='utf-8') as stream:
-            # In a script element, "<" could end the element.
-            return stream.read().replace('@DATA@', self.json().replace('<', '\\u003c'))
+        return html_with(self.json())
 
     @method('page.url')
     def url(self):

@@ -4,6 +4,7 @@
 """Serves the page and the metrics over HTTP. On loopback by default; on other addresses, the page needs a token."""
 from __future__ import annotations
 
+import gzip
 import hmac
 import ipaddress
 import socket
@@ -42,9 +43,12 @@ def application(page, metrics):
         if path == '/metrics':
             return metrics(environ, start_response)
         status, kind, text = _page(page, path, environ)
-        body = text.encode('utf-8')
+        body, encoding = text.encode('utf-8'), []
+        if 'gzip' in map(str.strip, environ.get('HTTP_ACCEPT_ENCODING', '').split(',')):
+            # The data of a large fleet has megabytes, and a phone fetches it every few seconds.
+            body, encoding = gzip.compress(body, compresslevel=1), [('Content-Encoding', 'gzip')]
         start_response(status, [('Content-Type', '%s; charset=utf-8' % kind), ('Content-Length', str(len(body))), ('Cache-Control', 'no-store'),
-                                ('Content-Security-Policy', _POLICY), ('Referrer-Policy', 'no-referrer')])
+                                ('Content-Security-Policy', _POLICY), ('Referrer-Policy', 'no-referrer'), *encoding])
         return [body]
 
     return answer
@@ -52,19 +56,25 @@ def application(page, metrics):
 
 def _page(page, path, environ):
     """(status, type, text) of the answer to a request for the page or its data."""
-    if path not in ('/', '/fleet.json'):
+    if path not in ('/', '/fleet.json', '/load.json'):
         return '404 Not Found', 'text/plain', 'There are / and /metrics.'
     if not _may_read(page, environ):
         return '403 Forbidden', 'text/plain', _REFUSED
     try:
+        if path == '/load.json':
+            return '200 OK', 'application/json', page.load_json(_parameter(environ, 'name'))
         return '200 OK', *(('text/html', page.html()) if path == '/' else ('application/json', page.json()))
     except RingfleetError as exc:
         return '503 Service Unavailable', 'text/plain', str(exc)
 
 
+def _parameter(environ, name):
+    return parse_qs(environ.get('QUERY_STRING', '')).get(name, [''])[0]
+
+
 def _may_read(page, environ):
     """Whether the client is on this host, or has the token."""
-    given = parse_qs(environ.get('QUERY_STRING', '')).get('token', [''])[0]
+    given = _parameter(environ, 'token')
     if hmac.compare_digest(given.encode('utf-8'), page.token.encode('utf-8')):
         return True
     # A web site can let its own name lead to 127.0.0.1, and would then read the page through a browser on this host.
