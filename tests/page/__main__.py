@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from bench.scale import IdleFleet
 from gates.part import ROOT
 
 from page.browser import PHONE, SCREEN, Browser, started
@@ -31,6 +32,11 @@ def main() -> None:
         for scene, fleet in scenes():
             with served(fleet["h3"]) as site:
                 take(browser, scene, site.url)
+        large = IdleFleet(50)
+        large.fill(32)
+        large.run(8)
+        with served(large["h1"]) as site:
+            take(browser, "large", site.url)
 
 
 if __name__ == "__main__":

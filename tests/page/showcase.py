@@ -8,7 +8,9 @@ from __future__ import annotations
 import math
 import random
 from collections.abc import Iterator
+from unittest.mock import patch
 
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.load import host as sampler
 from simulator.fixtures import history
 from simulator.fixtures.exclusive import power_off
 from simulator.fixtures.project import HEALTH, up
@@ -16,10 +18,11 @@ from simulator.fixtures.streaming import PGDATA, database
 from simulator.fleet import Fleet
 
 COPIED = {"ringfleet.standby": "1m", "ringfleet.standby.failover": "fast"}
+DATABASE = {"ringfleet.standby.wal": "true", "simulator.cores": "0.9", "simulator.memory": str(4200 << 20)}
 # {name: (host, image, cores, MiB, labels)}
 APPLICATIONS = {
     "traefik": ("h1", "traefik:v3.4", 0.2, 96, {"ringfleet.replicas": "all"}),
-    "shop": ("h1", "shop:4.1", 1.6, 2900, {**COPIED, "ringfleet.standby.wal": "true"}),
+    "shop": ("h1", "shop:4.1", 2.1, 1700, COPIED),
     "website": ("h1", "nginx:1.28", 0.1, 64, {}),
     "keycloak": ("h1", "keycloak:26.2", 0.5, 1400, {}),
     "nextcloud": ("h2", "nextcloud:31", 1.2, 3400, COPIED),
@@ -45,7 +48,7 @@ def deploy(fleet: Fleet, name: str, version: str = "") -> None:
         options["Binds"] = [f"{name}_data:/data"]
         host.host_files.write(f"/var/lib/docker/volumes/{name}_data/_data/file", name)
     load = {"simulator.cores": str(cores), "simulator.memory": str(mib << 20)}
-    up(host, services, dict.fromkeys(services, {**labels, **load}), project=name, folder=f"/srv/{name}")
+    up(host, services, {"app": {**labels, **load}, "db": DATABASE}, project=name, folder=f"/srv/{name}")
     if name == "shop":
         host.engine.boxes[host.engine.inspect("shop-db-1")["Id"]]["Config"]["Env"].append(f"PGDATA={PGDATA}")
         database(host).start()
@@ -69,19 +72,26 @@ def _busy_hour(fleet: Fleet) -> None:
 
 def scenes() -> Iterator[tuple[str, Fleet]]:
     """The fleet when all is well, during a move, and after the loss of a host."""
-    fleet = history.new_fleet()
+    # A simulated host cannot be larger than its machine.
+    with patch("os.cpu_count", lambda: 64), patch.object(sampler, "_machine_memory", lambda _root: (1 << 40, 0)):
+        yield from _scenes(history.new_fleet())
+
+
+def _scenes(fleet: Fleet) -> Iterator[tuple[str, Fleet]]:
     for host in fleet.hosts.values():
         host.cgroups.CAPACITY, host.cgroups.MEMORY, host.cgroups.host_mib = 8.0, 16 << 30, 1200
     fleet.run(3)
     for name in APPLICATIONS:
         deploy(fleet, name)
-    fleet.run(60)
+        fleet.run(4)
+    fleet.run(30)
     _skip(fleet, 5 * 3600)
     fleet["h3"].call("job.begin", name="nightly-dump", ident="a", window_s=30, lease_s=120, every_s=86400)
     fleet["h3"].call("job.enter", name="nightly-dump", ident="a", host="h1", application="shop")
     fleet.run(14)
     fleet["h3"].call("job.end", name="nightly-dump", ident="a", exit_status=0)
     history.backup(fleet)
+    fleet.run(5)
     _skip(fleet, 2 * 3600)
     deploy(fleet, "shop", "shop:4.2")
     fleet.run(30)

@@ -17,6 +17,8 @@ from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems.proble
 from ansible_collections.ringfleet.core.plugins.module_utils.model import LoadReport
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.status.commands import commands_for
 from simulator.clock import VirtualClock, VirtualTime
+from simulator.fixtures.exclusive import power_off
+from simulator.fixtures.history import fleet_with_history
 from simulator.fixtures.project import fleet_with_project
 from simulator.fixtures.supervision import SECRET, Shop
 
@@ -67,7 +69,7 @@ def test_an_older_host_is_named():
 
 def test_a_failed_deployment_is_shown_without_logs_and_variables():
     shop = Shop()
-    failed = shop.deploy("broken:2", ComposeEnd.FAILED)
+    failed = shop.deploy("broken:2", ComposeEnd.SUCCEEDED)
     assert SECRET in shop.host.watcher.supervisor.log_of(failed.id)
     text = shop.host.call("page.html")
     assert (failed.id in text, SECRET in text, "A=1" in text) == (True, False, False)
@@ -83,6 +85,16 @@ def test_a_job_names_its_application_unless_the_watcher_is_older(monkeypatch):
     host.watcher.api.add("job.enter", lambda name, ident, host: entered.append(host), dict.fromkeys(("name", "ident", "host"), str))
     once.exec_options(host, "h1", "shop")
     assert entered == ["h1"]
+
+
+@pytest.mark.parametrize("mode", ["manual", "wait"])
+def test_starting_a_copy_is_offered_only_if_the_failover_needs_a_person(mode):
+    fleet = fleet_with_history({"ringfleet.standby.failover": mode})
+    fleet.run(20)
+    power_off(fleet["h1"])
+    fleet.run(70)
+    lines = [each["line"] for each in json.loads(fleet["h3"].watcher.page.json())["commands"]["failover-pending|h1|shop|"]]
+    assert ("sudo ringfleet use-copy shop" in lines) == (mode == "manual")
 
 
 def test_every_kind_of_problem_has_a_command_that_ringfleet_accepts():

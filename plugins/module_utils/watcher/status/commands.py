@@ -18,6 +18,8 @@ from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
 from ...names import application_of
 
+# The state of an application that has a copy, but does not fail over without a person.
+STRANDED = 'stranded'
 _ANYWHERE, _THERE, _CONTROLLER = 'on any host', 'on {host}', 'where you run Ansible'
 _IN_PROJECT = "on {host}, in the project's folder"
 
@@ -41,8 +43,14 @@ def _playbook(purpose: str, name: str) -> Command:
 _WHY = Command('See the reasons', 'ringfleet why {application}')
 _STATUS = Command('Check again', 'ringfleet status')
 _START = Command('Start it', 'sudo docker start {subject}', _THERE)
-_BY_STATE = {EXITED: _START, CREATED: _START,
-             PAUSED: Command('Let it continue', 'sudo docker unpause {subject}', _THERE)}
+_BY_STATE = {
+    (kinds.CONTAINER_DOWN, EXITED): _START,
+    (kinds.CONTAINER_DOWN, CREATED): _START,
+    (kinds.CONTAINER_DOWN, PAUSED): Command('Let it continue', 'sudo docker unpause {subject}',
+                                            _THERE),
+    (kinds.FAILOVER_PENDING, STRANDED): Command('Start its copy, which lacks the last writes',
+                                                'sudo ringfleet use-copy {application}'),
+}
 # In the order in which to run them.
 _COMMANDS = {
     Command('Check its network', 'ping -c 3 {address}'): (kinds.HOST_DOWN,),
@@ -78,7 +86,8 @@ _COMMANDS = {
         kinds.SERVICE_MISSING, kinds.IMAGE_REBUILT, kinds.DEPLOYMENT_UNWATCHED),
     Command('See its containers', 'sudo docker ps -a --filter name={application}', _THERE): (
         kinds.LABEL_INVALID, kinds.NAME_CONFLICT, kinds.NOT_ADOPTED),
-    _WHY: (kinds.APPLICATION_MISSING, kinds.FAILOVER_PINNED, kinds.FAILOVER_IMPOSSIBLE),
+    _WHY: (kinds.APPLICATION_MISSING, kinds.FAILOVER_PINNED, kinds.FAILOVER_IMPOSSIBLE,
+           kinds.FAILOVER_PENDING),
     Command('If you no longer need it, give it up', 'sudo ringfleet release {workload}'): (
         kinds.APPLICATION_MISSING,),
     Command('Send the files', 'sudo ringfleet send-files {application}', _THERE): (
@@ -114,8 +123,8 @@ def commands_for(problem: Problem, address: str = '', state: str = '') -> list[C
               'application': application_of(problem.application), 'subject': problem.subject,
               'peer': ' and '.join(problem.peers)}
     wanted = [command for command, its in _COMMANDS.items() if problem.kind in its]
-    if problem.kind == kinds.CONTAINER_DOWN and state in _BY_STATE:
-        wanted.append(_BY_STATE[state])
+    if (problem.kind, state) in _BY_STATE:
+        wanted.append(_BY_STATE[problem.kind, state])
     return (_filled(wanted, values)
             or _filled([_WHY, _journal('ringfleet-watcher'), _STATUS], values)[:1])
 

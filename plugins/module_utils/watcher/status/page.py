@@ -19,7 +19,7 @@ from ...lib.workers import Lock
 from ...rpc.operation_record import OPEN
 from ...rpc.registry import Registry, method, query
 from ...settings import Settings
-from .commands import commands_for
+from .commands import STRANDED, commands_for
 from .load_charts import LoadCharts, recent_hosts
 from .problems import AskedOnce, examine
 from .server import is_loopback
@@ -46,14 +46,22 @@ def html_with(data):
     return page.replace('@DATA@', data.replace('<', '\\u003c'))
 
 
-def _commands(status, hosts=(), workloads=()):
+def _commands(status, hosts=(), workloads=(), stranded=()):
     """{key of a problem: its commands}."""
     addresses, states = {each['host']: each['address'] for each in hosts}, {each['name']: each['state'] for each in workloads}
+    states.update(dict.fromkeys(stranded, STRANDED))
     found = {}
     for each in map(Problem.from_dict, status['problem_details']):
         placed = replace(each, host=status['host']) if each.kind == kinds.FLEET_UNKNOWN else each
         found[each.key] = [command._asdict() for command in commands_for(placed, addresses.get(each.host, ''), states.get(each.application, ''))]
     return found
+
+
+def _stranded(api, data):
+    """The workloads that have a copy, and whose failover needs a person."""
+    failover = data['fleet']['failover']
+    names = {each['name'] for each in failover['pending']} & {each['name'] for each in data['copies']['copies']}
+    return names - set(api.call('failover.going_on')) if names and failover['armed'] else set()
 
 
 def _latest(operations):
@@ -113,7 +121,7 @@ class Page:
             # Large, and not shown.
             each['requests'] = None
         found['operations'] = list(_latest(api.call('operation.info', ended=True)['operations']))
-        found['commands'] = _commands(found['status'], found['hosts']['hosts'], found['workloads']['workloads'])
+        found['commands'] = _commands(found['status'], found['hosts']['hosts'], found['workloads']['workloads'], _stranded(api, found))
         self._recent_hosts = recent_hosts(found)
         return found
 

@@ -76,7 +76,7 @@ function timeline(points, now) {
 }
 
 function historyCard(past, now) {
-  if (!past) return card(faint('No versions or restore points are known.'));
+  if (!past) return card(faint('No versions or restore points are known here yet. "ringfleet history" asks all hosts.'));
   const columns = {When: each => when(each.taken_at, now), What: each => each.has_data ? pill('copy', 'restore point') : pill(versionTone(each), 'version'),
     Images: each => each.version, Why: occasion, Size: each => each.has_data && size(each.size), On: each => each.places.join(', '), Id: each => make('code', {}, each.id)};
   return card(timeline(past.points, now), firstOf('older points', past.points, 5, some => table(some, columns)),
@@ -100,7 +100,7 @@ function applicationView(model, name, load) {
   if (!workloads.length && !past && !problems.length && !operations.length) {
     return heading('idle', name, ['The fleet has no application of this name. ', make('a', {href: '#/applications'}, 'See all applications')]);
   }
-  return [applicationHeading(name, workloads), problems.length > 0 && section('problems', count(problems.length, 'problem'), problemCards(data, problems, [])),
+  return [applicationHeading(name, workloads), problems.length > 0 && problemSection(problemCards(data, problems, [])),
     underWay(data, operations, data.status.under_way.filter(each => isOwn(each.application))),
     workloads.length > 0 && make('section', {class: 'grid', 'data-key': 'state'}, stateCard(workloads), costCard(workloads)),
     section('load', 'Load in the last hour', charts(load, data.at)), section('points', 'Versions and restore points', historyCard(past, data.at)),

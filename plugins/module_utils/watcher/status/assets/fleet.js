@@ -88,7 +88,7 @@ function fleetProblems(data) {
   const all = data.status.problem_details, causes = all.filter(each => !each.cause), cards = some => problemCards(data, some, all);
   const risks = causes.filter(each => each.severity === 'risk');
   const present = causes.filter(each => each.severity !== 'risk').sort((one, other) => (other.severity === 'critical') - (one.severity === 'critical'));
-  return [present.length > 0 && section('problems', count(present.length, 'problem'), firstOf('more problems', present, 4, cards)),
+  return [present.length > 0 && problemSection(firstOf('more problems', present, 4, cards)),
     risks.length > 0 && sheet('If another host fails', risks, some => [faint(data.status.remedy), firstOf('more risks', some, 50, cards)])];
 }
 

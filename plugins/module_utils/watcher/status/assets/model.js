@@ -1,6 +1,8 @@
 // Joins the answers in fleet.json by application and by host. A workload is an application, or one of its replicas.
 
 const TONES = ['bad', 'warn', 'busy', 'good', 'idle'];
+// The trigger of such a move.
+const FAILOVER = 'down';
 const byUrgency = (one, other) => TONES.indexOf(one.tone) - TONES.indexOf(other.tone);
 const byName = new Intl.Collator('en', {numeric: true}).compare;
 const applicationOf = name => name.split('@')[0];
@@ -34,11 +36,12 @@ function workloadsOf(data, copies) {
   }).sort((one, other) => byName(one.name, other.name));
 }
 
-function hostOf(row) {
+function hostOf(row, now) {
   const status = row.liveness.status, isAlive = status === 'alive';
   // The load of a silent host is that of its last heartbeat.
   const load = row.heartbeat.silent || status === 'down' ? null : row.load;
-  const notes = [...load?.overloaded || [], !isAlive && row.liveness.reason, row.lease.expired && 'its lease has expired',
+  const reason = row.state === 'down' ? `marked down ${age((now - row.since_at) / 1000)} ago` : row.liveness.reason;
+  const notes = [...load?.overloaded || [], !isAlive && reason, row.lease.expired && 'its lease has expired',
     row.clock.skewed && `its clock is off by ${Math.abs(row.clock.ahead_s)} s`].filter(Boolean);
   const state = isAlive ? {normal: row.facts._witness ? 'witness' : 'up', leaving: 'draining'}[row.state] || row.state : status;
   const tone = !isAlive && !['in maintenance', 'not judged'].includes(status) ? 'bad' : !isAlive || notes.length || row.state !== 'normal' ? 'warn' : 'good';
@@ -49,15 +52,17 @@ function hostOf(row) {
 function modelOf(data) {
   const status = data.status;
   if (!data.hosts) return {data, isKnown: false, tone: 'bad', operations: []};
-  const hosts = data.hosts.hosts.filter(each => each.state !== 'left').map(hostOf).sort((one, other) => byName(one.name, other.name));
+  const hosts = data.hosts.hosts.filter(each => each.state !== 'left').map(each => hostOf(each, data.at)).sort((one, other) => byName(one.name, other.name));
   const lags = new Map(hosts.flatMap(host => Object.entries(host.load?.log_lag_ms || {}))), down = hosts.filter(each => each.state === 'down').map(each => each.name);
   const copies = data.copies.copies.map(each => ({...each, lag_ms: own(lags.get(each.name), each.host),
     ...down.includes(each.host) && {usable: false, reason: 'its host is down'}}));
-  const workloads = workloadsOf(data, copies);
+  const workloads = workloadsOf(data, copies), moves = grouped(data.moves.moves, each => each.id);
   const on = grouped(workloads, each => each.owner), copiesOn = grouped(copies, each => each.host);
   const arriving = grouped(workloads.filter(each => each.move && each.move_to !== each.owner), each => each.move_to);
+  const troubles = grouped(status.problem_details.filter(each => !each.application && !each.cause && each.severity !== 'risk'), each => each.host);
+  for (const host of hosts) if (host.tone === 'good' && troubles(host.name).length) Object.assign(host, {tone: 'warn', state: 'has a problem'});
   const isUrgent = down.length || status.problem_details.some(each => each.severity === 'critical');
-  return {data, isKnown: true, workloads, copies, operations: data.operations, jobs: data.jobs.jobs,
+  return {data, isKnown: true, workloads, copies, operations: data.operations.map(each => ({...each, move: moves(each.id)[0]})), jobs: data.jobs.jobs,
     tone: isUrgent ? 'bad' : status.problems.length || status.drill.outcome === 'failed' ? 'warn' : status.under_way.length ? 'busy' : 'good',
     hosts: hosts.map(each => ({...each, workloads: on(each.name), arriving: arriving(each.name), copies: copiesOn(each.name)}))};
 }

@@ -15,7 +15,7 @@ const count = (number, word) => `${number} ${word}${number === 1 ? '' : 's'}`;
 const cores = used => count(+used.toFixed(2), 'core');
 const capitalised = text => text.charAt(0).toUpperCase() + text.slice(1);
 const utc = at => `${new Date(at).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
-const when = (at, now) => at ? make('time', {title: utc(at)}, `${age((now - at) / 1000)} ago`) : '';
+const when = (at, now) => at ? make('time', {title: utc(at)}, now - at < 2000 ? 'just now' : `${age((now - at) / 1000)} ago`) : '';
 const faint = (...content) => make('p', {class: 'faint'}, content);
 const small = (...content) => make('small', {}, content);
 const strong = (...content) => make('strong', {}, content);
@@ -62,25 +62,33 @@ function command({purpose, line, where}) {
     make('div', {}, make('code', {}, line), make('button', {type: 'button', 'aria-label': `Copy: ${line}`}, 'Copy')));
 }
 
-// Each problem with those of `all` that follow from it.
-function problemCards(data, problems, all) {
-  const words = each => [spread(strong(capitalised(each.text)), make('span', {}, link(each.application), ' ', small(each.code))), faint(each.remedy),
-    make('div', {class: 'commands'}, data.commands[each.key].map(command))];
-  const following = grouped(all, each => each.cause);
-  return problems.map(each => make('div', {class: `card problem ${each.severity === 'critical' ? 'bad' : 'warn'}`, 'data-key': each.key}, words(each),
-    following(each.key).length > 0 && fold(`after ${each.key}`, count(following(each.key).length, 'consequence'),
-      () => make('ul', {}, following(each.key).map(other => make('li', {'data-key': other.key}, words(other)))))));
+function problemWords(data, each) {
+  return make('div', {class: 'words'}, make('div', {}, strong(capitalised(each.text)), faint(each.remedy), small(each.code, each.application && [' \u00b7 ', link(each.application)])),
+    make('div', {class: 'commands'}, data.commands[each.key].map(command)));
 }
+
+// Each problem with those of `all` that follow from it. These are folded unless they have a remedy of their own.
+function problemCards(data, problems, all) {
+  const following = grouped(all, each => each.cause), hasRemedy = each => each.remedy || each.severity === 'critical' && data.commands[each.key].length > 1;
+  const list = some => make('ul', {}, some.map(each => make('li', {'data-key': each.key}, problemWords(data, each))));
+  return problems.map(each => {
+    const shown = following(each.key).filter(hasRemedy).slice(0, 3), rest = following(each.key).filter(other => !shown.includes(other));
+    return make('div', {class: `card problem ${each.severity === 'critical' ? 'bad' : 'warn'}`, 'data-key': each.key}, problemWords(data, each), list(shown),
+      rest.length > 0 && fold(`after ${each.key}`, count(rest.length, shown.length ? 'more consequence' : 'consequence'), () => list(rest)));
+  });
+}
+const problemSection = content => make('section', {'data-key': 'problems', 'aria-label': 'Problems'}, content);
 
 const progress = each => [each.step, each.total_bytes && `${size(each.done_bytes)} of ${size(each.total_bytes)}`,
   each.waits_for && `waits for ${each.waits_for}`].filter(Boolean).join('; ');
 const subjectOf = operation => ['drain', 'drill'].includes(operation.kind) ? strong(operation.subject) : link(operation.subject);
+const titleOf = operation => strong(operation.move?.trigger === FAILOVER ? 'Failover' : capitalised(operation.kind), operation.subject && [' of ', subjectOf(operation)]);
 
 function underWay(data, operations, notes) {
   const line = each => {
     if (each.text) return make('div', {class: 'card work busy', 'data-key': each.key}, make('p', {}, dot('busy'), capitalised(each.text)));
-    const move = data.moves.moves.find(other => other.id === each.id);
-    return make('div', {class: 'card work busy', 'data-key': each.id}, spread(make('p', {}, dot('busy'), strong(capitalised(each.kind), each.subject && [' of ', subjectOf(each)]),
+    const move = each.move;
+    return make('div', {class: 'card work busy', 'data-key': each.id}, spread(make('p', {}, dot('busy'), titleOf(each),
       move && strong(`${move.source} \u2192 ${move.target || 'the best host'}`), make('span', {class: 'faint'}, progress(each))),
     each.began_at > 0 && small('began ', when(each.began_at, data.at))), each.total_bytes > 0 && meter('busy', each.done_bytes / each.total_bytes));
   };
@@ -88,7 +96,7 @@ function underWay(data, operations, notes) {
   return all.length > 0 && make('section', {'data-key': 'work', 'aria-label': 'Under way'}, firstOf('more work', all, 3, some => some.map(line)));
 }
 
-const operationTable = (operations, now) => table(operations, {Operation: each => strong(capitalised(each.kind), each.subject && [' of ', subjectOf(each)]),
+const operationTable = (operations, now) => table(operations, {Operation: each => titleOf(each),
   Result: each => outcome(each.outcome), Host: each => each.host, Began: each => when(each.began_at, now),
   Took: each => each.began_at && each.ended_at ? age((each.ended_at - each.began_at) / 1000) : '', Details: each => each.message || progress(each)}, 'None lately.');
 
