@@ -201,7 +201,7 @@ def test_50_hosts_with_1500_containers_stay_short_and_searchable(browser):
         assert len(browser.texts(".host")) == 50
         assert browser.value("$$('.squares a').length") >= 1500
         assert browser.value("$$('a:not([tabindex]), summary, button').length") < 100
-        assert browser.value("document.body.scrollHeight") < 5 * SCREEN[1]
+        assert browser.value("document.body.scrollHeight") < 3 * SCREEN[1]
         assert browser.value("""{
             const observer = new MutationObserver(() => {});
             observer.observe(document.body, {subtree: true, childList: true, attributes: true, characterData: true});

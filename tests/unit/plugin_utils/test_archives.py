@@ -63,6 +63,12 @@ def test_the_program_is_a_virtual_environment_with_all_packages(tmp_path: pathli
     assert {entry.mode for entry in entries.values() if entry.isdir()} == {0o755}
 
 
+def test_the_program_has_all_files_of_the_page(tmp_path: pathlib.Path, wheels: str) -> None:
+    with tarfile.open(archives.program(HOST, ["tool==1.0"], tmp_path, wheels)[1]) as tar:
+        packed = {name.rpartition("/")[2] for name in tar.getnames() if "/watcher/status/assets/" in name}
+    assert packed == {path.name for path in (archives.SOURCE / "watcher/status/assets").iterdir()}
+
+
 def test_another_program_or_python_has_another_key(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch, wheels: str) -> None:
     source(tmp_path, monkeypatch, "A = 1\n")
     keys = {archives.program(python, ["tool==1.0"], tmp_path, wheels)[0] for python in (HOST, archives.Python("/usr/bin/python3.13", "3.13", "x86_64"))}

@@ -125,8 +125,8 @@ def commands_for(problem: Problem, address: str = '', state: str = '') -> list[C
     wanted = [command for command, its in _COMMANDS.items() if problem.kind in its]
     if (problem.kind, state) in _BY_STATE:
         wanted.append(_BY_STATE[problem.kind, state])
-    return (_filled(wanted, values)
-            or _filled([_WHY, _journal('ringfleet-watcher'), _STATUS], values)[:1])
+    general = [_WHY, _journal('ringfleet-watcher'), _STATUS]
+    return _filled(wanted, values) or _filled(general, values)[:1]
 
 
 def _filled(commands: list[Command], values: dict[str, str]) -> list[Command]:

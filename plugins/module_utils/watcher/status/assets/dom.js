@@ -1,11 +1,11 @@
 // Builds elements, and updates the page in place.
 
-const SHAPES = new Set(['svg', 'path', 'circle']);
+const SHAPES = new Set(['svg', 'path']), SVG = document.getElementById('logo').namespaceURI;
 const isPresent = value => value !== '' && value !== false && value !== null && value !== undefined;
 
 // Names, labels and reasons come from users: they are only ever set as text.
 function make(tag, attributes, ...children) {
-  const made = SHAPES.has(tag) ? document.createElementNS('http://www.w3.org/2000/svg', tag) : document.createElement(tag);
+  const made = SHAPES.has(tag) ? document.createElementNS(SVG, tag) : document.createElement(tag);
   for (const [name, value] of Object.entries(attributes)) if (isPresent(value)) made.setAttribute(name, value);
   made.append(...children.flat(Infinity).filter(isPresent));
   return made;

@@ -28,7 +28,7 @@ function placed(each, id, style, mark) {
 
 function gauge(name, used, capacity, text) {
   const share = used / capacity;
-  return capacity > 0 && make('div', {}, spread(small(name), small(`${Math.round(100 * share)}% of ${text}`)),
+  return capacity > 0 && make('div', {title: text}, spread(small(name), small(`${Math.round(100 * share)}%`, make('span', {class: 'capacity'}, ` of ${text}`))),
     meter(share > 0.8 ? 'warn' : 'busy', share));
 }
 
@@ -68,7 +68,7 @@ function hostCards(model) {
   const isDense = hosts.length > MOST_HOSTS;
   if (isDense) hosts.sort((one, other) => isTroubled(other) - isTroubled(one));
   return filtered('Hosts', !model.workloads.length && faint(NO_APPLICATIONS),
-    hosts.length ? make('div', {class: 'grid'}, hosts.map(each => hostCard(each, isDense))) : faint('Nothing matches the filter.'));
+    hosts.length ? make('div', {class: isDense ? 'grid dense' : 'grid'}, hosts.map(each => hostCard(each, isDense))) : faint('Nothing matches the filter.'));
 }
 
 function totals(model) {

@@ -16,9 +16,7 @@ const openApplication = () => applicationOf(fragment().match(/^\/app\/(.+)/)?.[1
 
 function navigation(isSilent) {
   const tab = (href, text, isCurrent) => make('a', {href, 'aria-current': isCurrent && 'page'}, text), isList = fragment().startsWith('/app');
-  const logo = make('svg', {viewBox: '0 0 24 24', 'aria-hidden': 'true'}, make('circle', {cx: 12, cy: 13, r: 8.5, fill: 'none', stroke: '#7ca5ff', 'stroke-width': 2}),
-    [[12, 4.5], [4.6, 17.2], [19.4, 17.2]].map(([cx, cy]) => make('circle', {cx, cy, r: 3.3})));
-  return [strong(logo, 'ringfleet'), tab('#/', 'Fleet', !isList), tab('#/applications', 'Applications', isList),
+  return [tab('#/', 'Fleet', !isList), tab('#/applications', 'Applications', isList),
     small(dot(isLive && !isSilent ? 'good' : 'idle'), `${!isLive ? 'Saved' : isSilent ? 'Last answer' : 'Live'} from ${model.data.status.host} \u00b7 ${utc(model.data.at)}`)];
 }
 
@@ -36,7 +34,7 @@ function view(name) {
 function render() {
   const name = openApplication(), focused = document.activeElement, isSilent = isLive && failure !== null && Date.now() - answeredAt > SILENT_MS;
   document.title = `${isSilent || ['bad', 'warn'].includes(model.tone) ? '! ' : ''}ringfleet: ${name || model.data.status.headline}`;
-  patch(document.querySelector('nav'), make('nav', {}, navigation(isSilent)));
+  patch(document.querySelector('nav div'), make('div', {}, navigation(isSilent)));
   patch(document.querySelector('main'), make('main', {}, isSilent && silence(), view(name)));
   // The focus follows an application to its new host.
   if (document.activeElement !== focused) (focused.isConnected ? focused : document.getElementById(focused.id))?.focus({preventScroll: true});
