@@ -54,6 +54,7 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
         # dockerd forgets its events when it stops.
         self.first_event = 0
         self.refuses_start, self.locked = set(), set()
+        self.collectors, self.unknown_sysctls = set(), {'net.core.unknown'}
         self.commands = {}
         self.on_start = lambda box: None
         self.created, self.devices = 0, ()
@@ -254,11 +255,25 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
         if box['Name'].lstrip('/') in self.refuses_start or box['Config']['Cmd'] == [NOWHERE]:
             box['State'].update(Error='driver failed programming external connectivity', ExitCode=128)
             raise EngineError('Docker refused: %s' % box['State']['Error'])
-        if self.unmountable(box):
-            box['State'].update(Error=self.unmountable(box), ExitCode=128)
+        error = self.unmountable(box) or self._start_error(box)
+        if error:
+            box['State'].update(Error=error, ExitCode=128)
             raise EngineError('Docker refused: %s' % box['State']['Error'])
         self.take_addresses(box['Id'])
         self._run(box, self.clock.monotonic())
+
+    def try_start(self, ident):
+        self.start(ident)
+
+    def _start_error(self, box):
+        host, program = box['HostConfig'], (box['Config'].get('Entrypoint') or [''])[0]
+        address = (host.get('LogConfig', {}).get('Config') or {}).get('syslog-address', '')
+        if address.startswith('tcp') and address not in self.collectors:
+            return 'failed to initialize logging driver: dial %s: connect: connection refused' % address.replace('://', ' ')
+        for key in host.get('Sysctls') or ():
+            if key in self.unknown_sysctls or '.eth0.' in key and host.get('NetworkMode') == 'none':
+                return 'open /proc/sys/%s: no such file or directory' % key.replace('.', '/')
+        return 'exec: "%s": no such file or directory' % program if program.startswith('/proc/') and not host.get('Init') else ''
 
     def stop(self, ref, timeout_s):
         box = self._box(ref)

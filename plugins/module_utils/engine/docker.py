@@ -195,6 +195,10 @@ class DockerEngine(Engine):
         with _translated():
             self._client.start(ref)
 
+    def try_start(self, ident):
+        with self._locks.asking(ident), self._new_client(_INSPECT_S) as client:
+            client.start(ident)
+
     def stop(self, ref, timeout_s):
         with _translated():
             self._client.stop(ref, timeout=timeout_s)  # The SDK adds it to the timeout of the HTTP request.

@@ -152,6 +152,10 @@ class Engine(ABC):
         """Start a container. Does nothing if it runs."""
 
     @abstractmethod
+    def try_start(self, ident):
+        """As ``start``, but raises EngineUnavailable after a few seconds. The container is then locked until its ``State.Error`` has the result."""
+
+    @abstractmethod
     def stop(self, ref, timeout_s):
         """Stop a container with its stop signal and kill it after ``timeout_s``. Does nothing if it does not run."""
 

@@ -35,6 +35,7 @@ from .mounts import (
     inside,
     is_wide,
     local_project_files,
+    mount_sources,
     mounted_outside,
     mounted_paths,
     needed_files,
@@ -221,7 +222,4 @@ class Configuration:
 
 def _needed(configs: list[dict[str, Any]]) -> list[str]:
     """The Compose files and the sources of the mounts in the requests of containers."""
-    hosts = [each['HostConfig'] for each in configs]
-    return [*needed_files([{'Config': each} for each in configs]),
-            *(bind.partition(':')[0] for each in hosts for bind in each.get('Binds') or ()),
-            *(mount.get('Source', '') for each in hosts for mount in each.get('Mounts') or ())]
+    return [*needed_files([{'Config': each} for each in configs]), *mount_sources(configs)]

@@ -234,6 +234,13 @@ def mounted_paths(container):
     return [mount['Source'] for mount in container.get('Mounts') or () if mount.get('Type') == 'bind' and mount.get('Source')]
 
 
+def mount_sources(configs):
+    """The paths and names of volumes that containers mount, by the ``config`` of their creation requests."""
+    hosts = [each['HostConfig'] for each in configs]
+    return [*(bind.partition(':')[0] for each in hosts for bind in each.get('Binds') or ()),
+            *(mount['Source'] for each in hosts for mount in each.get('Mounts') or () if mount.get('Source'))]
+
+
 def mounted_outside(containers, paths):
     """Those of these paths that inspected containers mount from outside the folder of their project. Other programs, such as certbot, may renew them."""
     folder = working_dir(containers)

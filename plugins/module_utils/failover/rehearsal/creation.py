@@ -5,6 +5,7 @@
 
 Only Docker knows what it refuses or changes. The containers never start, and have no mounts, labels
 or networks of the workload. So they touch no data, and Compose and proxies do not find them.
+A probe (probe.py) tries the options that Docker checks only at the start.
 """
 
 from __future__ import annotations
@@ -17,20 +18,31 @@ from typing import Any
 from ...cluster.spec_store import Spec
 from ...engine.images import ref_of
 from ...engine.interface import Engine
-from ...errors import EngineError, EngineUnavailable, FilesError, NoSuchContainer, NoSuchImage
+from ...errors import (
+    ContainerLocked,
+    EngineError,
+    EngineUnavailable,
+    FilesError,
+    NoSuchContainer,
+    NoSuchImage,
+)
 from ...lib.clock import Clock
 from ...lib.files.record import Record
 from ...lib.notes import Notes
 from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
+from ...lib.redaction import without_options
 from ...names import LABEL_HELPER, REHEARSAL
 from ...store.encryption import spec_hash
 from ...workloads.host_files import HostFiles
 from ...workloads.workloads import Workloads
+from .probe import is_refusal, probe_of
 
 _NAME = 'ringfleet-rehearsal'
 # After a failure, a person may repair Docker.
 _AGAIN_S = 60.0
+# A log collector may disappear at any time.
+_PROBE_S = 3600.0
 
 
 def stand_in(request: dict[str, Any], image: str) -> dict[str, Any]:
@@ -64,10 +76,14 @@ class Creations:
         self._created = Record(records, 'rehearsed')
         # {workload: (hash of its version, when it was tried, why it failed)}
         self._failed = Notes()
+        # {workload: when its probes have passed}
+        self._probed = Notes()
+        # (workload, hash of its version) whose probe Docker has not finished in time
+        self._slow: tuple[str, str] | None = None
         self._is_tidy = False
 
     def problems(self) -> list[Problem]:
-        """The workloads whose containers cannot be created here."""
+        """The workloads whose containers cannot be created or started here."""
         return [Problem(kinds.REHEARSAL_FAILED, 'it cannot take %s over: %s' % (name, reason),
                         application=name)
                 for name, (_version, _at, reason) in sorted(self._failed.all().items())]
@@ -76,23 +92,34 @@ class Creations:
         """Forget the failures of workloads that are not ``checked`` here any more, and all about
         those that the fleet does not have."""
         self._failed.retain(checked)
+        self._probed.retain(known)
         for name in self._created.entries().keys() - known:
             with contextlib.suppress(FilesError):  # The next pass tries again.
                 self._created.drop(name)
 
     def tidy(self) -> None:
         """Remove the container of an interrupted try. Raises as the engine does."""
-        if not self._is_tidy:
+        if self._is_tidy:
+            return
+        # A silent log collector locks a probe for minutes. The other checks must continue.
+        with contextlib.suppress(ContainerLocked):
             for each in self._engine.helpers():
                 if each.labels[LABEL_HELPER] == REHEARSAL:
                     with contextlib.suppress(NoSuchContainer):
-                        # Somebody may have started all containers of the host.
-                        self._engine.stop(each.id, 0)
-                        self._engine.remove(each.id, True)  # With its anonymous volumes.
-            self._is_tidy = True
+                        self._remove(each.id)
+            self._is_tidy, self._slow = True, None
+
+    def _remove(self, ident: str) -> None:
+        error = self._engine.inspect(ident)['State'].get('Error', '')
+        if self._slow:
+            reason = without_options('Docker refused: ' + error) if is_refusal(error) else ''
+            self._note(*self._slow, reason)
+        # Somebody may have started all containers of the host.
+        self._engine.stop(ident, 0)
+        self._engine.remove(ident, True)  # With its anonymous volumes.
 
     def reason(self, name: str, spec: Spec, engine: Any, may_create: bool) -> str | None:
-        """Why the containers of a workload cannot be created here, or ''; None if that is still to
+        """Why the containers of a workload cannot start here, or ''; None if that is still to
         be tried. Without its images, nothing can be tried. Raises EngineUnavailable.
 
         :param engine: for questions.
@@ -107,30 +134,60 @@ class Creations:
         version = spec_hash(self._key, {
             'containers': wanted, 'layers': sorted(each.layers for each in spec.images.values()),
             'docker': engine.about()['version'], 'ringfleet': self._version})
-        if self._created.entries().get(name) == version:
+        probes = {container: probe for container, each in wanted.items()
+                  if (probe := probe_of(each, spec.request['containers']))}
+        now, may_create = self._clock.monotonic(), may_create and self._is_tidy
+        is_recent = not probes or now < self._probed.get(name, -_PROBE_S) + _PROBE_S
+        if self._created.entries().get(name) == version and is_recent:
             self._failed.drop(name)
             return ''
         tried, at, reason = self._failed.get(name, ('', 0.0, ''))
-        if tried == version and (not may_create or self._clock.monotonic() < at + _AGAIN_S):
-            return str(reason)
-        return self._try(name, version, wanted) if may_create else None
+        known = str(reason) if tried == version else None
+        if not may_create or known and now < at + _AGAIN_S:
+            return known
+        found = self._try(name, version, wanted, probes)
+        return known if found is None else self._note(name, version, found)
 
-    def _try(self, name: str, version: str, wanted: dict[str, dict[str, Any]]) -> str | None:
+    def _try(self, name: str, version: str, wanted: dict[str, dict[str, Any]],
+             probes: dict[str, dict[str, Any]]) -> str | None:
         for container, request in wanted.items():
-            self._is_tidy = False
             try:
+                self._is_tidy = False
                 self._workloads.create_container(request, '', {})
+                if container in probes and not self._probe(probes[container]):
+                    self._slow = name, version
+                    return None
             except (NoSuchContainer, NoSuchImage):
                 return None  # A prune has removed it.
             except EngineUnavailable:
                 raise
             except EngineError as exc:
-                reason = str(exc).replace(_NAME, container)
-                self._failed.put(name, (version, self._clock.monotonic(), reason))
-                return reason
+                return str(exc).replace(_NAME, container)
             finally:
                 self.tidy()
+        return ''
+
+    def _probe(self, request: dict[str, Any]) -> bool:
+        """Returns whether Docker has answered in time. :raises EngineError: it refuses."""
+        self.tidy()
+        self._is_tidy = False
+        ident = self._engine.create(request, '', {'Name': 'no'})
+        try:
+            self._engine.try_start(ident)
+        except EngineUnavailable:
+            return False
+        except EngineError as exc:
+            if is_refusal(str(exc)):
+                raise
+        return True
+
+    def _note(self, name: str, version: str, reason: str) -> str:
+        """Remember the result of a try. Returns why this host cannot take the workload, or ''."""
+        if reason:
+            self._failed.put(name, (version, self._clock.monotonic(), reason))
+            return reason
         self._failed.drop(name)
+        self._probed.put(name, self._clock.monotonic())
         try:
             self._created.put(name, version)
         except FilesError as exc:

@@ -1,0 +1,93 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The forecast knows what Docker accepts at the creation of a container and refuses at its start."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, EngineUnavailable
+from ansible_collections.ringfleet.core.plugins.module_utils.failover.rehearsal import creation
+from simulator.fake_images import image_of
+from simulator.fixtures.host_down import die
+from simulator.fixtures.project import states, up
+from simulator.fixtures.surroundings import command
+from simulator.fleet import Fleet
+
+ADDRESS = "tcp://127.0.0.1:5514"
+LOGS = {"LogConfig": {"Type": "syslog", "Config": {"syslog-address": ADDRESS}}}
+
+
+def fleet_with(*collectors: str, options=None, **services) -> Fleet:
+    fleet = Fleet()
+    fleet.run(10)
+    for host in fleet.hosts.values():
+        host.engine.add_image(image_of("web:1"))
+    for name in ("h1", *collectors):
+        fleet[name].engine.collectors.add(ADDRESS)
+    up(fleet["h1"], {**services, "web": ("web:1", "", options or LOGS)})
+    return fleet
+
+
+def refusing(fleet, after_s=30) -> list[str]:
+    fleet.run(after_s)
+    return [name for name, host in fleet.hosts.items() if "shop" in host.watcher.rehearsal.reasons()]
+
+
+def test_no_start_is_promised_until_a_host_has_the_collector():
+    fleet = fleet_with()
+    assert refusing(fleet) == ["h2", "h3"]
+    plan = command(fleet["h1"], "plan")[1]
+    assert "shop on h" not in plan and "failed to initialize logging driver" in plan
+    fleet["h3"].engine.collectors.add(ADDRESS)
+    assert refusing(fleet, 70) == ["h2"]
+    assert "shop on h3" in command(fleet["h1"], "plan")[1]
+    assert ({each.action for each in fleet["h3"].engine.queue}, fleet["h3"].engine.boxes) == ({"create", "destroy"}, {})
+
+
+@pytest.mark.parametrize("host", ["h2", "h3"])
+def test_a_refusal_does_not_prevent_a_failover_that_works(host):
+    fleet = fleet_with()
+    assert refusing(fleet) == ["h2", "h3"]
+    fleet[host].engine.collectors.add(ADDRESS)
+    die(fleet, "h1")
+    fleet.run_until(lambda: states(fleet[host]) == {"shop-web-1": "running"}, 60)
+
+
+def test_a_collector_that_disappears_is_noticed(monkeypatch):
+    monkeypatch.setattr(creation, "_PROBE_S", 150)
+    fleet = fleet_with("h2", "h3")
+    assert refusing(fleet) == []
+    fleet["h2"].engine.collectors.clear()
+    assert refusing(fleet, 90) == []
+    assert refusing(fleet, 120) == ["h2"]
+
+
+@pytest.mark.parametrize(("port", "hosts"), [("5514", []), ("8080", ["h2", "h3"])])
+def test_a_collector_in_the_project_comes_along(port, hosts):
+    published = {"PortBindings": {"514/tcp": [{"HostIp": "127.0.0.1", "HostPort": port}]}}
+    assert refusing(fleet_with(logs=("web:1", "", published))) == hosts
+
+
+def test_only_the_host_whose_kernel_lacks_a_sysctl_refuses():
+    fleet = fleet_with(options={"Sysctls": {"net.mptcp.enabled": "1", "net.ipv4.conf.eth0.rp_filter": "0"}})
+    fleet["h2"].engine.unknown_sysctls.add("net.mptcp.enabled")
+    assert refusing(fleet) == ["h2"]
+
+
+@pytest.mark.parametrize(("collectors", "hosts"), [(["h3"], ["h2"]), (["h2", "h3"], [])])
+def test_a_slow_probe_counts_only_when_it_has_failed(collectors, hosts):
+    fleet = fleet_with(*collectors)
+    engine = fleet["h2"].engine
+
+    def hang(ident):
+        with pytest.raises(EngineError):
+            engine.start(ident)
+        engine.locked.add("ringfleet-rehearsal")
+        raise EngineUnavailable("timed out")
+
+    engine.try_start = hang
+    assert (refusing(fleet), fleet["h1"].call("fleet.status")["problems"]) == ([], [])
+    engine.locked.clear()
+    assert (refusing(fleet), engine.boxes) == (hosts, {})
+    assert refusing(fleet, 70) == hosts
