@@ -14,11 +14,12 @@ from __future__ import annotations
 
 import statistics
 import time
+from collections import Counter
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 
-from bench import fleet, swarm
+from bench import cpu_time, fleet, swarm
 from bench.clients import Clients
 
 PORTS = list(range(9201, 9210))
@@ -30,12 +31,14 @@ LIMIT_S = 300
 class Turn:
     """``moved``: seconds until all services ran elsewhere. ``waits``: how long the client of each service waited at most. ``bad``: failed and slow requests.
     ``ended``: seconds until the command ended. ``requests``: those of all watchers to the ring until then.
+    ``cpu``: the seconds that each program used during ``moved``.
     """
 
     moved: float
     waits: list[float]
     bad: int
     ended: float
+    cpu: Counter[str]
     requests: int = 0
 
 
@@ -61,6 +64,7 @@ def _compare(hosts: list[str]) -> list[str]:
             compared("s that clients of a service wait", lambda turn: statistics.median(turn.waits)),
             compared("s that clients wait at most", lambda turn: max(turn.waits)),
             compared("requests that fail or take over 1 s", lambda turn: turn.bad),
+            *(compared(f"s of CPU time: {name}", lambda turn, name=name: turn.cpu[name]) for name in sorted(ours[0].cpu)),
             f"requests to the ring: {statistics.median(turn.requests for turn in ours):.0f}"]
 
 
@@ -84,15 +88,17 @@ def _ringfleet(hosts: list[str], turn: int) -> Turn:
             fleet.on(drained_host, "docker", "run", "-d", "--name", f"{prefix}-{port}", "--label", "ringfleet.managed=true", "--stop-signal", "SIGKILL",
                      "-p", f"{port}:80", fleet.IMAGE)
         fleet.wait_for_ports(first, PORTS, prefix, LIMIT_S)
-        before = _requests(hosts)
+        fleet.wait_for_rest(hosts)
+        before, cpu = _requests(hosts), cpu_time.used(hosts)
         with Clients(PORTS, [first]) as clients, ThreadPoolExecutor(1) as pool:
             begun = time.monotonic()
             command = pool.submit(fleet.on, first, "ringfleet", "drain", drained_host)
             _wait_until_moved(hosts, drained_host, prefix)
             moved = time.monotonic() - begun
+            cpu = cpu_time.used(hosts) - cpu
             command.result()
             ended = time.monotonic() - begun
-        return Turn(moved, clients.waits(), clients.bad(), ended, _requests(hosts) - before)
+        return Turn(moved, clients.waits(), clients.bad(), ended, cpu, _requests(hosts) - before)
     finally:
         for host in hosts:
             fleet.remove(host)
@@ -101,10 +107,13 @@ def _ringfleet(hosts: list[str], turn: int) -> Turn:
 
 def _swarm(hosts: list[str]) -> Turn:
     first, drained_host = hosts[0], hosts[-1]
+    fleet.wait_for_rest(hosts)
     with swarm.crowded(hosts, drained_host, PORTS), Clients(PORTS, hosts) as clients:
+        cpu = cpu_time.used(hosts)
         begun = time.monotonic()
         swarm.set_availability(first, drained_host, "drain")
         ended = time.monotonic() - begun
         _wait_until_moved(hosts, drained_host, swarm.NAME)
         moved = time.monotonic() - begun
-    return Turn(moved, clients.waits(), clients.bad(), ended)
+        cpu = cpu_time.used(hosts) - cpu
+    return Turn(moved, clients.waits(), clients.bad(), ended, cpu)

@@ -9,6 +9,7 @@ import json
 import sys
 import time
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from datetime import datetime
 from pathlib import Path
@@ -127,3 +128,10 @@ def remove(host: str) -> None:
     there = on(host, "docker", "ps", "-aq", "--filter", f"name=^/{PREFIX}-").split()
     if there:
         on(host, "docker", "rm", "-f", *there)
+
+
+def wait_for_rest(hosts: list[str]) -> None:
+    """Wait until restic has not run for 12 s. After each deployment and removal, the hosts store and share a restore point, also in Swarm's turn."""
+    script = "quiet=0; while [ $quiet -lt 40 ]; do sleep 0.3; quiet=$((quiet + 1)); pgrep -x restic >/dev/null && quiet=0; done; true"
+    with ThreadPoolExecutor(len(hosts)) as pool:
+        list(pool.map(lambda host: on(host, "timeout", "600", "sh", "-c", script), hosts))
