@@ -10,8 +10,7 @@ from collections import Counter
 
 from bench import fleet
 
-_PROGRAMS = {"java": "ring nodes", "python": "watchers", "wireguard-go": "wireguard-go", "dockerd": "Docker", "containerd": "Docker",
-             "containerd-shim": "Docker"}
+_PROGRAMS = {"java": "ring nodes", "python": "watchers", "wireguard-go": "wireguard-go"}
 
 
 def used(hosts: list[str]) -> Counter[str]:
@@ -21,5 +20,5 @@ def used(hosts: list[str]) -> Counter[str]:
         # A process may end before it is read.
         for line in fleet.on(host, "sh", "-c", "cat /proc/[0-9]*/stat; true").splitlines():
             name, _bracket, rest = line.partition("(")[2].rpartition(")")
-            found[_PROGRAMS.get(name, "others")] += sum(map(int, rest.split()[11:15])) / os.sysconf("SC_CLK_TCK")
+            found[_PROGRAMS.get(name, "Docker and others")] += sum(map(int, rest.split()[11:15])) / os.sysconf("SC_CLK_TCK")
     return found

@@ -145,6 +145,9 @@ class LocalData:
 
         :param containers: the inspected containers of the workload. :param with_readers: whether those count that mount it only read-only.
         """
+        if not data and with_readers:
+            # Clients wait meanwhile, and a listing takes longer with each container of the host.
+            return {each['Name'].lstrip('/'): (each['State']['Status'] in UP, each['State'].get('StartedAt', '')) for each in containers}
         mine, found = {each['Id'] for each in containers}, {}
         paths = [self._real(each.on_host(containers)) for each in data]
         for each in self._engine.containers():

@@ -108,3 +108,19 @@ def test_the_next_workload_stops_as_soon_as_a_turn_ends(monkeypatch):
     fleet.run_until(lambda: turns.ended)
     fleet.run(2)
     assert not [each.name for each in source.engine.containers() if each.state == "running" and fleet.row(each.name)]
+
+
+def test_clients_of_an_application_without_data_wait_for_no_listing_of_all_containers(monkeypatch):
+    fleet, listings = fleet_with("stop-first", image_on_target=True), []
+    engine, copies = fleet["h1"].watcher.engine, fleet["h1"].watcher.migrations._source.last_copies
+    make, containers = copies.make, engine.containers
+
+    def counted(*arguments):
+        with monkeypatch.context() as patch:
+            patch.setattr(engine, "containers", lambda: listings.append(1) or containers())
+            return make(*arguments)
+
+    monkeypatch.setattr(copies, "make", counted)
+    fleet["h1"].call("move.ask", name="web", target="h2")
+    fleet.run_until(lambda: fleet.row("web").owner == "h2")
+    assert listings == []

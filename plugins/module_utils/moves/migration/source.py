@@ -199,10 +199,10 @@ class Source:
             # A pause for a standby copy has ended now. A workload that is moving is not paused again.
             pass
         self._shared_networks.leave(plan.name)
-        self._mesh.hold(row)
-        self._mesh.wait_for_clients(plan.instance, _FINISH_S)
         # Otherwise a restart of dockerd would start a container with the policy "always" again, beside the new copy.
         self._workloads.disable_restart(plan.instance)
+        self._mesh.hold(row)
+        self._mesh.wait_for_clients(plan.instance, _FINISH_S)
         self._stops.announce([each.id for each in self._workloads.find(plan.instance).containers])
         self._workloads.stop(plan.instance)
         if plan.exclusive:
