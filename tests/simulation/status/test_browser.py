@@ -131,6 +131,31 @@ def test_an_outage_appears_by_itself_and_leaves_the_reader_in_place(browser, fle
     browser.wait("$('#silence')?.innerText.startsWith('No answer from h2')")
 
 
+@pytest.mark.parametrize("status", [404, 502])
+def test_a_page_whose_proxy_has_lost_the_host_does_not_say_that_all_is_well(browser, fleet, status):
+    with served(fleet["h2"]) as site:
+        browser.open(site.url)
+        browser.value("window.first = model")
+        browser.wait("model !== first")
+        assert browser.texts("header.good h1")[0].startswith("All is well")
+        browser.value(f"window.fetch = async () => new Response('', {{status: {status}}})")
+        browser.wait("failure")
+        browser.value("answeredAt = 0; render()")
+        assert len(browser.texts("#silence")) == 1
+        assert "All is well" not in browser.value("document.title + document.body.innerText")
+        assert browser.texts("header.good") == []
+
+
+def test_an_application_with_too_few_replicas_is_not_green(browser):
+    fleet = fleet_with_replicas()
+    for wanted, tone in ((3, "good"), (5, "warn")):
+        fleet["h1"].call("replicas.scale", name="shop", replicas=str(wanted))
+        fleet.run(90)
+        with served(fleet["h2"]) as site:
+            browser.open(site.url + "#/app/shop")
+            assert (bool(browser.texts(".problem")), browser.value("$('header').className")) == (wanted == 5, tone)
+
+
 def test_a_move_shows_on_both_hosts_and_takes_the_focus_along(browser, fleet):
     with served(fleet["h3"]) as site:
         browser.open(site.url)

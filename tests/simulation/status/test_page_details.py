@@ -15,10 +15,10 @@ from ansible_collections.ringfleet.core.plugins.module_utils.deploy.supervision.
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems import kinds
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems.problem import Problem
 from ansible_collections.ringfleet.core.plugins.module_utils.model import LoadReport
-from ansible_collections.ringfleet.core.plugins.module_utils.watcher.status.commands import commands_for
+from ansible_collections.ringfleet.core.plugins.module_utils.watcher.status.commands import STRANDED, commands_for
 from simulator.clock import VirtualClock, VirtualTime
 from simulator.fixtures.exclusive import power_off
-from simulator.fixtures.history import fleet_with_history
+from simulator.fixtures.history import CONTAINER, fleet_with_history
 from simulator.fixtures.project import fleet_with_project
 from simulator.fixtures.supervision import SECRET, Shop
 
@@ -95,6 +95,30 @@ def test_starting_a_copy_is_offered_only_if_the_failover_needs_a_person(mode):
     fleet.run(70)
     lines = [each["line"] for each in json.loads(fleet["h3"].watcher.page.json())["commands"]["failover-pending|h1|shop|"]]
     assert ("sudo ringfleet use-copy shop" in lines) == (mode == "manual")
+
+
+@pytest.mark.parametrize("is_stopped", [False, True])
+def test_no_command_starts_the_copy_of_an_application_that_its_user_has_stopped(is_stopped):
+    fleet = fleet_with_history({"ringfleet.standby.failover": "manual"})
+    if is_stopped:
+        fleet["h1"].engine.stop(CONTAINER, 1)
+        fleet.run_until(lambda: fleet.row("shop").desired_state == "stopped")
+    fleet.run(20)
+    power_off(fleet["h1"])
+    fleet.run(70)
+    assert ("sudo ringfleet use-copy shop" in fleet["h3"].watcher.page.json()) != is_stopped
+
+
+def test_starting_a_copy_names_the_host_that_must_be_off():
+    found = commands_for(Problem(kinds.FAILOVER_PENDING, "", application="shop", host="h1"), state=STRANDED)[-1]
+    assert found.line == "sudo ringfleet use-copy shop"
+    assert "h1 is off" in found.purpose
+
+
+@pytest.mark.parametrize(("kind", "wanted"), [(kinds.WRONG_DATA, set()), (kinds.APPLICATION_MISSING, set()), (kinds.DATA_LEFT_BEHIND, {"accept-data"})])
+def test_no_command_gives_up_what_may_only_be_on_an_unmounted_disk(kind, wanted):
+    words = {word for each in commands_for(Problem(kind, "", application="shop", host="h1")) for word in each.line.split()}
+    assert words & {"accept-data", "release"} == wanted
 
 
 def test_every_kind_of_problem_has_a_command_that_ringfleet_accepts():

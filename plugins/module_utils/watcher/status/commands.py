@@ -4,7 +4,8 @@
 """The commands that the page offers for a problem. Pure.
 
 They are built from its fields, and never cut out of its text, which can quote users. If no command
-can mend a problem, the command shows its cause.
+can mend a problem, the command shows its cause. People paste in a hurry, so none gives up an
+application or data that is missing: its disk may only be unmounted.
 """
 
 from __future__ import annotations
@@ -48,8 +49,9 @@ _BY_STATE = {
     (kinds.CONTAINER_DOWN, CREATED): _START,
     (kinds.CONTAINER_DOWN, PAUSED): Command('Let it continue', 'sudo docker unpause {subject}',
                                             _THERE),
-    (kinds.FAILOVER_PENDING, STRANDED): Command('Start its copy, which lacks the last writes',
-                                                'sudo ringfleet use-copy {application}'),
+    (kinds.FAILOVER_PENDING, STRANDED): Command(
+        'Only if {host} is off and stays off, start the copy, which lacks the last writes',
+        'sudo ringfleet use-copy {application}'),
 }
 # In the order in which to run them.
 _COMMANDS = {
@@ -88,8 +90,6 @@ _COMMANDS = {
         kinds.LABEL_INVALID, kinds.NAME_CONFLICT, kinds.NOT_ADOPTED),
     _WHY: (kinds.APPLICATION_MISSING, kinds.FAILOVER_PINNED, kinds.FAILOVER_IMPOSSIBLE,
            kinds.FAILOVER_PENDING),
-    Command('If you no longer need it, give it up', 'sudo ringfleet release {workload}'): (
-        kinds.APPLICATION_MISSING,),
     Command('Send the files', 'sudo ringfleet send-files {application}', _THERE): (
         kinds.FILES_NOT_SENT,),
     Command('See what it waits for', 'ringfleet operations {application}'): (
@@ -105,7 +105,7 @@ _COMMANDS = {
     Command('Find the last writes', 'sudo ringfleet data', 'on {peer}'): (kinds.DATA_LEFT_BEHIND,),
     Command('Only if its present data is right, accept it',
             'sudo ringfleet accept-data {application}', _THERE): (
-        kinds.WRONG_DATA, kinds.DATA_LEFT_BEHIND, kinds.REPLAY_FAILED),
+        kinds.DATA_LEFT_BEHIND, kinds.REPLAY_FAILED),
     Command('See the copies', 'ringfleet copies'): (
         kinds.COPY_FAILED, kinds.COPY_CHANGED, kinds.STREAM_BEHIND, kinds.STREAM_IMPOSSIBLE),
     Command('Remove the cause, and make a point', 'sudo ringfleet backup {application}'): (
@@ -113,13 +113,13 @@ _COMMANDS = {
     Command('Repeat the trial', 'sudo ringfleet restore {application} --try'): (
         kinds.TRIAL_FAILED,),
     Command('See its points', 'ringfleet history {application}'): (
-        kinds.HISTORY_IN_DOUBT, kinds.TOO_FEW_PLACES, kinds.VERSION_NOT_RECORDED),
+        kinds.HISTORY_IN_DOUBT, kinds.TOO_FEW_PLACES, kinds.VERSION_NOT_RECORDED, kinds.WRONG_DATA),
 }
 
 
 def commands_for(problem: Problem, address: str = '', state: str = '') -> list[Command]:
     """At least one. :param address: of its host. :param state: of its application."""
-    values = {'host': problem.host, 'address': address, 'workload': problem.application,
+    values = {'host': problem.host, 'address': address,
               'application': application_of(problem.application), 'subject': problem.subject,
               'peer': ' and '.join(problem.peers)}
     wanted = [command for command, its in _COMMANDS.items() if problem.kind in its]
@@ -134,8 +134,9 @@ def _filled(commands: list[Command], values: dict[str, str]) -> list[Command]:
     # Quotes neither keep a word from being an option, nor a terminal from acting on a control key.
     quoted = {name: shlex.quote(value) for name, value in values.items()
               if value and value.isprintable() and not value.startswith('-')}
-    return [Command(each.purpose, each.line.format(**quoted), each.where.format(**values))
-            for each in commands if _fields(each.line + each.where) <= set(quoted)]
+    return [Command(each.purpose.format(**values), each.line.format(**quoted),
+                    each.where.format(**values))
+            for each in commands if _fields(''.join(each)) <= set(quoted)]
 
 
 def _fields(template: str) -> set[str]:

@@ -16,6 +16,7 @@ from ...lib.clock import Clock
 from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
 from ...lib.workers import Lock
+from ...model import RUNNING
 from ...rpc.operation_record import OPEN
 from ...rpc.registry import Registry, method, query
 from ...settings import Settings
@@ -58,9 +59,10 @@ def _commands(status, hosts=(), workloads=(), stranded=()):
 
 
 def _stranded(api, data):
-    """The workloads that have a copy, and whose failover needs a person."""
+    """The workloads that should run and have a copy, and whose failover needs a person."""
     failover = data['fleet']['failover']
     names = {each['name'] for each in failover['pending']} & {each['name'] for each in data['copies']['copies']}
+    names &= {each['name'] for each in data['workloads']['workloads'] if each['desired_state'] == RUNNING}
     return names - set(api.call('failover.going_on')) if names and failover['armed'] else set()
 
 

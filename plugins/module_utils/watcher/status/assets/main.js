@@ -1,8 +1,9 @@
 // Chooses the view by the address, refreshes it, and handles keys and clicks.
 
 const REFRESH_MS = 2000, HIDDEN_MS = 30000, PATIENCE_MS = 20000, SILENT_MS = 5000;
+const UNKNOWN = 'The present state is unknown.';
 let model = modelOf(JSON.parse(document.getElementById('data').textContent));
-let isLive = location.protocol.startsWith('http'), answeredAt = Date.now(), failure = null, lastLoad = {}, toastTimer;
+let isLive = location.protocol.startsWith('http'), answeredAt = Date.now(), hasAnswered = false, failure = null, lastLoad = {}, toastTimer;
 
 function fragment() {
   try {
@@ -33,9 +34,11 @@ function view(name) {
 
 function render() {
   const name = openApplication(), focused = document.activeElement, isSilent = isLive && failure !== null && Date.now() - answeredAt > SILENT_MS;
-  document.title = `${isSilent || ['bad', 'warn'].includes(model.tone) ? '! ' : ''}ringfleet: ${name || model.data.status.headline}`;
+  document.title = `${isSilent || ['bad', 'warn'].includes(model.tone) ? '! ' : ''}ringfleet: ${name || (isSilent ? UNKNOWN : model.data.status.headline)}`;
   patch(document.querySelector('nav div'), make('div', {}, navigation(isSilent)));
-  patch(document.querySelector('main'), make('main', {}, isSilent && silence(), view(name)));
+  const wanted = make('main', {}, isSilent && silence(), view(name));
+  if (isSilent) wanted.querySelector('header:not(.bad)')?.replaceWith(heading('warn', name || UNKNOWN, `What follows is from ${utc(model.data.at)}.`));
+  patch(document.querySelector('main'), wanted);
   // The focus follows an application to its new host.
   if (document.activeElement !== focused) (focused.isConnected ? focused : document.getElementById(focused.id))?.focus({preventScroll: true});
 }
@@ -59,12 +62,12 @@ async function refreshLoad() {
 async function refresh() {
   try {
     model = modelOf(await ask('fleet.json'));
-    [answeredAt, failure] = [Date.now(), null];
+    [answeredAt, hasAnswered, failure] = [Date.now(), true, null];
   } catch (error) {
     failure = error;
   }
-  // A saved page on a web server has no data beside it.
-  isLive = failure?.status !== 404;
+  // A saved page on a web server has no data beside it. But a proxy that has lost the host may answer 404 too.
+  isLive = hasAnswered || failure?.status !== 404;
   render();
   await refreshLoad();
 }

@@ -28,7 +28,7 @@ function workloadsOf(data, copies) {
   const copiesOf = named(copies), problems = grouped(data.status.problem_details.filter(each => each.severity !== 'risk'), each => each.application);
   return data.workloads.workloads.filter(row => row.owner || row.move || row.missing).map(row => {
     const report = row.not_reporting ? undefined : reports(row.name).find(each => each.host === row.owner);
-    const [state, tone, reason] = stateOf(row, report, waits(row.name)[0]), application = applicationOf(row.name), problem = problems(row.name)[0];
+    const [state, tone, reason] = stateOf(row, report, waits(row.name)[0]), application = applicationOf(row.name), problem = problems(row.name)[0] || problems(application)[0];
     const replicas = own(data.workloads.replicas, application);
     const notes = [row.locked_by && `locked by ${row.locked_by} (${row.locked_for})`, row.pinned.length && `cannot move: ${row.pinned.join('; ')}`,
       own(data.workloads.problems, row.name), replicas?.message].filter(Boolean);
