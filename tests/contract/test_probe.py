@@ -8,14 +8,17 @@ from __future__ import annotations
 import socket
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.errors import ContainerLocked, EngineError, EngineUnavailable
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
+from ansible_collections.ringfleet.core.plugins.module_utils.failover.rehearsal.collectors import collector_of
 from ansible_collections.ringfleet.core.plugins.module_utils.failover.rehearsal.creation import stand_in
 from ansible_collections.ringfleet.core.plugins.module_utils.failover.rehearsal.probe import NO_PROGRAM, is_refusal, probe_of
+from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.host import Endpoint, Host
+from simulator.fake_host import FakeHost
 
 
 def create(bench, **options) -> str:
     original = bench.request(HostConfig=options)
-    request = probe_of(stand_in(original, bench.image), [original])
+    request = probe_of(stand_in(original, bench.image), bench.name)
     # With its label, a watcher of the lab could remove it.
     return bench.engine.create({"name": bench.name, "config": dict(request["config"], Labels={})}, "", {"Name": "no"})
 
@@ -48,27 +51,36 @@ def collector():
         yield server, {"Type": "syslog", "Config": {"syslog-address": "tcp://%s:%d" % server.getsockname()}}
 
 
-@pytest.mark.parametrize("bench", ["fake", pytest.param("docker", marks=pytest.mark.lab)], indirect=True)
-def test_a_log_driver_needs_its_collector(bench, collector):
+@pytest.mark.parametrize("is_fake", [True, False])
+def test_a_collector_must_listen(collector, is_fake):
     server, log = collector
-    error = error_of(bench, LogConfig=log)
-    assert "failed to initialize logging driver" in error and is_refusal(error)
+    host = FakeHost("") if is_fake else Host()
+    assert "refused" in host.connection_error(collector_of(log), 5)
     server.listen()
-    if bench.time:
-        bench.engine.collectors.add(log["Config"]["syslog-address"])
-    assert NO_PROGRAM in error_of(bench, LogConfig=log)
+    if is_fake:
+        host.collectors.add(log["Config"]["syslog-address"])
+    assert host.connection_error(collector_of(log), 5) == ""
 
 
-@pytest.mark.lab
-@pytest.mark.parametrize("bench", ["docker"], indirect=True)
-def test_a_silent_collector_locks_the_probe_which_has_the_result_later(bench, collector):
-    server, log = collector
-    server.listen()
-    log["Config"]["syslog-address"] = log["Config"]["syslog-address"].replace("tcp", "tcp+tls")
-    ident = create(bench, LogConfig=log)
-    with pytest.raises(EngineUnavailable):
-        bench.engine.try_start(ident)
-    with pytest.raises(ContainerLocked):
-        bench.engine.inspect(ident)
-    server.close()
-    assert "failed to initialize logging driver" in bench.engine.inspect(bench.name)["State"]["Error"]
+def test_a_collector_must_answer_a_handshake(collector):
+    collector[0].listen()
+    assert "timed out" in Host.connection_error(Endpoint("tls", *collector[0].getsockname()), 0.1)
+
+
+@pytest.mark.parametrize(("error", "refuses"), [
+    ("", True), ("context canceled", True), ("executable file not found in $PATH: No such file or directory", False),
+    ('exec: "runsc": executable file not found in $PATH', True)])
+def test_only_its_own_missing_program_passes(error, refuses):
+    assert is_refusal(error) == refuses
+
+
+@pytest.mark.parametrize(("driver", "options", "endpoint"), [
+    ("syslog", {"address": "tcp+tls://logs.example"}, Endpoint("tls", "logs.example", 514)),
+    ("syslog", {"address": "unixgram:///run/logs"}, Endpoint("unixgram", "/run/logs")),
+    ("syslog", {"address": "tcp://logs.example:x"}, None), ("gelf", {"address": "udp://logs.example:1"}, None),
+    ("fluentd", {}, Endpoint("tcp", "127.0.0.1", 24224)), ("fluentd", {"async": "True"}, None), ("awslogs", {}, None),
+    ("splunk", {"url": "https://localhost"}, Endpoint("tls", "localhost", 443)), ("splunk", {"url": "https://logs.example"}, None),
+    ("splunk", {"url": "https://localhost", "verify-connection": "false"}, None)])
+def test_no_probe_gets_a_log_driver_that_connects(driver, options, endpoint):
+    log = {"Type": driver, "Config": {f"{driver}-{key}": value for key, value in options.items()}}
+    assert (collector_of(log), probe_of({"config": {"HostConfig": {"LogConfig": log}}}, "probe")) == (endpoint, None)

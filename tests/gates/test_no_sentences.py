@@ -27,6 +27,7 @@ PARSERS = {
     "module_utils/engine/connection.py": "Docker",
     "module_utils/engine/create_request.py": "Docker's warnings",
     "module_utils/engine/docker.py": "Docker",
+    "module_utils/failover/rehearsal/probe.py": "runc, crun",
     "module_utils/guard/freezer.py": "the kernel",
     "module_utils/host_state/identity.py": "a unit's command line",
     "module_utils/host_state/preflight.py": "ip",

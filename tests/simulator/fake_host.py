@@ -17,6 +17,7 @@ class FakeHost:
         self._address = address
         self._firewall = Firewall()
         self.starters, self.users, self.listening = [], {}, {}
+        self.collectors = set()
 
     def set_rules(self, *rules):
         """Replace the rules in Docker's chain for users, given as iptables-save prints them after ``-A DOCKER-USER``."""
@@ -31,6 +32,9 @@ class FakeHost:
 
     def listeners(self):
         return self.listening
+
+    def connection_error(self, endpoint, _timeout_s):
+        return "" if f"{endpoint.transport}://{endpoint}" in self.collectors else "Connection refused"
 
     def user(self, number):
         return self.users.get(number, "")

@@ -133,6 +133,7 @@ class SimulatedHost:
         self.docker = EngineSocket(self.engine)
         self.host_files = FakeHostFiles(self.clock)
         self.local_host, self.freezer = FakeHost(self.address), FakeFreezer(self.engine, self.clock)
+        self.local_host.collectors = getattr(self.engine, "collectors", set())
         self.netfilter = FakeNetfilter()
         self.namespaces = FakeNamespaces()
         self.tunnel = FakeTunnel(self)

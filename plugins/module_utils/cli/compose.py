@@ -203,7 +203,6 @@ def _ask(client: Client, words: Words, project: Project, host: str = '') -> dict
         folder=project.folder,
         host=host,
         for_update=words.for_update,
-        services=sorted(project.config.get('services') or ()),
     )
     return place
 

@@ -10,23 +10,20 @@ are the same application only if their files are in the same folder of their hos
 
 from __future__ import annotations
 
-import base64
-from collections.abc import Collection, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from typing import Any, Protocol
 
 from ..engine.interface import Summary
 from ..errors import EngineError
 from ..model import WorkloadRow
-from ..names import LABEL_PROJECT, LABEL_SERVICE, UP
+from ..names import LABEL_PROJECT, UP
 from ..workloads.data import Data, data_in
 from ..workloads.file_versions import is_below
-from ..workloads.host_files import MISSING, HostFiles
-from ..workloads.mounts import compose_files, mount_sources
 from ..workloads.pinned import is_pinned
 from ..workloads.workload import Workload
 from .scheduler.placement_labels import replaces
-from .spec_store import Spec, kept
+from .spec_store import kept
 
 _FOLDER = 'com.docker.compose.project.working_dir'
 
@@ -89,24 +86,6 @@ def is_same_project(labels: Mapping[str, str], rival: Rival) -> bool | None:
         return True
     here = labels.get(_FOLDER, '')
     return here == rival.folder if here and rival.folder else None
-
-
-def has_moved_folder(spec: Spec, services: Collection[str], files: HostFiles) -> bool:
-    """Whether a project with these services is that of a Spec, whose folder was moved on this host.
-
-    After "mv", Compose keeps unchanged containers, and their labels name the former folder.
-    """
-    used = [*mount_sources(spec.configs),
-            *(each['DriverOpts'].get('device', '') for each in spec.request['volumes'])]
-    # A deployment from another folder would replace ./data with an empty folder.
-    if any(is_below(each, (spec.labels[_FOLDER],)) for each in used):
-        return False
-    if any(each['Labels'].get(LABEL_SERVICE) not in services for each in spec.configs):
-        return False
-    archive = base64.b64decode(spec.request['files'])
-    stored = files.packed_digests(archive) if archive else {}
-    return any(each not in stored and files.noted([each]) and files.kind(each) == MISSING
-               for each in compose_files([{'Config': {'Labels': spec.labels}}])[:1])
 
 
 def is_stray(here: Deployed, workload: Workload, rival: Rival) -> bool:

@@ -153,7 +153,7 @@ class Engine(ABC):
 
     @abstractmethod
     def try_start(self, ident):
-        """As ``start``, but raises EngineUnavailable after a few seconds. The container is then locked until its ``State.Error`` has the result."""
+        """As ``start``, but raises EngineUnavailable after a few seconds. The container may then stay locked."""
 
     @abstractmethod
     def stop(self, ref, timeout_s):

@@ -860,7 +860,7 @@ class Watcher:
         self.rehearsal = Rehearsal(
             creations=Creations(
                 clock=self.clock, engine=self.engine, key=self.key, records=self.records,
-                version=self.version, workloads=self.workloads),
+                machine=outside.local_host, version=self.version, workloads=self.workloads),
             are_replicas_starting=self._are_replicas_starting,
             new_check=lambda specs, creations: Check(
                 specs, creations, clock=self.clock, detector=self.detector, host=self.host,

@@ -28,18 +28,19 @@ def project(fleet: Fleet, volume: str) -> Iterator[str]:
         docker volume rm -f {volume}_pages; docker network ls -q --filter {label} | xargs -r docker network rm"""))
 
 
-def test_a_project_is_deployed_from_its_new_folder_after_a_move(fleet: Fleet, project: str) -> None:
+def test_a_project_moves_only_when_its_folder_is_back(fleet: Fleet, project: str) -> None:
     first, second = fleet.hosts[:2]
     old, new = f"/srv/{project}/apps/{project}", f"/srv/{project}/{project}"
     first.sh("sh", "-c", f"mkdir -p {old} && cd {old} && cat > compose.yaml && docker compose up -d", text=json.dumps(PROJECT))
     fleet.wait_for_adoption(project)
     first.run_in(f"{project}-app-1", "echo kept > /pages/one")
     first.sh("sh", "-c", f"mv {old} {new} && cd {new} && ringfleet compose up -d")
+    assert "put it back" in first.sh("sh", "-c", f"! ringfleet move {project} {second.name} 2>&1")
+    first.sh("mv", new, old)
     fleet.move(project, second)
     for options in ("", "--force-recreate"):
-        first.sh("sh", "-c", f"cd {new} && ringfleet compose up -d {options}")
-        assert second.sh("sh", "-c", f"cd {new} && docker compose exec -T app cat /pages/one").strip() == "kept"
-    fleet.until(lambda: old not in first.sh("ringfleet", "why", project), "the fleet to forget the old folder")
+        first.sh("sh", "-c", f"cd {old} && ringfleet compose up -d {options}")
+        assert second.sh("sh", "-c", f"cd {old} && docker compose exec -T app cat /pages/one").strip() == "kept"
 
 
 def collect(fleet: Fleet, host: Host) -> None:
@@ -56,7 +57,7 @@ def test_the_forecast_promises_a_start_only_where_the_log_driver_connects(fleet:
     try:
         collect(fleet, first)
         first.run(name, "--log-driver=syslog", f"--log-opt=syslog-address=tcp://127.0.0.1:{PORT}")
-        fleet.until(lambda: "failed to initialize logging driver" in plan(), "both other hosts to refuse")
+        fleet.until(lambda: "its log collector" in plan(), "both other hosts to refuse")
         assert f"{name} on " not in plan()
         collect(fleet, second)
         fleet.until(lambda: f"{name} on {second.name}" in plan(), "the next rehearsal")

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, EngineUnavailable
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineUnavailable
 from ansible_collections.ringfleet.core.plugins.module_utils.failover.rehearsal import creation
 from simulator.fake_images import image_of
 from simulator.fixtures.host_down import die
@@ -15,17 +15,16 @@ from simulator.fixtures.surroundings import command
 from simulator.fleet import Fleet
 
 ADDRESS = "tcp://127.0.0.1:5514"
-LOGS = {"LogConfig": {"Type": "syslog", "Config": {"syslog-address": ADDRESS}}}
 
 
-def fleet_with(*collectors: str, options=None, **services) -> Fleet:
+def fleet_with(*collectors: str, address=ADDRESS, options=None, **services) -> Fleet:
     fleet = Fleet()
     fleet.run(10)
     for host in fleet.hosts.values():
         host.engine.add_image(image_of("web:1"))
     for name in ("h1", *collectors):
-        fleet[name].engine.collectors.add(ADDRESS)
-    up(fleet["h1"], {**services, "web": ("web:1", "", options or LOGS)})
+        fleet[name].engine.collectors.add(address)
+    up(fleet["h1"], {**services, "web": ("web:1", "", options or {"LogConfig": {"Type": "syslog", "Config": {"syslog-address": address}}})})
     return fleet
 
 
@@ -38,7 +37,7 @@ def test_no_start_is_promised_until_a_host_has_the_collector():
     fleet = fleet_with()
     assert refusing(fleet) == ["h2", "h3"]
     plan = command(fleet["h1"], "plan")[1]
-    assert "shop on h" not in plan and "failed to initialize logging driver" in plan
+    assert "shop on h" not in plan and "log collector 127.0.0.1:5514 does not answer" in plan
     fleet["h3"].engine.collectors.add(ADDRESS)
     assert refusing(fleet, 70) == ["h2"]
     assert "shop on h3" in command(fleet["h1"], "plan")[1]
@@ -75,19 +74,27 @@ def test_only_the_host_whose_kernel_lacks_a_sysctl_refuses():
     assert refusing(fleet) == ["h2"]
 
 
-@pytest.mark.parametrize(("collectors", "hosts"), [(["h3"], ["h2"]), (["h2", "h3"], [])])
-def test_a_slow_probe_counts_only_when_it_has_failed(collectors, hosts):
-    fleet = fleet_with(*collectors)
-    engine = fleet["h2"].engine
+@pytest.mark.parametrize("sibling", [{"NetworkMode": "host"}, {"PortBindings": {"514/tcp": [{"HostPort": "5514"}]}}])
+def test_no_sibling_is_a_remote_collector(sibling):
+    assert refusing(fleet_with("h3", address="tcp://logs.example:5514", exporter=("web:1", "", sibling))) == ["h2"]
+
+
+def test_a_hanging_probe_is_a_refusal_and_hides_no_other_container():
+    sysctl = {"Sysctls": {"net.mptcp.enabled": "1"}}
+    fleet = fleet_with(options=sysctl, api=("web:1", "", {"CapAdd": ["NET_ADMIN"]}))
+    engine, reasons = fleet["h2"].engine, fleet["h2"].watcher.rehearsal.reasons
 
     def hang(ident):
-        with pytest.raises(EngineError):
-            engine.start(ident)
-        engine.locked.add("ringfleet-rehearsal")
+        del engine.try_start
+        engine.locked.add(engine.boxes[ident]["Name"].lstrip("/"))
         raise EngineUnavailable("timed out")
 
     engine.try_start = hang
-    assert (refusing(fleet), fleet["h1"].call("fleet.status")["problems"]) == ([], [])
+    engine.unknown_sysctls.add("net.mptcp.enabled")
+    assert refusing(fleet) == ["h2"]
+    up(fleet["h1"], {"web": ("web:1", "", sysctl)}, project="blog", folder="/srv/blog")
+    fleet.run(70)
+    assert "in time" in reasons()["shop"][0] and "mptcp" in reasons()["blog"][0]
     engine.locked.clear()
-    assert (refusing(fleet), engine.boxes) == (hosts, {})
-    assert refusing(fleet, 70) == hosts
+    fleet.run(70)
+    assert "mptcp" in reasons()["shop"][0] and not engine.boxes

@@ -31,11 +31,12 @@ from ...lib.files.record import Record
 from ...lib.notes import Notes
 from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
-from ...lib.redaction import without_options
 from ...names import LABEL_HELPER, REHEARSAL
+from ...network.surroundings.host import Endpoint, Host
 from ...store.encryption import spec_hash
 from ...workloads.host_files import HostFiles
 from ...workloads.workloads import Workloads
+from .collectors import collectors_of
 from .probe import is_refusal, probe_of
 
 _NAME = 'ringfleet-rehearsal'
@@ -43,6 +44,8 @@ _NAME = 'ringfleet-rehearsal'
 _AGAIN_S = 60.0
 # A log collector may disappear at any time.
 _PROBE_S = 3600.0
+_CONNECT_S = 3.0
+_TOO_SLOW = 'Docker does not finish a trial start in time: see "journalctl -u docker"'
 
 
 def stand_in(request: dict[str, Any], image: str) -> dict[str, Any]:
@@ -65,11 +68,12 @@ def stand_in(request: dict[str, Any], image: str) -> dict[str, Any]:
 class Creations:
     """Tries each version of a workload once, and again after an upgrade of Docker or ringfleet."""
 
-    def __init__(self, *, clock: Clock, engine: Engine, key: bytes, records: HostFiles,
-                 version: str, workloads: Workloads) -> None:
+    def __init__(self, *, clock: Clock, engine: Engine, key: bytes, machine: Host,
+                 records: HostFiles, version: str, workloads: Workloads) -> None:
         self._clock = clock
         self._engine = engine
         self._key = key
+        self._machine = machine
         self._version = version
         self._workloads = workloads
         # {workload: the hash of its last version that was created}
@@ -78,8 +82,10 @@ class Creations:
         self._failed = Notes()
         # {workload: when its probes have passed}
         self._probed = Notes()
-        # (workload, hash of its version) whose probe Docker has not finished in time
-        self._slow: tuple[str, str] | None = None
+        # {log collector: (when to connect again, the last error or '')}
+        self._collectors: dict[Endpoint, tuple[float, str]] = {}
+        # Names of the containers that cannot be removed yet.
+        self._locked: set[str] = set()
         self._is_tidy = False
 
     def problems(self) -> list[Problem]:
@@ -93,6 +99,8 @@ class Creations:
         those that the fleet does not have."""
         self._failed.retain(checked)
         self._probed.retain(known)
+        self._collectors = {each: last for each, last in self._collectors.items()
+                            if self._clock.monotonic() < last[0] + _PROBE_S}
         for name in self._created.entries().keys() - known:
             with contextlib.suppress(FilesError):  # The next pass tries again.
                 self._created.drop(name)
@@ -101,22 +109,22 @@ class Creations:
         """Remove the container of an interrupted try. Raises as the engine does."""
         if self._is_tidy:
             return
-        # A silent log collector locks a probe for minutes. The other checks must continue.
-        with contextlib.suppress(ContainerLocked):
-            for each in self._engine.helpers():
-                if each.labels[LABEL_HELPER] == REHEARSAL:
-                    with contextlib.suppress(NoSuchContainer):
-                        self._remove(each.id)
-            self._is_tidy, self._slow = True, None
+        self._locked.clear()
+        for each in self._engine.helpers():
+            if each.labels[LABEL_HELPER] == REHEARSAL:
+                try:
+                    self._remove(each.id)
+                except ContainerLocked:
+                    self._locked.add(each.name)
+        self._is_tidy = not self._locked
 
     def _remove(self, ident: str) -> None:
-        error = self._engine.inspect(ident)['State'].get('Error', '')
-        if self._slow:
-            reason = without_options('Docker refused: ' + error) if is_refusal(error) else ''
-            self._note(*self._slow, reason)
-        # Somebody may have started all containers of the host.
-        self._engine.stop(ident, 0)
-        self._engine.remove(ident, True)  # With its anonymous volumes.
+        with contextlib.suppress(NoSuchContainer):
+            # Unlike the next calls, this does not wait for a container whose runtime hangs.
+            self._engine.inspect(ident)
+            # Somebody may have started all containers of the host.
+            self._engine.stop(ident, 0)
+            self._engine.remove(ident, True)  # With its anonymous volumes.
 
     def reason(self, name: str, spec: Spec, engine: Any, may_create: bool) -> str | None:
         """Why the containers of a workload cannot start here, or ''; None if that is still to
@@ -129,14 +137,21 @@ class Creations:
         if not all(refs.values()):
             self._failed.drop(name)
             return ''
+        for collector in collectors_of(spec.request['containers']):
+            error = self._connection_error(collector, may_create)
+            if error is None:
+                return None
+            if error:
+                return self._note(name, '', 'its log collector %s does not answer: %s' % (
+                    collector, error))
         wanted = {each['name']: stand_in(each, refs[each['config']['Image']])
                   for each in spec.request['containers']}
         version = spec_hash(self._key, {
             'containers': wanted, 'layers': sorted(each.layers for each in spec.images.values()),
             'docker': engine.about()['version'], 'ringfleet': self._version})
         probes = {container: probe for container, each in wanted.items()
-                  if (probe := probe_of(each, spec.request['containers']))}
-        now, may_create = self._clock.monotonic(), may_create and self._is_tidy
+                  if (probe := probe_of(each, 'ringfleet-probe-' + name))}
+        now, may_create = self._clock.monotonic(), may_create and _NAME not in self._locked
         is_recent = not probes or now < self._probed.get(name, -_PROBE_S) + _PROBE_S
         if self._created.entries().get(name) == version and is_recent:
             self._failed.drop(name)
@@ -145,24 +160,32 @@ class Creations:
         known = str(reason) if tried == version else None
         if not may_create or known and now < at + _AGAIN_S:
             return known
-        found = self._try(name, version, wanted, probes)
+        found = self._try(wanted, probes)
         return known if found is None else self._note(name, version, found)
 
-    def _try(self, name: str, version: str, wanted: dict[str, dict[str, Any]],
+    def _connection_error(self, collector: Endpoint, may_try: bool) -> str | None:
+        """None if it is still to be tried. Workloads share the result, and so the timeout."""
+        last = self._collectors.get(collector)
+        if may_try and (last is None or self._clock.monotonic() >= last[0]):
+            error = self._machine.connection_error(collector, _CONNECT_S)
+            last = self._clock.monotonic() + (_AGAIN_S if error else _PROBE_S), error
+            self._collectors[collector] = last
+        return last[1] if last else None
+
+    def _try(self, wanted: dict[str, dict[str, Any]],
              probes: dict[str, dict[str, Any]]) -> str | None:
         for container, request in wanted.items():
             try:
                 self._is_tidy = False
                 self._workloads.create_container(request, '', {})
                 if container in probes and not self._probe(probes[container]):
-                    self._slow = name, version
-                    return None
+                    return _TOO_SLOW
             except (NoSuchContainer, NoSuchImage):
                 return None  # A prune has removed it.
             except EngineUnavailable:
                 raise
             except EngineError as exc:
-                return str(exc).replace(_NAME, container)
+                return str(exc).replace(_NAME, container) or 'Docker refused it'
             finally:
                 self.tidy()
         return ''
@@ -170,6 +193,8 @@ class Creations:
     def _probe(self, request: dict[str, Any]) -> bool:
         """Returns whether Docker has answered in time. :raises EngineError: it refuses."""
         self.tidy()
+        if request['name'] in self._locked:
+            return False
         self._is_tidy = False
         ident = self._engine.create(request, '', {'Name': 'no'})
         try:

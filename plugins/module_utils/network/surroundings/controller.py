@@ -34,13 +34,14 @@ from ...store.values import change_value, value_at
 from ...workloads.host_files import HostFiles
 from ...workloads.workloads import Workloads
 from . import dependencies
-from .dependencies import FIREWALL, LOCAL_ADDRESS, OWNER, Dependency
+from .dependencies import FIREWALL, LOCAL_ADDRESS, NO_COMPOSE_FILE, OWNER, Dependency
 from .firewall.rules import Firewall
 from .host import Facts, Host
 from .survey import Profile, Survey, dependencies_of, has_same_rules
 
 # Until all hosts run this version, no dependency blocks anything.
 _SINCE = '1.7.0'
+_LOST_FILES_SINCE = '1.16.0'
 _KEY = 'surroundings'
 # Facts of this age are good enough for a deployment or a move, and for the regular look.
 _FRESH_S, _RECENT_S = 5.0, 60.0
@@ -73,6 +74,7 @@ class Surroundings:
         self._members = members
         self._not_passed_on = not_passed_on
         self._passed_on = passed_on
+        self._records = records
         self._settings = settings
         self._store = store
         self._workloads = workloads
@@ -149,6 +151,16 @@ class Surroundings:
         self._record({workload.name: found})
         passed_on = self._passed_on() if found else ()
         return dependencies.pins(found, passed_on) if self._is_enforced() else ()
+
+    def lost_files(self, name: str) -> tuple[str, ...]:
+        """A reason for each Compose file that has left this host. Call ``blocking_reasons`` first.
+
+        After "mv", Compose keeps unchanged containers, and their labels name the former folder.
+        """
+        return tuple('%s, or set the label %s' % (each.text, each.overruling)
+                     for each in self._known().get(name, ())
+                     if each.kind == NO_COMPOSE_FILE and self._records.noted([each.subject])
+                     if not self._host_versions.has_older(_LOST_FILES_SINCE))
 
     def _dependencies(self, name: str, profile: Profile) -> tuple[Dependency, ...] | None:
         """None while the firewall is unknown."""

@@ -45,8 +45,7 @@ _KINDS = {
     READ: ('files', 'Compose reads %s, which a move does not copy: put it into the folder of the '
                     'project, or on all hosts'),
     NO_COMPOSE_FILE: ('files', 'its Compose file %s is not on its host, so a move cannot bring it: '
-                               'deploy from the folder with "ringfleet compose", and add '
-                               '--force-recreate once if the folder was moved'),
+                               'put it back there, with its whole folder if that was moved'),
 }
 
 

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import glob
 import json
 import os
@@ -12,6 +13,7 @@ import pwd
 import re
 import shutil
 import socket
+import ssl
 import subprocess
 import threading
 from collections.abc import Iterator
@@ -53,6 +55,18 @@ class Facts:
     starters: tuple[Starter, ...] = ()
 
 
+@dataclass(frozen=True)
+class Endpoint:
+    """``transport``: tcp or tls, or unix or unixgram with a path as its ``address``."""
+
+    transport: str
+    address: str
+    port: int = 0
+
+    def __str__(self) -> str:
+        return '%s:%d' % (self.address, self.port) if self.port else self.address
+
+
 class Host:
     """Any thread may call its methods. They raise NetworkError if a program fails.
 
@@ -92,12 +106,36 @@ class Host:
         return found
 
     @staticmethod
+    def connection_error(endpoint: Endpoint, timeout_s: float) -> str:
+        """Why this host cannot connect, or ''. Sends no data."""
+        try:
+            _connect(endpoint, timeout_s)
+        except (OSError, UnicodeError) as exc:
+            return str(exc)
+        return ''
+
+    @staticmethod
     def user(number: int) -> str:
         """The name of the user with this id, or ''."""
         try:
             return pwd.getpwuid(number).pw_name
         except KeyError:
             return ''
+
+
+def _connect(endpoint: Endpoint, timeout_s: float) -> None:
+    if not endpoint.port:
+        kind = socket.SOCK_STREAM if endpoint.transport == 'unix' else socket.SOCK_DGRAM
+        with socket.socket(socket.AF_UNIX, kind) as local:
+            local.settimeout(timeout_s)
+            local.connect(endpoint.address)
+        return
+    with socket.create_connection((endpoint.address, endpoint.port), timeout_s) as connection:
+        if endpoint.transport == 'tls':
+            # Only silence counts. Without the client's certificates, the handshake must fail.
+            with contextlib.suppress(ssl.SSLError):
+                ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).wrap_socket(
+                    connection, server_hostname=endpoint.address).close()
 
 
 def _units() -> Iterator[Starter]:

@@ -11,7 +11,7 @@ from typing import Any
 from ...cluster.host_states import DOWN, LEFT, describe
 from ...cluster.last_pass import LastPass
 from ...cluster.lookups import Lookups
-from ...cluster.name_conflict import has_moved_folder, rival_of
+from ...cluster.name_conflict import rival_of
 from ...cluster.spec_store import kept
 from ...cluster.standby_copies import copies_of
 from ...cluster.versions import HostVersions
@@ -58,8 +58,7 @@ class ComposeApi:
 
     @method('compose.place')
     def place(
-        self, name: str, folder: str = '', host: str = '', for_update: bool = False,
-        services: list = (),  # type: ignore[type-arg,assignment]
+        self, name: str, folder: str = '', host: str = '', for_update: bool = False
     ) -> dict[str, Any]:
         """The host on whose Docker engine the commands for a Compose project run.
 
@@ -76,7 +75,6 @@ class ComposeApi:
         :param folder: the folder of the project on this host, '' if it is not known.
         :param host: that of the wanted replica, '' for the first one.
         :param for_update: whether the first one is that on which the next update begins.
-        :param services: the names of those in the Compose files on this host.
         :raises StateRefused: its host is down, or has another project of this name, or the
             project is new and this host is a witness.
         """
@@ -86,12 +84,11 @@ class ComposeApi:
         replicas = self._replicas.for_command(found, for_update) if found else []
         if found and (replicas or host):
             row = WorkloadRow(name, host or replicas[0], spec_hash=found.version)
-        other = self._other_folder(row, folder, services) if row is not None else ''
-        owner = self._owner(row, other) if row is not None else self._host
+        owner = self._owner(row, folder) if row is not None else self._host
         if owner not in hosts or hosts[owner].state == LEFT:
             owner = self._host
         if owner != self._host:
-            self._check(row, hosts[owner], other)
+            self._check(row, hosts[owner], folder)
         elif not self._settings.docker_url:
             raise StateRefused('No host has the project %s, and this one is a witness' % name,
                                'Deploy it on a host that runs applications.')
@@ -119,10 +116,10 @@ class ComposeApi:
             # The deployment stores the files again, or says what is wrong with them.
             return True
 
-    def _owner(self, row: WorkloadRow, other_folder: str) -> str:
+    def _owner(self, row: WorkloadRow, folder: str) -> str:
         if row.owner:
             return str(row.owner)
-        if other_folder:
+        if self._other_folder(row, folder):
             return self._host
         is_stray = self._last_pass.view.statuses.get(row.name) == STRAY
         last = self._host if self._is_here(row.name) and not is_stray else row.previous
@@ -131,23 +128,15 @@ class ComposeApi:
     def _is_here(self, name: str) -> bool:
         return any(each.name == name for each in self._workloads.list())
 
-    def _other_folder(self, row: WorkloadRow, folder: str, services: list[str]) -> str:
+    def _other_folder(self, row: WorkloadRow, folder: str) -> str:
         """The folder of the project in a row if that is another one, so that it may be another
         application, or ''.
         """
-        if not folder or row.owner == self._host:
-            return ''
         there = rival_of(self._store, self._key, row).folder
-        if not there or there == folder:
-            return ''
-        spec = kept(self._store, self._key, row.name, row.spec_hash)
-        return '' if has_moved_folder(spec, services, self._records) else there
+        return there if there and folder and there != folder else ''
 
-    def _check(self, row: WorkloadRow, host: HostRow, there: str) -> None:
-        """:raises StateRefused: nothing can be done for this project on its host now.
-
-        :param there: the result of ``_other_folder``.
-        """
+    def _check(self, row: WorkloadRow, host: HostRow, folder: str) -> None:
+        """:raises StateRefused: nothing can be done for this project on its host now."""
         where = '%s %s on %s' % (row.name, 'is' if row.owner else 'was last', host.host)
         if host.state == DOWN:
             remedy = 'Start that host. "ringfleet why %s" shows if the project starts elsewhere.'
@@ -159,11 +148,13 @@ class ComposeApi:
                 '%s, where Docker does not answer' % where,
                 'Run "systemctl status docker" on %s.' % host.host,
             )
+        there = self._other_folder(row, folder)
         if there:
             raise StateRefused(
                 '%s has another project named %s, in the folder %s' % (host.host, row.name, there),
-                'If it is the same application, use that folder here too. Otherwise give this one '
-                'another name, with "name:" in its Compose file.',
+                'If it is the same application, use that folder here too: move it back if you '
+                'have moved it. Otherwise give this one another name, with "name:" in its Compose '
+                'file.',
             )
 
     @method('compose.send')
