@@ -186,11 +186,11 @@ releases:
       minor_changes:
         - Containers that use ``/dev/net/tun``, ``/dev/fuse``, ``/dev/kvm`` or a GPU
           move to hosts that have the device.
-        - The former names of modules (``container``, ``container_info``, ``container_hold``,
-          ``broadcast_info``) and commands (``containers``, ``log``) work again.
         - Labels and settings accept quotes and units, such as ``15 min``.
         - New are ``ringfleet release``, the condition ``container=``, ``migrate``
           without ``host``, and the alerts RingfleetWorkloadTroubled and RingfleetDockerSilent.
+        - The former names of modules (``container``, ``container_info``, ``container_hold``,
+          ``broadcast_info``) and commands (``containers``, ``log``) work again.
       release_summary: Support for Docker 28, and better protection of data. The tables
         keep version 10, so hosts with 1.0.0 and 1.1.0 work together.
       security_fixes:
@@ -247,6 +247,13 @@ releases:
   1.11.0:
     changes:
       bugfixes:
+        - A misspelt or missing ``ringfleet.history`` deletes no points. If you have
+          shortened a rule before this version, the longer one may apply until your
+          next change.
+        - Applications with data keep their host names. RabbitMQ without ``hostname:``
+          opened an empty database after a move.
+        - Large images and copies no longer abort a move or failover. ``transfer_s``
+          now limits the time without progress.
         - Moves and copies could lose the last writes to files that are mapped into
           memory, or whose names begin with ``#`` or ``;``, such as the redo log of
           MySQL 8.
@@ -254,15 +261,8 @@ releases:
           where the end of a file had been overwritten with zeros. Once all hosts
           are upgraded, the next two standby copies take longer and correct that.
           Existing restore points stay as they are.
-        - Applications with data keep their host names. RabbitMQ without ``hostname:``
-          opened an empty database after a move.
         - '``join`` and ``upgrade`` refuse renamed and cloned members, whose applications
           ran twice.'
-        - Large images and copies no longer abort a move or failover. ``transfer_s``
-          now limits the time without progress.
-        - A misspelt or missing ``ringfleet.history`` deletes no points. If you have
-          shortened a rule before this version, the longer one may apply until your
-          next change.
       minor_changes:
         - The default Cassandra is 5.0.9, which fixes nodes that take each other for
           dead. Inventories with their own archive or checksum keep their version.
@@ -305,26 +305,26 @@ releases:
   1.12.0:
     changes:
       bugfixes:
+        - A container that Watchtower updates after a move stays managed.
+        - A token in the address of a log driver is masked in errors.
+        - '``exit`` no longer takes the last copy of a point, and a project with a
+          pruned service no longer fails over without its data.'
+        - '``start.sh`` restores all volumes and the files inside containers, also
+          without Compose.'
+        - restore - a wrong clock, the trial of a recovery or an empty database no
+          longer becomes ``latest``.
         - rollback - undoes an update under the same tag, an edit of a mounted file,
           and a deployment of a second ago. It reported success with another version
           or older data.
-        - restore - a wrong clock, the trial of a recovery or an empty database no
-          longer becomes ``latest``.
-        - '``start.sh`` restores all volumes and the files inside containers, also
-          without Compose.'
-        - '``exit`` no longer takes the last copy of a point, and a project with a
-          pruned service no longer fails over without its data.'
-        - A container that Watchtower updates after a move stays managed.
-        - A token in the address of a log driver is masked in errors.
       minor_changes:
         - Applications that are stopped or cannot move get standby copies and restore
           points.
-        - Points and their images are kept on two hosts. The repository outside is
-          checked weekly, which downloads a twelfth of it, and is mended from the
-          hosts.
         - New are ``restore --to copy``, times with ``local``, ``rollback --to`` and
           ``password --fleet``. A rollback passes over versions that never became
           healthy.
+        - Points and their images are kept on two hosts. The repository outside is
+          checked weekly, which downloads a twelfth of it, and is mended from the
+          hosts.
         - recover - gives each application a result, and chooses hosts by ports, room
           and placement labels.
       release_summary: Rollback, restore and recover bring back the right version
@@ -378,23 +378,23 @@ releases:
   1.13.0:
     changes:
       bugfixes:
-        - Notifications keep their order, fit into ntfy's limit and no longer repeat
-          endlessly. They use the host's certificate authorities and proxy.
         - A backup, and the result of a restore, survive a restart of the watcher.
         - A restore does not bring back the ``authorized_keys`` of a deleted subfolder.
+        - Notifications keep their order, fit into ntfy's limit and no longer repeat
+          endlessly. They use the host's certificate authorities and proxy.
         - '``status`` no longer calls a slow container crashing, and shows an exclusive
           application as down if its watcher has failed.'
       minor_changes:
         - Each problem has a stable code and a severity, in ``status``, its JSON (``problem_details``),
           the metric ``ringfleet_problem``, the page, notifications and the hook.
+        - The first copy after a deployment is no problem until it fails or is overdue.
+          ``status --wait`` still waits for it.
         - '``ringfleet operations`` lists, follows and cancels operations. Commands
           that wait show their progress on standard error.'
         - '``ringfleet undrain`` ends a drain, and ``ringfleet unpause`` a pause.
           ``resume`` still does both.'
         - '``ringfleet why`` shows scores and ids only with ``-o wide``. ``history``
           lists each copy once; its JSON is unchanged.'
-        - The first copy after a deployment is no problem until it fails or is overdue.
-          ``status --wait`` still waits for it.
       release_summary: Problems have codes, and ``status`` shows their causes. Operations
         can be listed, followed and cancelled on any host.
     fragments:
@@ -522,7 +522,18 @@ releases:
     release_date: '2027-01-03'
   1.16.0:
     changes:
+      bugfixes:
+        - After its folder was moved or deleted, a project moved without its Compose
+          file. ``ringfleet move`` now refuses until the file is back, unless the
+          project has the label ``ringfleet.ignore=files``. Drains and failovers go
+          on.
+        - The forecast no longer promises a failover to a host that lacks the log
+          collector, or whose Docker refuses a sysctl or ulimit at the start.
       minor_changes:
+        - A tutorial leads from three empty servers to a database that survives its
+          host. See docs/tutorial.md.
+        - The live page shows each host with its applications, copies and moves. Each
+          application has a view of its own, and each problem a command to copy.
         - The playbook ``prune`` removes expired points from an append-only repository,
           from a machine outside the fleet. See docs/backup.md.
         - The playbook ``rotate`` changes all keys, with the same or a new secret,
@@ -532,6 +543,7 @@ releases:
       release_summary: The fleet's keys can be changed, and restore points can be
         protected from root on a host.
     fragments:
+      - page.yml
       - rotation.yml
     modules:
       - description: Remove expired restore points from an append-only repository
@@ -559,12 +571,12 @@ releases:
           but only if the present host confirms that it has all of it. Version 1.1.0
           kept this data until a person deleted it.
       bugfixes:
-        - Moves could lose data after a prune, a power cut, a replaced hard link,
-          or a write during the last copy.
-        - Emptied data no longer replaces standby copies until you run ``ringfleet
-          accept-data``.
         - A failover could start a small SQLite database with old content, or a copy
           beyond ``ringfleet.standby.max_age``.
+        - Emptied data no longer replaces standby copies until you run ``ringfleet
+          accept-data``.
+        - Moves could lose data after a prune, a power cut, a replaced hard link,
+          or a write during the last copy.
         - Two runs of ``upgrade`` or ``reboot`` never restart two hosts at once.
       major_changes:
         - Forecast - while all hosts are healthy, ``ringfleet status``, ``plan`` and
@@ -574,10 +586,10 @@ releases:
           for example with a disk, the application starts on a host with a standby
           copy.
       minor_changes:
-        - Docker 29 and Compose 5 are supported. With Docker's firewall ``nftables``,
-          single requests can time out during a move.
         - A failover creates missing external bridge networks. Each host keeps its
           own ``.env``.
+        - Docker 29 and Compose 5 are supported. With Docker's firewall ``nftables``,
+          single requests can time out during a move.
         - New are ``ringfleet start --without-ring``, the metric ``ringfleet_failover_impossible``
           with its alert, and ``refused`` in ``workload_info``.
         - upgrade - also works for tables of version 6 (the earlier release of 1.0.0).
@@ -613,14 +625,14 @@ releases:
         - failover_plan - in a plan for all hosts of a fleet with more than 200 hosts,
           ``before`` and ``after`` have only the hosts that would take over workloads.
       bugfixes:
-        - An application whose data was missing could move or start empty, and a wrong
-          clock could delete old data early.
-        - Standby copies stopped after an application had returned to a host. With
-          Docker 20.10, a copy could leave a database paused.
         - A failover could start an application too early while its host handed it
           over.
+        - An application whose data was missing could move or start empty, and a wrong
+          clock could delete old data early.
         - Hundreds of applications on a slow ring, or idle clients of the page, could
           bring the watcher down.
+        - Standby copies stopped after an application had returned to a host. With
+          Docker 20.10, a copy could leave a database paused.
       major_changes:
         - Compose - the command ``ringfleet compose`` and the module ``compose`` run
           Docker Compose on the host where a project runs, from any host. Configuration
@@ -639,14 +651,14 @@ releases:
           for a fleet that recovers by itself. Set ``ringfleet_witness`` for that
           machine. Upgrade all members before it joins.
       minor_changes:
+        - Alerts quote the reason of each host, from the new metric ``ringfleet_failover_refused``.
+        - Ports of other hosts also answer at ``127.0.0.1``.
         - Project folders of up to 1 GiB move and are in standby copies, so images
           can be built on the new host.
         - With the label ``ringfleet.docker=any``, a proxy that reads Docker's socket
           can move.
-        - Ports of other hosts also answer at ``127.0.0.1``.
         - '``ringfleet_tunnel_range`` sets the addresses of the tunnel. ``join`` refuses
           a host with a route into this range.'
-        - Alerts quote the reason of each host, from the new metric ``ringfleet_failover_refused``.
         - exit - always deletes the fleet's password, key and certificates from the
           host.
       release_summary: Replicas, shared networks across hosts, deployments from any
@@ -687,23 +699,23 @@ releases:
         - Network storage - an application stays on its host if the storage is mounted
           inside one of its bind mounts. A move copied the whole storage.
       bugfixes:
+        - A failover no longer starts a copy of a former version, or one that somebody
+          has changed. ``ringfleet use-copy`` starts either.
+        - A move no longer undoes a stop or a start, and an aborted move leaves no
+          service stopped.
+        - A move or failover could write old files over network storage, or start
+          an application without it. A hanging NFS server no longer blocks other applications.
+        - After a power failure of most hosts, the last one has ten minutes to return
+          with its data.
         - Applications start again after a crash or a slow restart of Docker. They
           counted as stopped by a person, so check ``ringfleet ps`` for such applications.
+        - Emptied or restored data no longer replaces good standby copies until you
+          run ``ringfleet accept-data``.
         - Moves and failovers could overwrite data or start with the wrong data if
           a disk was mounted late, another container used the data, or a file's time
           was set back.
-        - A move or failover could write old files over network storage, or start
-          an application without it. A hanging NFS server no longer blocks other applications.
-        - Emptied or restored data no longer replaces good standby copies until you
-          run ``ringfleet accept-data``.
-        - A failover no longer starts a copy of a former version, or one that somebody
-          has changed. ``ringfleet use-copy`` starts either.
-        - After a power failure of most hosts, the last one has ten minutes to return
-          with its data.
         - Moves and updates of replicas no longer overwrite a host's own ``.env``
           or the files of another project. An update never takes the last replica.
-        - A move no longer undoes a stop or a start, and an aborted move leaves no
-          service stopped.
         - '``docker cp`` no longer blocks failovers or leaves a database frozen.'
         - exit - ``ringfleet_abandon`` no longer gives up applications that only wait
           for their failover.
@@ -714,13 +726,13 @@ releases:
           is cut off stops these applications in time even if its agent reports a
           false success.
       minor_changes:
-        - Open UDP port 9043 between the hosts, so that they notice a failure sooner.
-          Everything works without it too.
         - Failovers, moves, drains and the tunnel are faster. The watcher needs less
           CPU time, and the ring node less memory.
-        - '``ringfleet_host_heartbeat_age_seconds`` can reach 4 in a healthy fleet.'
-        - '``ringfleet back HOST`` ends the maintenance of a host that will not return.'
+        - Open UDP port 9043 between the hosts, so that they notice a failure sooner.
+          Everything works without it too.
         - Options and variables in seconds also take durations such as ``15min``.
+        - '``ringfleet back HOST`` ends the maintenance of a host that will not return.'
+        - '``ringfleet_host_heartbeat_age_seconds`` can reach 4 in a healthy fleet.'
         - fleet_health - the option ``replicas`` waits for healthy replicas, as the
           playbook ``reboot`` now does.
       release_summary: Power fencing, faster failovers and drains, and many fixes
@@ -797,14 +809,14 @@ releases:
   1.6.0:
     changes:
       bugfixes:
-        - The ring copes with a full disk, ``noexec`` and a clock that is behind.
-          A power failure after ``join`` leaves no empty files.
         - Connections between the hosts no longer read ``/etc/ssh/ssh_config`` and
           root's SSH configuration.
-        - Ports are passed on also if the chain ``FORWARD`` ends with a refusal, or
-          if ``ip -d`` crashes.
         - Fixes for Compose 5.4, rsync 3.5, ``ssh.socket``, the coreutils of Ubuntu
           26.04, and hosts in other languages.
+        - Ports are passed on also if the chain ``FORWARD`` ends with a refusal, or
+          if ``ip -d`` crashes.
+        - The ring copes with a full disk, ``noexec`` and a clock that is behind.
+          A power failure after ``join`` leaves no empty files.
       major_changes:
         - A drill tries moves, published ports, shared networks and a failover with
           an application of the fleet's own. Run ``ringfleet drill``, or the module
@@ -813,15 +825,15 @@ releases:
           that fails. ``upgrade`` only warns. Both install ``busybox-static`` if a
           host has no BusyBox. ``ringfleet_drill: false`` turns all that off.'
       minor_changes:
-        - The fleet repeats failed repairs, and restarts ring nodes that take each
-          other for dead. A host can be off for 90 days instead of ten.
-        - '``ringfleet status`` names what Docker would refuse in a failover.'
-        - '``join`` and ``upgrade`` refuse a host whose SSH server would keep the
-          other hosts out.'
-        - Ubuntu 26.04 is accepted, and unsupported systems with Java get only a warning.
-          needrestart leaves the fleet's services alone.
         - New are ``agent_timeout`` in ``ringfleet_fence``, ``ssh_port``, ``ssh_unit``
           and ``busybox`` in ``host_check``, and ``listens`` in ``ring_admin``.
+        - The fleet repeats failed repairs, and restarts ring nodes that take each
+          other for dead. A host can be off for 90 days instead of ten.
+        - Ubuntu 26.04 is accepted, and unsupported systems with Java get only a warning.
+          needrestart leaves the fleet's services alone.
+        - '``join`` and ``upgrade`` refuse a host whose SSH server would keep the
+          other hosts out.'
+        - '``ringfleet status`` names what Docker would refuse in a failover.'
       release_summary: The fleet proves itself on its own hosts, the ring looks after
         itself, and more kinds of servers work. The tables keep version 10. The upgrade
         restarts the ring nodes, one after the other.
@@ -847,14 +859,14 @@ releases:
           on which its private files would belong to another user. The label ``ringfleet.ignore``
           overrules that. See ``docs/deploy.md``.
       minor_changes:
-        - '``ringfleet send-files`` brings files that were renewed on an application''s
-          old host.'
+        - After a move, a service that has ended runs again if all its writable volumes
+          start empty.
         - Members of the setting ``deploy_group`` can run ``ringfleet compose``. That
           makes them root on all hosts.
         - Messages say "application" instead of "workload". JSON, metrics and modules
           keep their names.
-        - After a move, a service that has ended runs again if all its writable volumes
-          start empty.
+        - '``ringfleet send-files`` brings files that were renewed on an application''s
+          old host.'
         - workload_check - new options ``members``, ``ports`` and ``others``, and
           return values ``dependencies`` and ``refusals``.
       release_summary: The fleet finds what an application takes from its host, such
