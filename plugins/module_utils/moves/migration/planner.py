@@ -137,8 +137,8 @@ class Planner:
             # A move would start the workload, although its user paused it for a reason, such as a snapshot.
             raise MoveRefused('Application %s is paused' % name, 'Unpause its containers on %s first.' % self._host)
         reasons = pinned(self._workloads, workload, containers) + self._surroundings.blocking_reasons(workload, containers)
-        if request.trigger == ASKED:
-            # The application runs without them, so they must not hold up a drain or a failover.
+        if request.trigger == ASKED and not request.version:
+            # The application runs without them, so they must not hold up a drain or a failover. A new version brings its own.
             reasons += self._surroundings.lost_files(name)
         # Only the inspector can tell.
         reasons += self._last_pass.view.lacks_data.get(name, ())
