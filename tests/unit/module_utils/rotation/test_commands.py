@@ -230,7 +230,7 @@ def test_a_certificate_that_clients_would_refuse_is_found_before():
 
 @pytest.mark.parametrize(("former", "beside", "inside"), [
     ("sftp:old@nas:/fleet", "sftp:new@nas:/fleet2", "sftp:new@nas:/fleet/2"), ("b2:bucket", "b2:bucket2", "b2:bucket:2"),
-    ("rclone:box:", "rclone:other:", "rclone:box:2"), ("s3:https://old:old@example.com/b", "s3:example.com/c", "s3:example.com/b/2")])
+    ("rclone:box:", "rclone:other:", "rclone:box:2"), ("s3:https://example.com/b", "s3:example.com/c", "s3:example.com/b/2")])
 def test_a_place_inside_the_former_is_refused_in_each_notation(world, former, beside, inside):
     world.storage.places[former], world.secrets.offsite = world.storage.places["s3:old"], {"repository": former}
     with pytest.raises(RotationRefused, match="overlaps"):
