@@ -10,6 +10,8 @@ from ansible_collections.ringfleet.core.plugins.module_utils.errors import State
 from simulator.fake_images import image_of
 from simulator.fixtures.host_down import die
 from simulator.fixtures.project import FOLDER, up
+from simulator.fixtures.project_data import DATA, write
+from simulator.fixtures.replacement import deploy, running
 from simulator.fixtures.surroundings import command
 from simulator.fleet import Fleet
 
@@ -51,3 +53,13 @@ def test_after_a_drain_only_its_own_folder_deploys_it(fleet):
     host = fleet["h1"].call("compose.place", name="shop", folder=FOLDER)["host"]
     fleet["h1"].call("compose.send", name="shop", host=host, folder=FOLDER, named=[OLD], used=[])
     assert host != "h1" and OLD in fleet[host].host_files.content
+
+
+def test_a_new_version_takes_the_data_over():
+    fleet, label = Fleet(), {"com.docker.compose.project.config_files": OLD}
+    up(fleet["h1"], DATA, dict.fromkeys(DATA, label))
+    write(fleet["h1"], "old")
+    fleet.run(15)
+    fleet["h1"].host_files.rename(OLD, NEW)
+    deploy(fleet["h2"], **label)
+    fleet.run_until(lambda: running(fleet) == {"h2": ["2"]}, 90)

@@ -51,7 +51,7 @@ from simulator.wiring import ledger_of, starter_of, stops_of, wired
 HOSTS = ('h1', 'h2', 'h3')
 # What the other features answer while nothing is wrong.
 ANSWERS = {'gate': {'ready': '', 'ensure_stopped': ''}, 'transfer': {'copy': 0}, 'mesh': {'programs': (), 'kept_from': {}},
-           'surroundings': {'blocking_reasons': (), 'conflicts': ()},
+           'surroundings': {'blocking_reasons': (), 'conflicts': (), 'lost_files': ()},
            'shared_networks': {'conflicts': (), 'cut_off': ()}, 'giving_away': {'is_docker_dead': False}}
 OTHERS = ('transfer', 'events', 'ended', 'decisions', 'mesh', 'shared_networks', 'giving_away', 'prepared', 'surroundings', 'log', 'replayer', 'sleep')
 # In the order in which they need each other.
