@@ -529,6 +529,8 @@ releases:
           on.
         - The forecast no longer promises a failover to a host that lacks the log
           collector, or whose Docker refuses a sysctl or ulimit at the start.
+        - The playbook ``exit`` failed if the host stored a restore point while its
+          ring node was removed. It now waits until another host has that point.
       minor_changes:
         - A tutorial leads from three empty servers to a database that survives its
           host. See docs/tutorial.md.
@@ -543,6 +545,7 @@ releases:
       release_summary: The fleet's keys can be changed, and restore points can be
         protected from root on a host.
     fragments:
+      - exit.yml
       - page.yml
       - rotation.yml
     modules:

@@ -96,7 +96,6 @@ SHARES = (
         _on_lab("load", "anomalies of containers and hosts", "tests/integration/load"),
         Part("exit", "a host leaves the fleet and joins again", lab.molecule("exit", "converge")),
         Part("witness", "two hosts and a witness: each of them is lost", lab.molecule("witness", "converge")),
-        _on_lab("quick-start", "the quick start of the README", "tests/life/test_3_quick_start.py"),
     )),
     # galaxy-importer gives ansible-lint 180 s, which is too little at idle priority.
     Plan("share 6", early=(Part("importer", "galaxy-importer", importer.run),), setup=(_LAB,), on_lab=(
@@ -124,6 +123,7 @@ SHARES = (
     )),
     Plan("share 12", background=(_variants(3),), setup=(_LAB,), on_lab=(
         _on_lab("tutorial", "the commands and files of the tutorial", "tests/life/test_6_tutorial.py"),
+        _on_lab("quick-start", "the quick start of the README", "tests/life/test_3_quick_start.py"),
     )),
     Plan("share 13", setup=(_LAB,), on_lab=(
         _on_lab("rotation", "the keys change under load; a stolen host's files open nothing", "tests/rotation", minutes=70),

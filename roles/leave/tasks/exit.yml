@@ -71,6 +71,11 @@
     dead: "{{ ringfleet_dead | default(false) | bool }}"
     abandon: "{{ ringfleet_abandon | default(false) | bool }}"
     disarm: "{{ ringfleet_disarm | default(false) | bool }}"
+  register: leave_marked
+  # It may have stored another restore point while its ring node was removed. The others copy that too.
+  until: ansible_check_mode or leave_marked.kind | default('') != 'ExitRefused'
+  retries: 24
+  delay: 5
 
 # Also if an earlier run has marked it, which may have been interrupted.
 - name: Take its access to the ring

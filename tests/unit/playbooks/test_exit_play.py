@@ -11,6 +11,7 @@ from __future__ import annotations
 import pathlib
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.data.history import placement
 from simulator.fixtures.adoption import MANAGED
 from simulator.fixtures.host_down import die, fleet_of
 from simulator.live_fleet import FLEET, LiveFleet, playbook_text
@@ -106,3 +107,10 @@ def test_a_name_that_leads_to_another_member_does_not_leave(leaving: Leaving) ->
     code, output = leaving.leave("-e", f"simulator_socket={leaving.folder}/h3.sock")
     assert (code != 0, "h4 is a member as h3" in output) == (True, True), output
     assert (leaving.taken(), leaving.state()) == ([], "normal")
+
+
+def test_it_waits_for_a_point_that_was_stored_while_the_node_was_removed(leaving: Leaving, monkeypatch: pytest.MonkeyPatch) -> None:
+    late = [["db"]] * 4
+    monkeypatch.setattr(placement, "only_on", lambda *_: late.pop() if late and leaving.taken() else [])
+    code, output = leaving.leave()
+    assert (code, late, leaving.state()) == (0, [], "left"), output
