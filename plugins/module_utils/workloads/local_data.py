@@ -8,6 +8,7 @@ import posixpath
 import threading
 from dataclasses import replace
 
+from ..engine.create_request import name_of
 from ..engine.layer import NEVER, ns_of
 from ..errors import EngineError, NoSuchVolume
 from ..lib.files.record import Record
@@ -147,15 +148,15 @@ class LocalData:
         """
         if not data and with_readers:
             # Clients wait meanwhile, and a listing takes longer with each container of the host.
-            return {each['Name'].lstrip('/'): (each['State']['Status'] in UP, each['State'].get('StartedAt', '')) for each in containers}
+            return {name_of(each): _run_of(each) for each in containers}
         mine, found = {each['Id'] for each in containers}, {}
         paths = [self._real(each.on_host(containers)) for each in data]
         for each in self._engine.containers():
             if each.id in mine or any(self._mounts(each, path) for path in paths):
                 inspected = self._engine.inspect(each.id)
-                state, writable = inspected['State'], [one['Source'] for one in inspected.get('Mounts') or () if one.get('RW') and one.get('Source')]
+                writable = [one['Source'] for one in inspected.get('Mounts') or () if one.get('RW') and one.get('Source')]
                 if with_readers or any(overlap(path, self._real(one)) for one in writable if one not in WIDE for path in paths):
-                    found[each.name] = (state['Status'] in UP, state.get('StartedAt', ''))
+                    found[each.name] = _run_of(inspected)
         return found
 
     def exists(self, data):
@@ -245,3 +246,7 @@ class LocalData:
 def overlap(path, other):
     """Whether two paths are equal, or one is below the other."""
     return is_below(path, (other,)) or is_below(other, (path,))
+
+
+def _run_of(inspected):
+    return inspected['State']['Status'] in UP, inspected['State'].get('StartedAt', '')

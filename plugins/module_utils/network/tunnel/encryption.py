@@ -45,8 +45,10 @@ class Encryption:
 
     def is_outdated(self) -> bool:
         """Whether the device exists, and has its key from a former generation."""
-        link = self._link() if self._alias else None
-        return bool(link and link.get('ifalias') != self._alias)
+        return self._is_outdated(self._link())
+
+    def _is_outdated(self, link: Entry) -> bool:
+        return bool(link) and self._alias not in ('', link.get('ifalias'))
 
     def own_key(self, port: int, mtu: int) -> str:
         """The public key of this host. Creates the device, or changes what differs.
@@ -58,7 +60,7 @@ class Encryption:
         if not link:
             self._create()
         (private, public, present, *_mark), *_others = self._dump()
-        if private == '(none)' or time.monotonic() >= self._settled_at and self.is_outdated():
+        if private == '(none)' or time.monotonic() >= self._settled_at and self._is_outdated(link):
             _run('wg', 'set', self.device, 'private-key', '/dev/stdin', text=_run('wg', 'genkey'))
             public = self._dump()[0][1]
             if self._alias:

@@ -116,9 +116,10 @@ class LastCopies:
 
     def _changed(self, plan: MovePlan, request: Any, at_ns: int) -> str:
         """The first path that has changed since a time. Its writer may have been removed."""
-        if not data_in(request):
+        data = data_in(request)
+        if not data:
             return ''
         containers = self._workloads.inspect(plan.instance)
-        paths = [each.on_host(containers) for each in data_in(request) if not each.read_only]
+        paths = [each.on_host(containers) for each in data if not each.read_only]
         is_changed = self._records.changed_since
         return next((path for path in paths if path and is_changed(path, at_ns)), '')
