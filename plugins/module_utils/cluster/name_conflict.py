@@ -20,6 +20,7 @@ from ..model import WorkloadRow
 from ..names import LABEL_PROJECT, UP
 from ..workloads.data import Data, data_in
 from ..workloads.file_versions import is_below
+from ..workloads.mounts import working_dirs
 from ..workloads.pinned import is_pinned
 from ..workloads.workload import Workload
 from .scheduler.placement_labels import replaces
@@ -51,11 +52,13 @@ class Rival:
 
     ``folder``: that of its Compose project; '' if it is a single container, None if it is not
     known. ``data``: its volumes and folders with data. ``is_pinned``: it cannot move.
+    ``folders``: those of all its containers. They differ after a folder was moved.
     """
 
     folder: str | None = None
     data: tuple[Data, ...] = ()
     is_pinned: bool = False
+    folders: tuple[str, ...] = ()
 
     @property
     def has_data(self) -> bool:
@@ -75,7 +78,8 @@ def rival_of(store: Any, key: bytes, row: Any) -> Rival:
     bound = {each['DriverOpts'].get('device'): each['Name'] for each in spec.request['volumes']}
     data = tuple(each if each.container else replace(each, volume=bound.get(each.path, ''))
                  for each in data_in(spec.request))
-    return Rival(str(spec.labels.get(_FOLDER, '')), data, is_pinned(spec.request))
+    return Rival(str(spec.labels.get(_FOLDER, '')), data, is_pinned(spec.request),
+                 tuple(working_dirs([{'Config': each} for each in spec.configs])))
 
 
 def is_same_project(labels: Mapping[str, str], rival: Rival) -> bool | None:

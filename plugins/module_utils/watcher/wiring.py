@@ -704,8 +704,11 @@ class Watcher:
             sender=self.sender, settings=self.settings, shared_networks=self.shared_networks,
             source_record=self.source_record, start_gate=self.start_gate, starter=self.starter,
             stops=self.stops, transfer=self.transfer, workloads=self.workloads)
+        self.creations = Creations(
+            clock=self.clock, engine=self.engine, key=self.key, records=self.records,
+            machine=outside.local_host, version=self.version, workloads=self.workloads)
         target = Target(
-            store=store,
+            store=store, start_refusal=self.creations.reason_against_move,
             watch=Watch(
                 clock=self.clock, engine=self.engine, giving_away=self.giving_away, host=self.host,
                 settings=self.settings, workloads=self.workloads),
@@ -858,9 +861,7 @@ class Watcher:
                 lambda host: self.rehearsal.number if host == self.host
                 else self._load_of(host).rehearsed))
         self.rehearsal = Rehearsal(
-            creations=Creations(
-                clock=self.clock, engine=self.engine, key=self.key, records=self.records,
-                machine=outside.local_host, version=self.version, workloads=self.workloads),
+            creations=self.creations,
             are_replicas_starting=self._are_replicas_starting,
             new_check=lambda specs, creations: Check(
                 specs, creations, clock=self.clock, detector=self.detector, host=self.host,

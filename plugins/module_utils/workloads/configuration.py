@@ -32,6 +32,7 @@ from .host_files import FILE, MISSING
 from .mounts import (
     WIDE,
     Mounts,
+    compose_files,
     inside,
     is_wide,
     local_project_files,
@@ -131,6 +132,10 @@ class Configuration:
         folder = working_dir(containers)
         if not folder or not files.noted([folder]):
             return bool
+        packed = files.packed_digests(base64.b64decode(request['files']))
+        if any(path not in packed for path in files.noted(compose_files(containers))):
+            # The folder was moved or deleted on the other host. This one may have the last copy.
+            return lambda _path: False
         # After a failover, the other host has never had the rest of a large folder.
         data = {each.path for each in data_in(request) if each.kind != VOLUME}
         small, rest = local_project_files(containers, files, data)

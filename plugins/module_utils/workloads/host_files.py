@@ -118,6 +118,11 @@ class HostFiles(DataFiles):
         except OSError as exc:
             raise FilesError('The files of the project cannot be read: %s' % exc) from exc
 
+    @staticmethod
+    def packed_digests(archive):
+        """{path: digest} of the files in an archive."""
+        return archives.digests(archive)
+
     def conflicts(self, archive, needed=None, spare=()):
         """{packed path: number of files below it that have other content on this host}. Content that this host remembers does not count, nor does its
         own ``.env``: people keep the settings of each host there. It stays as it is. So does a Git repository that has changed here.

@@ -229,6 +229,11 @@ def working_dir(containers):
     return _project_labels(containers).get(_COMPOSE + 'working_dir', '')
 
 
+def working_dirs(containers):
+    """All folders from which inspected containers were deployed, sorted."""
+    return sorted({working_dir([each]) for each in containers} - {''})
+
+
 def mounted_paths(container):
     """The sources of the bind mounts of an inspected container."""
     return [mount['Source'] for mount in container.get('Mounts') or () if mount.get('Type') == 'bind' and mount.get('Source')]

@@ -9,20 +9,21 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import StateRefused
 from simulator.fake_images import image_of
 from simulator.fixtures.host_down import die
-from simulator.fixtures.project import FOLDER, up
-from simulator.fixtures.project_data import DATA, write
+from simulator.fixtures.project import FOLDER, states, up
+from simulator.fixtures.project_data import DATA, fleet_with_data, write
 from simulator.fixtures.replacement import deploy, running
 from simulator.fixtures.surroundings import command
 from simulator.fleet import Fleet
 
 OLD, NEW = f"{FOLDER}/compose.yaml", "/opt/stacks/shop/compose.yaml"
+FILES = "com.docker.compose.project.config_files"
 
 
 @pytest.fixture
 def fleet() -> Fleet:
     """The folder of shop was moved while it ran on h1."""
     found = Fleet()
-    up(found["h1"], {"web": ("web:1", "", {})}, {"web": {"com.docker.compose.project.config_files": OLD}})
+    up(found["h1"], {"web": ("web:1", "", {})}, {"web": {FILES: OLD}})
     found.run(15)
     found["h1"].host_files.rename(OLD, NEW)
     found.run(15)
@@ -56,10 +57,80 @@ def test_after_a_drain_only_its_own_folder_deploys_it(fleet):
 
 
 def test_a_new_version_takes_the_data_over():
-    fleet, label = Fleet(), {"com.docker.compose.project.config_files": OLD}
+    fleet, label = Fleet(), {FILES: OLD}
     up(fleet["h1"], DATA, dict.fromkeys(DATA, label))
     write(fleet["h1"], "old")
     fleet.run(15)
     fleet["h1"].host_files.rename(OLD, NEW)
     deploy(fleet["h2"], **label)
     fleet.run_until(lambda: running(fleet) == {"h2": ["2"]}, 90)
+
+
+def project(labels=None, **options):
+    found = Fleet()
+    found["h1"].host_files.edit(f"{FOLDER}/conf/app.conf", "settings")
+    found["h1"].host_files.edit(f"{FOLDER}/.env", "A=1")
+    up(found["h1"], {"web": ("web:1", "", options)}, {"web": {FILES: OLD, **(labels or {})}})
+    found.run(20)
+    return found
+
+
+def drain(fleet, host):
+    fleet[host].call("drain.start", host=host, by="ada")
+    fleet.run_until(lambda: fleet.row("shop").owner != host and not fleet.open_moves())
+
+
+def test_a_project_that_has_lost_its_files_deletes_none_on_its_next_host():
+    fleet = project()
+    assert command(fleet["h1"], "move", "shop", "h2")[0] == 0
+    fleet["h3"].call("drain.start", host="h3", by="ada")
+    for path in (OLD, f"{FOLDER}/conf/app.conf"):
+        fleet["h2"].host_files.delete(path)
+    fleet.run(10)
+    drain(fleet, "h2")
+    assert {OLD, f"{FOLDER}/conf/app.conf"} <= set(fleet["h1"].host_files.content)
+
+
+@pytest.mark.parametrize("is_moved", [False, True])
+def test_balancing_does_not_leave_the_compose_file_behind(is_moved):
+    fleet = project({"simulator.cores": "0.06", "ringfleet.mode": "start-first"})
+    fleet["h1"].engine.run("busy", "web:1", {"ringfleet.managed": "true", "simulator.cores": "0.12"}, Privileged=True)
+    if is_moved:
+        fleet["h1"].host_files.rename(OLD, NEW)
+    fleet.run(90)
+    (move,) = fleet["h1"].call("rebalance.plan")["moves"]
+    fleet["h1"].call("rebalance.ask", by="ada", **{key: move[key] for key in ("name", "target", "resource", "reason")})
+    fleet.run(60)
+    assert (fleet.row("shop").owner == "h1") == is_moved
+
+
+@pytest.mark.parametrize("recreated", ["api", "web"])
+def test_compose_recreates_only_some_services_in_the_new_folder(recreated):
+    fleet, folder = Fleet(), NEW.rpartition("/")[0]
+    h1 = fleet["h1"]
+
+    def create(name, place):
+        up(h1, {name: ("web:1", "", {})}, {name: {FILES: f"{place}/compose.yaml"}}, folder=place)
+
+    create("api", FOLDER)
+    create("web", FOLDER)
+    fleet.run(20)
+    h1.host_files.rename(FOLDER, folder)
+    h1.engine.remove_running(f"shop-{recreated}-1")
+    create(recreated, folder)
+    fleet.run(30)
+    refusal = command(h1, "move", "shop", "h2")[1]
+    assert "--force-recreate" in refusal and "put it back" not in refusal
+    drain(fleet, "h1")
+    assert h1.call("compose.place", name="shop", folder=folder)["host"] == fleet.row("shop").owner
+
+
+def test_a_removed_project_does_not_start_empty_in_its_moved_folder():
+    fleet = fleet_with_data()
+    assert command(fleet["h1"], "move", "shop", "h2")[0] == 0
+    for name in states(fleet["h2"]):
+        fleet["h2"].engine.remove_running(name)
+    fleet.run_until(lambda: not fleet.row("shop").owner)
+    with pytest.raises(StateRefused, match="move it back"):
+        fleet["h1"].call("compose.place", name="shop", folder="/opt/stacks/shop")
+    assert fleet["h1"].call("compose.place", name="shop", folder=FOLDER)["host"] == "h2"

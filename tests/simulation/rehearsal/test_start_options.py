@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineUnavailable
-from ansible_collections.ringfleet.core.plugins.module_utils.failover.rehearsal import creation
 from simulator.fake_images import image_of
 from simulator.fixtures.host_down import die
 from simulator.fixtures.project import states, up
@@ -17,14 +16,15 @@ from simulator.fleet import Fleet
 ADDRESS = "tcp://127.0.0.1:5514"
 
 
-def fleet_with(*collectors: str, address=ADDRESS, options=None, **services) -> Fleet:
+def fleet_with(*collectors: str, address=ADDRESS, options=None, labels=None, **services) -> Fleet:
     fleet = Fleet()
     fleet.run(10)
     for host in fleet.hosts.values():
         host.engine.add_image(image_of("web:1"))
     for name in ("h1", *collectors):
         fleet[name].engine.collectors.add(address)
-    up(fleet["h1"], {**services, "web": ("web:1", "", options or {"LogConfig": {"Type": "syslog", "Config": {"syslog-address": address}}})})
+    up(fleet["h1"], {**services, "web": ("web:1", "", options or {"LogConfig": {"Type": "syslog", "Config": {"syslog-address": address}}})},
+       {"web": labels or {}})
     return fleet
 
 
@@ -53,12 +53,10 @@ def test_a_refusal_does_not_prevent_a_failover_that_works(host):
     fleet.run_until(lambda: states(fleet[host]) == {"shop-web-1": "running"}, 60)
 
 
-def test_a_collector_that_disappears_is_noticed(monkeypatch):
-    monkeypatch.setattr(creation, "_PROBE_S", 150)
+def test_a_collector_that_disappears_is_noticed():
     fleet = fleet_with("h2", "h3")
     assert refusing(fleet) == []
     fleet["h2"].engine.collectors.clear()
-    assert refusing(fleet, 90) == []
     assert refusing(fleet, 120) == ["h2"]
 
 
@@ -98,3 +96,54 @@ def test_a_hanging_probe_is_a_refusal_and_hides_no_other_container():
     engine.locked.clear()
     fleet.run(70)
     assert "mptcp" in reasons()["shop"][0] and not engine.boxes
+
+
+def test_a_host_without_the_image_tries_the_collector():
+    fleet = fleet_with()
+    fleet["h1"].engine.add_image(dict(image_of("web:1"), RepoDigests=["web@sha256:" + "a" * 64]))
+    for name in ("h2", "h3"):
+        fleet[name].engine.images.clear()
+    assert refusing(fleet, 10) == ["h2", "h3"]
+    assert "log collector" in " ".join(fleet["h2"].watcher.rehearsal.reasons()["shop"])
+
+
+def stops_in_a_drain(fleet):
+    started = fleet["h1"].engine.inspect("shop-web-1")["State"]["StartedAt"]
+    fleet["h1"].call("drain.start", host="h1", by="ada")
+    fleet.run(40)
+    return states(fleet["h1"]) != {"shop-web-1": "running"} or fleet["h1"].engine.inspect("shop-web-1")["State"]["StartedAt"] != started
+
+
+def test_a_drain_stops_nothing_while_the_collector_is_down():
+    fleet = fleet_with("h2", "h3")
+    assert refusing(fleet) == []
+    for host in fleet.hosts.values():
+        host.engine.collectors.clear()
+    assert not stops_in_a_drain(fleet)
+    fleet["h3"].engine.collectors.add(ADDRESS)
+    fleet.run_until(lambda: states(fleet["h3"]) == {"shop-web-1": "running"}, 300)
+
+
+def test_a_drain_stops_nothing_for_hosts_whose_probes_have_failed():
+    fleet = fleet_with(options={"Sysctls": {"net.mptcp.enabled": "1"}})
+    for name in ("h2", "h3"):
+        fleet[name].engine.unknown_sysctls.add("net.mptcp.enabled")
+    assert refusing(fleet) == ["h2", "h3"]
+    assert not stops_in_a_drain(fleet)
+    fleet["h2"].engine.unknown_sysctls.clear()
+    fleet.run_until(lambda: states(fleet["h2"]) == {"shop-web-1": "running"}, 300)
+
+
+def test_refusals_outlast_the_failure_of_another_host():
+    fleet = fleet_with()
+    assert refusing(fleet) == ["h2", "h3"]
+    die(fleet, "h3")
+    assert all("h2" in refusing(fleet, 5) for _time in range(12))
+
+
+@pytest.mark.parametrize("host", ["h2", "h3"])
+def test_a_failover_goes_first_to_the_host_with_the_collector(host):
+    fleet = fleet_with(host, labels={"ringfleet.exclusive": "true"})
+    fleet.run(60)
+    die(fleet, "h1")
+    fleet.run_until(lambda: states(fleet[host]) == {"shop-web-1": "running"}, 50)

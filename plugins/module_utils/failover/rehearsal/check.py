@@ -126,11 +126,12 @@ class Check:
         return set(missing) - self._failed_images[owner]
 
     def _create(self, row: Any, spec: Spec) -> list[str]:
-        began, reason = self._clock.monotonic(), None
-        owner = self._members.of(row.owner)
+        began, owner = self._clock.monotonic(), self._members.of(row.owner)
+        reason = self._creations.missing_collector(row.name, spec) or None
         # In a failover, the real creation decides. An outdated refusal would only delay it.
-        if not self._detector.alerted and owner is not None and owner.state != DOWN:
-            may_create = not self._migrations.active and self._creating_s < _CREATIONS_S
+        if reason is None and owner is not None and owner.state != DOWN:
+            is_busy = self._detector.alerted or self._migrations.active
+            may_create = not is_busy and self._creating_s < _CREATIONS_S
             reason = self._creations.reason(row.name, spec, self._admission.engine, may_create)
         self._creating_s += self._clock.monotonic() - began
         if reason is None:

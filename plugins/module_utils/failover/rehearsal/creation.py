@@ -11,6 +11,7 @@ A probe (probe.py) tries the options that Docker checks only at the start.
 from __future__ import annotations
 
 import contextlib
+import math
 import posixpath
 from collections.abc import Collection
 from typing import Any
@@ -40,10 +41,12 @@ from .collectors import collectors_of
 from .probe import is_refusal, probe_of
 
 _NAME = 'ringfleet-rehearsal'
-# After a failure, a person may repair Docker.
+# After a failure, a person may repair Docker. A log collector may disappear at any time.
 _AGAIN_S = 60.0
-# A log collector may disappear at any time.
+# A device or a kernel module may disappear.
 _PROBE_S = 3600.0
+# An application may be down until its collector answers.
+_RECONNECT_S = 10.0
 _CONNECT_S = 3.0
 _TOO_SLOW = 'Docker does not finish a trial start in time: see "journalctl -u docker"'
 
@@ -80,9 +83,11 @@ class Creations:
         self._created = Record(records, 'rehearsed')
         # {workload: (hash of its version, when it was tried, why it failed)}
         self._failed = Notes()
+        # {workload: (digest of its Spec, why Docker has refused to create or start it)}
+        self._refused = Notes()
         # {workload: when its probes have passed}
         self._probed = Notes()
-        # {log collector: (when to connect again, the last error or '')}
+        # {log collector: (when to connect again, why it is missing or '')}
         self._collectors: dict[Endpoint, tuple[float, str]] = {}
         # Names of the containers that cannot be removed yet.
         self._locked: set[str] = set()
@@ -98,6 +103,7 @@ class Creations:
         """Forget the failures of workloads that are not ``checked`` here any more, and all about
         those that the fleet does not have."""
         self._failed.retain(checked)
+        self._refused.retain(checked)
         self._probed.retain(known)
         self._collectors = {each: last for each, last in self._collectors.items()
                             if self._clock.monotonic() < last[0] + _PROBE_S}
@@ -126,9 +132,36 @@ class Creations:
             self._engine.stop(ident, 0)
             self._engine.remove(ident, True)  # With its anonymous volumes.
 
+    def reason_against_move(self, name: str, digest: str, request: dict[str, Any]) -> str:
+        """Why a workload would not start here after a move has stopped it, or ''.
+
+        :param digest: that of its Spec. :param request: its creation request.
+        """
+        refused, reason = self._refused.get(name, ('', ''))
+        if refused == digest:
+            return str(reason)
+        return next(filter(None, map(self._connect, collectors_of(request['containers']))), '')
+
+    def missing_collector(self, name: str, spec: Spec) -> str:
+        """Why a workload cannot send its logs from here, or ''. Needs neither Docker nor images."""
+        for collector in collectors_of(spec.request['containers']):
+            # Workloads share the result, and so the timeout.
+            again_at, reason = self._collectors.get(collector, (-math.inf, ''))
+            if self._clock.monotonic() >= again_at:
+                reason = self._connect(collector)
+                wait_s = _RECONNECT_S if reason else _AGAIN_S
+                self._collectors[collector] = self._clock.monotonic() + wait_s, reason
+            if reason:
+                return self._note(name, '', reason)
+        return ''
+
+    def _connect(self, collector: Endpoint) -> str:
+        error = self._machine.connection_error(collector, _CONNECT_S)
+        return 'its log collector %s does not answer: %s' % (collector, error) if error else ''
+
     def reason(self, name: str, spec: Spec, engine: Any, may_create: bool) -> str | None:
-        """Why the containers of a workload cannot start here, or ''; None if that is still to
-        be tried. Without its images, nothing can be tried. Raises EngineUnavailable.
+        """Why Docker does not start the containers of a workload here, or ''; None if that is still
+        to be tried. Without its images, nothing can be tried. Raises EngineUnavailable.
 
         :param engine: for questions.
         """
@@ -136,14 +169,8 @@ class Creations:
                 for each, image in spec.images.items()}
         if not all(refs.values()):
             self._failed.drop(name)
+            self._refused.drop(name)
             return ''
-        for collector in collectors_of(spec.request['containers']):
-            error = self._connection_error(collector, may_create)
-            if error is None:
-                return None
-            if error:
-                return self._note(name, '', 'its log collector %s does not answer: %s' % (
-                    collector, error))
         wanted = {each['name']: stand_in(each, refs[each['config']['Image']])
                   for each in spec.request['containers']}
         version = spec_hash(self._key, {
@@ -155,22 +182,21 @@ class Creations:
         is_recent = not probes or now < self._probed.get(name, -_PROBE_S) + _PROBE_S
         if self._created.entries().get(name) == version and is_recent:
             self._failed.drop(name)
+            self._refused.drop(name)
             return ''
         tried, at, reason = self._failed.get(name, ('', 0.0, ''))
         known = str(reason) if tried == version else None
         if not may_create or known and now < at + _AGAIN_S:
             return known
         found = self._try(wanted, probes)
-        return known if found is None else self._note(name, version, found)
-
-    def _connection_error(self, collector: Endpoint, may_try: bool) -> str | None:
-        """None if it is still to be tried. Workloads share the result, and so the timeout."""
-        last = self._collectors.get(collector)
-        if may_try and (last is None or self._clock.monotonic() >= last[0]):
-            error = self._machine.connection_error(collector, _CONNECT_S)
-            last = self._clock.monotonic() + (_AGAIN_S if error else _PROBE_S), error
-            self._collectors[collector] = last
-        return last[1] if last else None
+        if found is None:
+            return known
+        if found in ('', _TOO_SLOW):
+            # A busy Docker must not hold up a drain.
+            self._refused.drop(name)
+        else:
+            self._refused.put(name, (spec.digest, found))
+        return self._note(name, version, found)
 
     def _try(self, wanted: dict[str, dict[str, Any]],
              probes: dict[str, dict[str, Any]]) -> str | None:

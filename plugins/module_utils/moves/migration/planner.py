@@ -16,7 +16,7 @@ from ...cluster.host_states import LEAVING
 from ...cluster.last_pass import LastPass
 from ...cluster.locks.lock import lock_of
 from ...cluster.membership import Membership
-from ...cluster.scheduler.cooldown import ASKED, DOWN, DRAIN, REBALANCE, cools_s
+from ...cluster.scheduler.cooldown import ASKED, DOWN, DRAIN, FOR_BALANCE, REBALANCE, cools_s
 from ...cluster.scheduler.decision_log import Considered
 from ...cluster.scheduler.placement_labels import problems
 from ...cluster.scheduler.select_host import plan as choose_target
@@ -137,7 +137,7 @@ class Planner:
             # A move would start the workload, although its user paused it for a reason, such as a snapshot.
             raise MoveRefused('Application %s is paused' % name, 'Unpause its containers on %s first.' % self._host)
         reasons = pinned(self._workloads, workload, containers) + self._surroundings.blocking_reasons(workload, containers)
-        if request.trigger == ASKED and not request.version:
+        if request.trigger in (ASKED, *FOR_BALANCE) and not request.version:
             # The application runs without them, so they must not hold up a drain or a failover. A new version brings its own.
             reasons += self._surroundings.lost_files(name)
         # Only the inspector can tell.

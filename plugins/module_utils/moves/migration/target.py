@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+from collections.abc import Callable
 from dataclasses import replace
 
 from ...cluster.events import EFFECTIVE, ClusterEvents
@@ -43,12 +44,15 @@ _CLAIMING_S, _CLAIM_S = 2.0, 60.0
 
 
 class Target:
-    """Advances the moves to this host. ``arriving``: their ArrivingData. ``settles_at``: by move, see Watch.settles_at."""
+    """Advances the moves to this host. ``arriving``: their ArrivingData. ``settles_at``: by move, see Watch.settles_at.
+
+    :param start_refusal: see failover.rehearsal.creation.Creations.reason_against_move.
+    """
 
     def __init__(self, *, admission: Admission, arriving: ArrivingData, clock: Clock, creation: Creation, engine: Engine, events: ClusterEvents, host: str,
                  ledger: Ledger, members: Membership, mesh: Mesh, prepared: Prepared, projects: ProjectFolders, received: ReceivedCopies, requests: Requests,
-                 shared_networks: SharedNetworks, start_gate: StartGate, starter: Starts, store: RecentRows, target_record: Recorder, transfer: SshTransfer,
-                 watch: Watch, workloads: Workloads):
+                 shared_networks: SharedNetworks, start_gate: StartGate, start_refusal: Callable[[str, str, dict], str], starter: Starts,
+                 store: RecentRows, target_record: Recorder, transfer: SshTransfer, watch: Watch, workloads: Workloads):
         self._admission = admission
         self._clock = clock
         self._creation = creation
@@ -64,6 +68,7 @@ class Target:
         self._requests = requests
         self._shared_networks = shared_networks
         self._start_gate = start_gate
+        self._start_refusal = start_refusal
         self._starter = starter
         self._store = store
         self._transfer = transfer
@@ -195,6 +200,11 @@ class Target:
             self._record.step(move, state_machine.DECLINED, '; '.join(reasons))
             return ''
         request = self._requests.of(plan)
+        # The source would stop the workload in vain, and could not start it again without its log collector either.
+        refusal = self._start_refusal(plan.name, plan.spec_hash, request) if plan.running and plan.mode != FAILOVER and not plan.replacement else ''
+        if refusal:
+            self._record.step(move, state_machine.DECLINED, refusal)
+            return ''
         if plan.data:
             # The source or the standby copy has newer data. That of the leftover copies is put aside, where it takes no names.
             while leftovers:

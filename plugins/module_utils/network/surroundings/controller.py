@@ -34,7 +34,7 @@ from ...store.values import change_value, value_at
 from ...workloads.host_files import HostFiles
 from ...workloads.workloads import Workloads
 from . import dependencies
-from .dependencies import FIREWALL, LOCAL_ADDRESS, NO_COMPOSE_FILE, OWNER, Dependency
+from .dependencies import FIREWALL, LOCAL_ADDRESS, NO_COMPOSE_FILE, OWNER, TWO_FOLDERS, Dependency
 from .firewall.rules import Firewall
 from .host import Facts, Host
 from .survey import Profile, Survey, dependencies_of, has_same_rules
@@ -159,7 +159,8 @@ class Surroundings:
         """
         return tuple('%s, or set the label %s' % (each.text, each.overruling)
                      for each in self._known().get(name, ())
-                     if each.kind == NO_COMPOSE_FILE and self._records.noted([each.subject])
+                     if each.kind == TWO_FOLDERS or (
+                         each.kind == NO_COMPOSE_FILE and self._records.noted([each.subject]))
                      if not self._host_versions.has_older(_LOST_FILES_SINCE))
 
     def _dependencies(self, name: str, profile: Profile) -> tuple[Dependency, ...] | None:

@@ -26,6 +26,8 @@ FIREWALL, OWNER, STARTER, MANAGER = 'firewall', 'owner', 'starter', 'manager'
 LOCAL_ADDRESS, HOST_ADDRESS = 'local address', 'host address'
 # Outside the project's folder: what containers mount, and what Compose reads.
 MOUNTED, READ, NO_COMPOSE_FILE = 'mounted', 'read', 'no compose file'
+# After "mv", Compose recreates only the services whose mounts have changed.
+TWO_FOLDERS = 'two folders'
 
 # {kind: (its word in the label ringfleet.ignore, its text)}
 _KINDS = {
@@ -46,6 +48,8 @@ _KINDS = {
                     'project, or on all hosts'),
     NO_COMPOSE_FILE: ('files', 'its Compose file %s is not on its host, so a move cannot bring it: '
                                'put it back there, with its whole folder if that was moved'),
+    TWO_FOLDERS: ('files', 'its containers were deployed from %s, and a move brings only one '
+                           'folder: run "docker compose up -d --force-recreate" in the right one'),
 }
 
 

@@ -133,7 +133,7 @@ def _connect(endpoint: Endpoint, timeout_s: float) -> None:
     with socket.create_connection((endpoint.address, endpoint.port), timeout_s) as connection:
         if endpoint.transport == 'tls':
             # Only silence counts. Without the client's certificates, the handshake must fail.
-            with contextlib.suppress(ssl.SSLError):
+            with contextlib.suppress(ssl.SSLError, ConnectionError):
                 ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).wrap_socket(
                     connection, server_hostname=endpoint.address).close()
 

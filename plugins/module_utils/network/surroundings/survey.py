@@ -23,6 +23,7 @@ from ...workloads.mounts import (
     mounted_outside,
     mounted_paths,
     working_dir,
+    working_dirs,
 )
 from . import addresses, dependencies, starters
 from .compose_inputs import named_paths
@@ -155,7 +156,12 @@ class Survey:
         if _PORTAINER.fullmatch(folder) and (missing or folder.startswith('/data/')):
             yield Dependency(dependencies.MANAGER, 'Portainer')
             return
-        yield from (Dependency(dependencies.NO_COMPOSE_FILE, each) for each in missing)
+        folders = working_dirs(containers)
+        if len(folders) > 1 and any(files.kind(each) == MISSING for each in folders):
+            # The former folder must not come back: containers mount from the new one.
+            yield Dependency(dependencies.TWO_FOLDERS, ' and '.join(folders))
+        else:
+            yield from (Dependency(dependencies.NO_COMPOSE_FILE, each) for each in missing)
         read = [*compose_files(containers, 'environment_file'), *named, *(
             each for path, text in files.texts(named).items() for each in named_paths(path, text))]
         copied = [*mounts.files, *([] if is_wide(folder) else [folder])]

@@ -120,7 +120,8 @@ class ComposeApi:
         if row.owner:
             return str(row.owner)
         if self._other_folder(row, folder):
-            return self._host
+            # It may be the same project in a moved folder, which must not begin without its data.
+            return str(self._ledger.holder(row.name) or self._host)
         is_stray = self._last_pass.view.statuses.get(row.name) == STRAY
         last = self._host if self._is_here(row.name) and not is_stray else row.previous
         return str(self._ledger.holder(row.name) or last)
@@ -132,8 +133,8 @@ class ComposeApi:
         """The folder of the project in a row if that is another one, so that it may be another
         application, or ''.
         """
-        there = rival_of(self._store, self._key, row).folder
-        return there if there and folder and there != folder else ''
+        rival = rival_of(self._store, self._key, row)
+        return rival.folder if rival.folder and folder and folder not in rival.folders else ''
 
     def _check(self, row: WorkloadRow, host: HostRow, folder: str) -> None:
         """:raises StateRefused: nothing can be done for this project on its host now."""

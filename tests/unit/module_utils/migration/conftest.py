@@ -84,7 +84,7 @@ class Host:
             report=lambda each: snapshot.report(each, name), members=Members(ring), scheduler=snapshot, start_gate=others.gate, ledger=self.ledger,
             stops=stops, starter=starter_of(name, self.store, self.engine, self.workloads, self.host_files, self.ledger, stops, others.gate),
             sender=Sender(others.transfer, self.workloads.data, self.store, self.clock), new_lock=threading.Lock, pausing=threading.Lock(),
-            restoring=lambda _ident, _name: '', last_pass=LastPass(lambda: None),
+            restoring=lambda _ident, _name: '', start_refusal=lambda *_workload: '', last_pass=LastPass(lambda: None),
             **{each: getattr(others, each) for each in OTHERS})
         parts.received = wired(ReceivedCopies, parts, store=self.store, before_write=lambda *_copy: None)
         parts.source_record, parts.target_record = wired(Recorder, parts, 'source'), wired(Recorder, parts, 'target')
