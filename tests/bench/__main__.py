@@ -6,7 +6,9 @@
 from __future__ import annotations
 
 import argparse
+import os
 import sys
+import time
 from collections.abc import Callable
 from contextlib import nullcontext
 from dataclasses import dataclass
@@ -62,21 +64,29 @@ def main() -> int:
     parser.add_argument("names", nargs="*", choices=[*BENCHMARKS, []], metavar="NAME", help=", ".join(BENCHMARKS))
     parser.add_argument("--release", metavar="COMMIT", help="measure this version instead, on a new lab")
     arguments = parser.parse_args()
+    # Otherwise some hosts report the cores and memory of the whole machine, and get all applications of a drain.
+    os.environ.setdefault("LAB_CGROUP", "machine")
     with release.installed(arguments.release) if arguments.release else nullcontext():
         return _run({name: BENCHMARKS[name] for name in arguments.names or BENCHMARKS})
 
 
 def _run(chosen: dict[str, Benchmark]) -> int:
-    try:
-        hosts: list[str] = []
-        for name, each in chosen.items():
-            print(f"\n{name}", flush=True)
+    hosts: list[str] = []
+    failed = []
+    for name, each in chosen.items():
+        print(f"\n{name}", flush=True)
+        began = time.monotonic()
+        try:
             hosts = hosts or fleet.join() if each.needs_hosts else hosts
             print("\n".join(f"  {line}" for line in (each.run(hosts) if each.needs_hosts else each.run())), flush=True)
-    except fleet.BenchError as error:
-        print(f"bench: {error}", file=sys.stderr)
-        return 1
-    return 0
+        except fleet.BenchError as error:
+            # The others take hours, so they go on.
+            print(f"bench: {error}", file=sys.stderr, flush=True)
+            failed.append(name)
+        print(f"  ({time.monotonic() - began:.0f} s)", flush=True)
+    if failed:
+        print(f"bench: failed: {' '.join(failed)}", file=sys.stderr)
+    return 1 if failed else 0
 
 
 if __name__ == "__main__":

@@ -30,8 +30,7 @@ LIMIT_S = 300
 @dataclass(frozen=True)
 class Turn:
     """``moved``: seconds until all services ran elsewhere. ``waits``: how long the client of each service waited at most. ``bad``: failed and slow requests.
-    ``ended``: seconds until the command ended. ``requests``: those of all watchers to the ring until then.
-    ``cpu``: the seconds that each program used during ``moved``.
+    ``ended``: seconds until the command ended. ``cpu``: the seconds that each program used during ``moved``.
     """
 
     moved: float
@@ -39,7 +38,6 @@ class Turn:
     bad: int
     ended: float
     cpu: Counter[str]
-    requests: int = 0
 
 
 def run(hosts: list[str]) -> list[str]:
@@ -64,13 +62,7 @@ def _compare(hosts: list[str]) -> list[str]:
             compared("s that clients of a service wait", lambda turn: statistics.median(turn.waits)),
             compared("s that clients wait at most", lambda turn: max(turn.waits)),
             compared("requests that fail or take over 1 s", lambda turn: turn.bad),
-            *(compared(f"s of CPU time: {name}", lambda turn, name=name: turn.cpu[name]) for name in sorted(ours[0].cpu)),
-            f"requests to the ring: {statistics.median(turn.requests for turn in ours):.0f}"]
-
-
-def _requests(hosts: list[str]) -> int:
-    lines = (line for host in hosts for line in fleet.on(host, "curl", "-s", "http://127.0.0.1:9044/metrics").splitlines())
-    return round(sum(float(line.split()[1]) for line in lines if line.startswith("ringfleet_store_call_seconds_count")))
+            *(compared(f"s of CPU time: {name}", lambda turn, name=name: turn.cpu[name]) for name in sorted(ours[0].cpu))]
 
 
 def _wait_until_moved(hosts: list[str], drained_host: str, prefix: str) -> None:
@@ -89,7 +81,7 @@ def _ringfleet(hosts: list[str], turn: int) -> Turn:
                      "-p", f"{port}:80", fleet.IMAGE)
         fleet.wait_for_ports(first, PORTS, prefix, LIMIT_S)
         fleet.wait_for_rest(hosts)
-        before, cpu = _requests(hosts), cpu_time.used(hosts)
+        cpu = cpu_time.used(hosts)
         with Clients(PORTS, [first]) as clients, ThreadPoolExecutor(1) as pool:
             begun = time.monotonic()
             command = pool.submit(fleet.on, first, "ringfleet", "drain", drained_host)
@@ -98,7 +90,7 @@ def _ringfleet(hosts: list[str], turn: int) -> Turn:
             cpu = cpu_time.used(hosts) - cpu
             command.result()
             ended = time.monotonic() - begun
-        return Turn(moved, clients.waits(), clients.bad(), ended, cpu, _requests(hosts) - before)
+        return Turn(moved, clients.waits(), clients.bad(), ended, cpu)
     finally:
         for host in hosts:
             fleet.remove(host)

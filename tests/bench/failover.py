@@ -58,6 +58,7 @@ def _ringfleet(hosts: list[str], turn: int) -> Turn:
             fleet.on(hosts[place % len(hosts)], "docker", "run", "-d", "--name", f"{fleet.PREFIX}-{turn}-{port}", "--label", "ringfleet.managed=true",
                      "--stop-signal", "SIGKILL", "-p", f"{port}:80", fleet.IMAGE)
         fleet.wait_for_ports(first, PORTS, f"{fleet.PREFIX}-{turn}-", LIMIT_S)
+        fleet.wait_for_rest(hosts)
         begun, ran, clients = _kill(victim, hosts, fleet.PREFIX, [first])
         events = fleet.module(first, "event_info", since=int(time.time() - begun) + 2, kind="down")["events"]
         down = min(fleet.seconds(each["sent_at"]) for each in events if each["detail"].startswith(victim))
@@ -72,6 +73,7 @@ def _ringfleet(hosts: list[str], turn: int) -> Turn:
 
 def _swarm(hosts: list[str]) -> Turn:
     first, victim = hosts[0], hosts[-1]
+    fleet.wait_for_rest(hosts)
     with swarm.services(hosts, PORTS):
         seen: list[float] = []
 

@@ -643,7 +643,8 @@ class Watcher:
         self.replenisher = Replenisher(
             self.keeper.writer, catalogue=self.catalogue, clock=self.clock, fetcher=self.fetcher,
             host=self.host, host_versions=self.host_versions, last_pass=self.last_pass,
-            log=self.log, timelines=self.timelines, transfer=self.transfer)
+            is_moving=self._is_moving, log=self.log, timelines=self.timelines,
+            transfer=self.transfer)
         self.journal = Journal(self.records)
 
     def _build_starts(self) -> None:

@@ -10,6 +10,7 @@ from collections import Counter
 from dataclasses import replace
 
 from simulator.fixtures.drain import MANAGED, drain, filled, host_row
+from simulator.fixtures.history import fleet_with_history
 from simulator.fixtures.migration import fleet_with
 from simulator.fixtures.variants import variants
 
@@ -124,3 +125,16 @@ def test_clients_of_an_application_without_data_wait_for_no_listing_of_all_conta
     fleet["h1"].call("move.ask", name="web", target="h2")
     fleet.run_until(lambda: fleet.row("web").owner == "h2")
     assert listings == []
+
+
+def test_hosts_compare_their_restore_points_only_after_their_moves(monkeypatch):
+    fleet, moving = fleet_with_history(), []
+    fleet.run(120)
+    watcher, read = fleet["h1"].watcher, fleet["h1"].watcher.catalogue.read
+    monkeypatch.setattr(watcher.catalogue, "read", lambda: moving.append(bool(watcher.migrations.active)) or read())
+    drain(fleet)
+    fleet.run_until(lambda: watcher.migrations.active)
+    watcher.members.refresh()
+    watcher.replenisher.run()
+    fleet.run(40)
+    assert moving == [False]

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from logging import Logger
 
 from ...cluster.host_states import PARTING
@@ -48,14 +48,16 @@ class Replenisher:
     """
 
     def __init__(self, writer: Writer, *, catalogue: Catalogue, clock: Clock, fetcher: Fetcher,
-                 host: str, host_versions: HostVersions, last_pass: LastPass, log: Logger,
-                 timelines: Timelines, transfer: SshTransfer) -> None:
+                 host: str, host_versions: HostVersions, is_moving: Callable[[], bool],
+                 last_pass: LastPass, log: Logger, timelines: Timelines,
+                 transfer: SshTransfer) -> None:
         self._writer = writer
         self._catalogue = catalogue
         self._clock = clock
         self._fetcher = fetcher
         self._host = host
         self._host_versions = host_versions
+        self._is_moving = is_moving
         self._last_pass = last_pass
         self._log = log
         self._timelines = timelines
@@ -108,7 +110,8 @@ class Replenisher:
 
     def run(self) -> None:
         """Go on copying, or look for work."""
-        if self._steps is None:
+        # A drain or a failover makes every host ask all others, just when clients wait for a start.
+        if self._steps is None and not self._is_moving():
             self._steps = self._plan()
         if self._steps is not None and next(self._steps, None) is None:
             self._steps, self._look_at = None, 0.0
