@@ -45,7 +45,8 @@ def history(client: Client, arguments: Namespace) -> Answer:
     if trial:
         notes.insert(0, 'Point %s was tried %s: %s.' % (trial['point'], _ago(trial['at'], now), (
             ': '.join(filter(None, (trial['outcome'], trial['reason']))).rstrip('.'))))
-    rows = [(each['id'], _ago(each['taken_at'], now), clock(each['taken_at']), each['version'],
+    rows = [(each['id'], _ago(each['taken_at'], now), clock(each['taken_at']),
+             each.get('version_label', each['version']),
              size_text(each['size']) if each['has_data'] else '', ', '.join(each['places']),
              _why(each, same), ', '.join(other['id'] for other in same))
             for each, *same in _by_copy(found[0]['points'])]

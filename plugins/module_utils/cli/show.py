@@ -127,5 +127,7 @@ def page(client, arguments):
     if not answer['url']:
         return answer, 'The page is turned off: metrics_port is 0.', True
     port = answer['url'].partition('//')[2].partition('/')[0].rpartition(':')[2]
-    tunnel = '\nIt is open to this host only. From your machine: ssh -L %s:localhost:%s %s' % (port, port, client.call('watcher.status')['host'])
+    own = client.call('watcher.status')
+    # Only the inventory knows the host by its name. An older watcher gives no address.
+    tunnel = '\nIt is open to this host only. From your machine: ssh -L %s:localhost:%s USER@%s' % (port, port, own.get('address', own['host']))
     return answer, answer['url'] + tunnel * answer['local'], True

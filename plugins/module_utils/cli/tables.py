@@ -72,7 +72,7 @@ def costs(found):
     for each in sorted(found, key=lambda each: each['name']):
         alike.setdefault(each['text'], []).append(each['name'])
     lines = ['  %s: %s' % (', '.join(names), text) for text, names in alike.items()]
-    return '\n'.join(['A failure of its host would now cost:', *lines]) if lines else ''
+    return '\n'.join(["A failure of an application's host would now cost:", *lines]) if lines else ''
 
 
 def ports(answer):

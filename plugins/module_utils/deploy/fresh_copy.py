@@ -73,11 +73,11 @@ class FreshCopy:
         if obstacle:
             return '%s gets no fresh copy: %s.' % (row.name, obstacle.rstrip('.'))
         if not has_history:
-            return 'The data of now is copied.'
+            return 'The present data is copied.'
         copies = yield from self._waiting.result(lambda: copies_of(self._store, row.name).hosts)
         newest = max(copies.values(), key=lambda each: each.generation)
-        return 'The data of now is copied. A new version makes it point %s.' % point_id(
-            row.name, newest, BEFORE_DEPLOYMENT)
+        return 'The present data is copied. If the version changes, it is kept as point %s.' % (
+            point_id(row.name, newest, BEFORE_DEPLOYMENT))
 
     def _copy(self, row: WorkloadRow, is_forced: bool) -> Steps[str]:
         """Returns why there is none, or ''."""

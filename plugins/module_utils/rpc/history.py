@@ -42,8 +42,8 @@ _NOTICED_S, _STORED_S = 30.0, 3600.0
 # The value of "to" for the newest standby copy.
 COPY = 'copy'
 _WHY = {'hourly': 'automatic', 'manual': 'asked for', 'deployment': 'before a deployment',
-        'other-data': 'before other data', 'restore': 'before a restore', 'version': 'deployed',
-        'removal': 'removed', 'last-copy': 'last copy'}
+        'other-data': 'before its data was replaced', 'restore': 'before a restore',
+        'version': 'deployed', 'removal': 'removed', 'last-copy': 'last copy'}
 
 
 def patient(client: Client, timeout_s: float = _CALL_S) -> Client:

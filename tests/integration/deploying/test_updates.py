@@ -69,7 +69,7 @@ def test_good_and_bad_versions_from_another_host_fail_no_request(fleet, shop):
     with updates.SteadyRequests((hosts.address(1), PORT), (hosts.address(3), PORT)) as requests:
         assert "unknown flag" in updates.deploy(fleet[2], shop, "2", "ringfleet compose up -d --dryrun")[1]
         status, output = updates.deploy(fleet[2], shop, "2", "ringfleet compose up -d --wait")
-        assert (status, "The data of now is copied" in output) == (0, True), output
+        assert (status, "The present data is copied" in output) == (0, True), output
         assert fleet[3].run_in(f"{shop}-db-1", "cat /www/rows/migrated").split() == ["1", "2"]
         assert "Recreate" not in fleet[3].sh("sh", "-c", f"cd /srv/{shop} && VERSION=2 docker compose up --no-start 2>&1")
         fleet[2].sh("sh", "-c", f"echo VERSION=bad3 > /srv/{shop}/.env")

@@ -79,7 +79,8 @@ def test_why_shows_the_decision_and_its_candidates(fleet, ask):
 def test_the_status_shows_how_many_hosts_can_be_lost(fleet, ask):
     assert ask('status') == (
         0, 'All is well: 1 application on 3 hosts.\nCan tolerate the loss of 1 more host.\n'
-        'A failure of its host would now cost:\n  web: no writes and about 10 s of downtime\nSeen by h1, version %s: 1 application here\n' % VERSION)
+        "A failure of an application's host would now cost:\n"
+        '  web: no writes and about 10 s of downtime\nSeen by h1, version %s: 1 application here\n' % VERSION)
     assert json.loads(ask('--json', 'status')[1])['tolerance']['hosts'] == 1
     fleet['h3'].alive = False
     fleet.run(60)
@@ -305,3 +306,20 @@ def test_an_unknown_container_and_a_missing_watcher_have_their_own_exit_codes(as
     err = io.StringIO()
     assert main(['--socket', str(tmp_path / 'none'), 'status'], io.StringIO(), err) == 3
     assert 'journalctl -u ringfleet-watcher' in err.getvalue()
+
+
+def test_the_status_waits_for_an_application_that_was_just_deployed(fleet, ask, monkeypatch):
+    inspector = fleet['h1'].watcher.inspector
+    with monkeypatch.context() as slow:
+        slow.setattr(inspector, 'of', lambda *_workload: None)
+        fleet['h1'].engine.run('new', 'web:1', {'ringfleet.managed': 'true'})
+        fleet.run(1)
+        code, text = ask('status', '--wait', '2s')
+    assert (code, 'UNDER WAY: the new application new is being adopted' in text) == (1, True)
+    fleet['h1'].watcher.last_pass.look_again()
+    fleet.run(20)
+    assert ask('status', '--wait', '2s')[1].startswith('All is well: 2 applications')
+
+
+def test_the_page_names_an_address_for_ssh(ask):
+    assert ask('page')[1].endswith('ssh -L 9044:localhost:9044 USER@10.0.0.1\n')

@@ -186,3 +186,17 @@ def test_modules_name_a_newer_copy_and_a_version_that_they_pass_over(fleet):
         deploy(fleet["h1"], image)
         fleet.run(20)
     assert "Passing over broken:1" in task(rollback.rollback)["msg"]
+
+
+def test_history_tells_versions_with_the_same_images_apart(fleet):
+    deploy(fleet["h1"], "db:2", {"note": "another build"})
+    fleet.run(70)
+    rows = [re.split(" {2,}", line) for line in command("history", "shop")[1].splitlines()[1:] if "  " in line]
+    newer, older = (row[0] for row in rows if row[-1].startswith("deployed") and row[2].startswith("db:2"))
+    assert {row[2] for row in rows} == {"db:1", f"db:2 ({older})", f"db:2 ({newer})"}
+    assert rows[0][2] == f"db:2 ({newer})"
+
+
+def test_a_backup_does_not_miss_the_host_to_which_the_application_has_moved(fleet):
+    assert command("move", "shop", "h2")[0] == 0
+    assert "It is not on h2" not in command("backup", "shop")[1]

@@ -107,7 +107,9 @@ class Backups:
         places = history.places[point.id] if point else ()
         # A host with a later copy may have missed the requested one. Then it has nothing to store.
         is_open = point is None or history.is_pending
-        missing = sorted(copies.keys() - set(places))
+        # The host to which an application has moved still has its former copy.
+        row = self._store.read(WorkloadRow, name)
+        missing = sorted(copies.keys() - {*places, row.owner if row else ''})
         if history.has_offsite and not (point and is_outside(point, history)):
             missing.append('offsite')
         waiting = [host for host, each in sorted(copies.items())

@@ -258,6 +258,7 @@ class StatusApi:
         return {'host': self._settings.host, 'version': self._version, 'message': self._loop.message,
                 'notes': list(self._loop.notes), 'remarks': list(self._loop.remarks),
                 'applications': sum(status == OURS for status in self._last_pass.view.statuses.values()),
+                'arriving': list(self._last_pass.view.arriving), 'address': self._settings.address,
                 'own_problem_details': [each.to_dict() for each in self._own_problems.all()],
                 'exclusive': [str(each) for each in self._leases.problems()], 'failures': self._loop.failures(), 'registered': self._members.registered,
                 'own_problems': list(self._own_problems.texts()), 'docker_silent_s': int(self._engine_watch.silent_s())}

@@ -49,7 +49,7 @@ def examine(api, accept=()):
     own = _own(watcher)
     problems = [*host_problems.observed(hosts), *host_problems.reported(hosts), *_missing(workloads, own), *_stuck(api.call('move.info', open=True)),
                 *host_problems.expired_leases(hosts), *own, *_failover_problems(fleet), *map(Problem.from_dict, api.call('job.info')['problem_details']),
-                *_unfinished(api.call('rotation.info'))]
+                *_unfinished(api.call('rotation.info')), *_new(watcher, workloads)]
     unprotected = {each.application for each in causes.with_causes(problems) if each.kind in causes.AGAINST_COPIES}
     problems = causes.with_causes(problems + losses.problems(tolerance, plan, unprotected))
     drill = {key: value for key, value in api.call('drill.info').items() if key in found['drill']}
@@ -84,6 +84,13 @@ def _missing(workloads, own):
     reported = {each.application for each in own if each.kind == kinds.APPLICATION_MISSING}
     return [Problem(kinds.APPLICATION_MISSING, 'application %s is missing here' % each['name'], application=each['name'], host=workloads['observer'])
             for each in workloads['workloads'] if each['missing'] and not each['removed'] and each['name'] not in reported]
+
+
+def _new(watcher, workloads):
+    """People ask right after a deployment, and must not hear that all is well before the fleet knows their application."""
+    known = {application_of(each['name']) for each in workloads['workloads'] if each['owner']}
+    return [Problem(kinds.ADOPTION_UNDER_WAY, 'the new application %s is being adopted' % name, application=name, host=watcher['host'])
+            for name in watcher['arriving'] if application_of(name) not in known]
 
 
 def _stuck(moves):

@@ -2,8 +2,8 @@
 
 const MINUTE_MS = 60000, HOUR_MS = 3600000;
 const LINE_TONES = ['busy', 'copy', 'good', 'warn', 'idle'];
-const OCCASIONS = {hourly: 'automatic', manual: 'asked for', deployment: 'before a deployment', 'other-data': 'before other data', restore: 'before a restore',
-  version: 'deployed', removal: 'removed', 'last-copy': 'last copy'};
+const OCCASIONS = {hourly: 'automatic', manual: 'asked for', deployment: 'before a deployment', 'other-data': 'before its data was replaced',
+  restore: 'before a restore', version: 'deployed', removal: 'removed', 'last-copy': 'last copy'};
 
 function stateCard(workloads) {
   const first = workloads[0], containers = first.replicas ? [] : first.report?.containers || [];
@@ -65,20 +65,20 @@ const occasion = point => [OCCASIONS[point.why] || point.why, point.health, poin
 // From the oldest point to now. The scale is logarithmic, because most points are young.
 function timeline(points, now) {
   const distance = at => Math.log1p(Math.max(0, now - at) / HOUR_MS), whole = Math.max(0.01, ...points.map(each => distance(each.taken_at)));
-  const left = at => 100 - 100 * distance(at) / whole, title = each => `${each.id}, ${utc(each.taken_at)}, ${each.version}, ${occasion(each)}`;
+  const left = at => 100 - 100 * distance(at) / whole, title = each => `${each.id}, ${utc(each.taken_at)}, ${each.version_label}, ${occasion(each)}`;
   const versions = points.filter(each => !each.has_data && !each.is_other_branch);
   return make('div', {class: 'timeline', role: 'img', 'aria-label': 'The versions and restore points of the table below, on a time line'},
     versions.map((each, number) => make('span', {class: `deployment ${versionTone(each)}`, title: title(each),
-      style: `left: ${left(each.taken_at)}%; right: ${100 - left(versions[number - 1]?.taken_at ?? now)}%`}, each.why === 'removal' ? 'removed' : each.version)),
+      style: `left: ${left(each.taken_at)}%; right: ${100 - left(versions[number - 1]?.taken_at ?? now)}%`}, each.why === 'removal' ? 'removed' : each.version_label)),
     points.filter(each => each.has_data).map(each => make('span', {class: 'point', title: title(each), style: `left: ${left(each.taken_at)}%`})),
     [0, 33, 67, 100].map(share => make('small', {style: `left: ${share}%; transform: translateX(-${share}%)`},
       share === 100 ? 'now' : `${age(Math.expm1(whole * (1 - share / 100)) * HOUR_MS / 1000)} ago`)));
 }
 
 function historyCard(past, now) {
-  if (!past) return card(faint('No versions or restore points are known here yet. "ringfleet history" asks all hosts.'));
+  if (!past) return card(faint('No versions or restore points are known yet. After you open this page, the hosts need some seconds to list them.'));
   const columns = {When: each => when(each.taken_at, now), What: each => each.has_data ? pill('copy', 'restore point') : pill(versionTone(each), 'version'),
-    Images: each => each.version, Why: occasion, Size: each => each.has_data && size(each.size), On: each => each.places.join(', '), Id: each => make('code', {}, each.id)};
+    Images: each => each.version_label, Why: occasion, Size: each => each.has_data && size(each.size), On: each => each.places.join(', '), Id: each => make('code', {}, each.id)};
   return card(timeline(past.points, now), firstOf('older points', past.points, 5, some => table(some, columns)),
     past.trial && faint('Last trial of a restore: ', outcome(past.trial.outcome), ' ', past.trial.reason));
 }
