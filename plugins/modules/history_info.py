@@ -65,7 +65,7 @@ applications:
       description:
         - Newest first, with C(id), C(taken_at), C(version), C(next_version), C(has_data),
           C(size) in bytes, C(places) and C(why).
-        - C(version_label) is C(version), with the id of that version if others have the same images.
+        - C(version_label) is C(version), with its id if other versions have the same images.
         - C(why) is V(hourly), V(manual), V(deployment), V(other-data), V(last-copy) or V(restore)
           for points with data, otherwise V(version) or V(removal).
         - A version has C(changes), a text, and C(health), which is V(healthy), V(never healthy) or
