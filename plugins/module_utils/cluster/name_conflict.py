@@ -20,7 +20,8 @@ from ..model import WorkloadRow
 from ..names import LABEL_PROJECT, UP
 from ..workloads.data import Data, data_in
 from ..workloads.file_versions import is_below
-from ..workloads.mounts import working_dirs
+from ..workloads.file_versions import is_below
+from ..workloads.mounts import mount_sources, working_dirs
 from ..workloads.pinned import is_pinned
 from ..workloads.workload import Workload
 from .scheduler.placement_labels import replaces
@@ -52,7 +53,7 @@ class Rival:
 
     ``folder``: that of its Compose project; '' if it is a single container, None if it is not
     known. ``data``: its volumes and folders with data. ``is_pinned``: it cannot move.
-    ``folders``: those of all its containers. They differ after a folder was moved.
+    ``folders``: those that may deploy it. After a folder was moved, its containers name several.
     """
 
     folder: str | None = None
@@ -78,8 +79,12 @@ def rival_of(store: Any, key: bytes, row: Any) -> Rival:
     bound = {each['DriverOpts'].get('device'): each['Name'] for each in spec.request['volumes']}
     data = tuple(each if each.container else replace(each, volume=bound.get(each.path, ''))
                  for each in data_in(spec.request))
+    folders = working_dirs([{'Config': each} for each in spec.configs])
+    # In a folder that it does not mount from, Compose would create empty ones.
+    used = [each for each in folders
+            if any(is_below(path, (each,)) for path in mount_sources(spec.configs))]
     return Rival(str(spec.labels.get(_FOLDER, '')), data, is_pinned(spec.request),
-                 tuple(working_dirs([{'Config': each} for each in spec.configs])))
+                 tuple(used or folders))
 
 
 def is_same_project(labels: Mapping[str, str], rival: Rival) -> bool | None:

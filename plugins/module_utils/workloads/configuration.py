@@ -133,7 +133,8 @@ class Configuration:
         if not folder or not files.noted([folder]):
             return bool
         packed = files.packed_digests(base64.b64decode(request['files']))
-        if any(path not in packed for path in files.noted(compose_files(containers))):
+        named = compose_files(containers)
+        if files.noted(named) and not any(path in packed for path in named):
             # The folder was moved or deleted on the other host. This one may have the last copy.
             return lambda _path: False
         # After a failover, the other host has never had the rest of a large folder.

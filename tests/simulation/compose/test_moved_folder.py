@@ -134,3 +134,27 @@ def test_a_removed_project_does_not_start_empty_in_its_moved_folder():
     with pytest.raises(StateRefused, match="move it back"):
         fleet["h1"].call("compose.place", name="shop", folder="/opt/stacks/shop")
     assert fleet["h1"].call("compose.place", name="shop", folder=FOLDER)["host"] == "h2"
+
+
+def test_a_deleted_override_file_does_not_come_back():
+    fleet, override = Fleet(), f"{FOLDER}/compose.override.yaml"
+    fleet["h1"].host_files.edit(override, "services: {}")
+    up(fleet["h1"], {"web": ("web:1", "", {})}, {"web": {FILES: f"{OLD},{override}"}})
+    fleet.run(20)
+    assert command(fleet["h1"], "move", "shop", "h2")[0] == 0
+    fleet["h3"].call("drain.start", host="h3", by="ada")
+    fleet["h2"].host_files.delete(override)
+    fleet.run(10)
+    drain(fleet, "h2")
+    assert {OLD, override} & set(fleet["h1"].host_files.content) == {OLD}
+
+
+def test_only_the_folder_with_the_mounted_data_deploys_a_project_from_two_folders():
+    fleet, folder = Fleet(), NEW.rpartition("/")[0]
+    fleet["h1"].host_files.write(f"{folder}/uploads/a.png", "picture")
+    up(fleet["h1"], {"api": ("web:1", "", {})}, {"api": {FILES: OLD}})
+    up(fleet["h1"], {"web": ("web:1", "", {"Binds": [f"{folder}/uploads:/uploads"]})}, {"web": {FILES: NEW}}, folder=folder)
+    fleet.run(30)
+    assert fleet["h2"].call("compose.place", name="shop", folder=folder)["host"] == "h1"
+    with pytest.raises(StateRefused, match=f"in the folder {folder}"):
+        fleet["h2"].call("compose.place", name="shop", folder=FOLDER)

@@ -147,3 +147,18 @@ def test_a_failover_goes_first_to_the_host_with_the_collector(host):
     fleet.run(60)
     die(fleet, "h1")
     fleet.run_until(lambda: states(fleet[host]) == {"shop-web-1": "running"}, 50)
+
+
+@pytest.mark.parametrize(("event", "options"), [("drain", None), ("drain", {"Sysctls": {"net.mptcp.enabled": "1"}}), ("failure", None)])
+def test_a_stopped_service_holds_nothing_up(event, options):
+    fleet = fleet_with(options=options, api=("web:1", "", {}))
+    for name in ("h2", "h3"):
+        fleet[name].engine.unknown_sysctls.add("net.mptcp.enabled")
+    fleet.run(20)
+    fleet["h1"].engine.stop("shop-web-1", 1)
+    fleet.run(70)
+    if event == "drain":
+        fleet["h1"].call("drain.start", host="h1", by="ada")
+    else:
+        die(fleet, "h1")
+    fleet.run_until(lambda: any(states(fleet[name]).get("shop-api-1") == "running" for name in ("h2", "h3")), 30)

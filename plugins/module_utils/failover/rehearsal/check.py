@@ -127,9 +127,10 @@ class Check:
 
     def _create(self, row: Any, spec: Spec) -> list[str]:
         began, owner = self._clock.monotonic(), self._members.of(row.owner)
-        reason = self._creations.missing_collector(row.name, spec) or None
+        is_down = owner is None or owner.state == DOWN
+        reason = self._creations.missing_collector(row, spec, is_down) or None
         # In a failover, the real creation decides. An outdated refusal would only delay it.
-        if reason is None and owner is not None and owner.state != DOWN:
+        if reason is None and not is_down:
             is_busy = self._detector.alerted or self._migrations.active
             may_create = not is_busy and self._creating_s < _CREATIONS_S
             reason = self._creations.reason(row.name, spec, self._admission.engine, may_create)

@@ -32,6 +32,7 @@ from ...lib.files.record import Record
 from ...lib.notes import Notes
 from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
+from ...model import MovePlan, WorkloadRow
 from ...names import LABEL_HELPER, REHEARSAL
 from ...network.surroundings.host import Endpoint, Host
 from ...store.encryption import spec_hash
@@ -45,8 +46,8 @@ _NAME = 'ringfleet-rehearsal'
 _AGAIN_S = 60.0
 # A device or a kernel module may disappear.
 _PROBE_S = 3600.0
-# An application may be down until its collector answers.
-_RECONNECT_S = 10.0
+# While an application is down and waits for its collector.
+_RECONNECT_S = 1.0
 _CONNECT_S = 3.0
 _TOO_SLOW = 'Docker does not finish a trial start in time: see "journalctl -u docker"'
 
@@ -68,6 +69,10 @@ def stand_in(request: dict[str, Any], image: str) -> dict[str, Any]:
     return {'name': _NAME, 'config': config, 'networks': {}}
 
 
+def _collectors(request: dict[str, Any], stopped: Collection[str]) -> list[Endpoint]:
+    return collectors_of([each for each in request['containers'] if each['name'] not in stopped])
+
+
 class Creations:
     """Tries each version of a workload once, and again after an upgrade of Docker or ringfleet."""
 
@@ -87,7 +92,7 @@ class Creations:
         self._refused = Notes()
         # {workload: when its probes have passed}
         self._probed = Notes()
-        # {log collector: (when to connect again, why it is missing or '')}
+        # {log collector: (when it was tried, why it is missing or '')}
         self._collectors: dict[Endpoint, tuple[float, str]] = {}
         # Names of the containers that cannot be removed yet.
         self._locked: set[str] = set()
@@ -132,27 +137,30 @@ class Creations:
             self._engine.stop(ident, 0)
             self._engine.remove(ident, True)  # With its anonymous volumes.
 
-    def reason_against_move(self, name: str, digest: str, request: dict[str, Any]) -> str:
+    def reason_against_move(self, plan: MovePlan, request: dict[str, Any]) -> str:
         """Why a workload would not start here after a move has stopped it, or ''.
 
-        :param digest: that of its Spec. :param request: its creation request.
+        :param request: its creation request.
         """
-        refused, reason = self._refused.get(name, ('', ''))
-        if refused == digest:
-            return str(reason)
-        return next(filter(None, map(self._connect, collectors_of(request['containers']))), '')
+        digest, reason = self._refused.get(plan.name, ('', ''))
+        # The refusal may concern a container that stays stopped.
+        if digest == plan.spec_hash and not plan.idle:
+            return '%s (this host checks that again every minute)' % reason.rstrip('.')
+        return next(filter(None, map(self._connect, _collectors(request, plan.idle))), '')
 
-    def missing_collector(self, name: str, spec: Spec) -> str:
-        """Why a workload cannot send its logs from here, or ''. Needs neither Docker nor images."""
-        for collector in collectors_of(spec.request['containers']):
+    def missing_collector(self, row: WorkloadRow, spec: Spec, is_down: bool) -> str:
+        """Why a workload cannot send its logs from here, or ''. Needs neither Docker nor images.
+
+        :param is_down: whether its host is. The collector may then be failing over too.
+        """
+        for collector in _collectors(spec.request, row.stopped):
             # Workloads share the result, and so the timeout.
-            again_at, reason = self._collectors.get(collector, (-math.inf, ''))
-            if self._clock.monotonic() >= again_at:
+            at, reason = self._collectors.get(collector, (-math.inf, ''))
+            if self._clock.monotonic() - at >= (_RECONNECT_S if reason and is_down else _AGAIN_S):
                 reason = self._connect(collector)
-                wait_s = _RECONNECT_S if reason else _AGAIN_S
-                self._collectors[collector] = self._clock.monotonic() + wait_s, reason
+                self._collectors[collector] = self._clock.monotonic(), reason
             if reason:
-                return self._note(name, '', reason)
+                return self._note(row.name, '', reason)
         return ''
 
     def _connect(self, collector: Endpoint) -> str:

@@ -23,7 +23,7 @@ from ...errors import Conflict, EngineError, EngineUnavailable, NoSuchContainer,
 from ...lib.clock import Clock
 from ...lib.notes import Notes
 from ...lib.outcome import Step
-from ...model import FAILOVER, Placement, WorkloadRow
+from ...model import FAILOVER, MovePlan, Placement, WorkloadRow
 from ...network.mesh.controller import Mesh
 from ...network.shared.controller import SharedNetworks
 from ...store.recent_rows import RecentRows
@@ -51,7 +51,7 @@ class Target:
 
     def __init__(self, *, admission: Admission, arriving: ArrivingData, clock: Clock, creation: Creation, engine: Engine, events: ClusterEvents, host: str,
                  ledger: Ledger, members: Membership, mesh: Mesh, prepared: Prepared, projects: ProjectFolders, received: ReceivedCopies, requests: Requests,
-                 shared_networks: SharedNetworks, start_gate: StartGate, start_refusal: Callable[[str, str, dict], str], starter: Starts,
+                 shared_networks: SharedNetworks, start_gate: StartGate, start_refusal: Callable[[MovePlan, dict], str], starter: Starts,
                  store: RecentRows, target_record: Recorder, transfer: SshTransfer, watch: Watch, workloads: Workloads):
         self._admission = admission
         self._clock = clock
@@ -201,7 +201,7 @@ class Target:
             return ''
         request = self._requests.of(plan)
         # The source would stop the workload in vain, and could not start it again without its log collector either.
-        refusal = self._start_refusal(plan.name, plan.spec_hash, request) if plan.running and plan.mode != FAILOVER and not plan.replacement else ''
+        refusal = self._start_refusal(plan, request) if plan.running and plan.mode != FAILOVER and not plan.replacement else ''
         if refusal:
             self._record.step(move, state_machine.DECLINED, refusal)
             return ''

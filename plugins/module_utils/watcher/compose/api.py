@@ -133,8 +133,8 @@ class ComposeApi:
         """The folder of the project in a row if that is another one, so that it may be another
         application, or ''.
         """
-        rival = rival_of(self._store, self._key, row)
-        return rival.folder if rival.folder and folder and folder not in rival.folders else ''
+        there = rival_of(self._store, self._key, row).folders
+        return there[0] if there and folder and folder not in there else ''
 
     def _check(self, row: WorkloadRow, host: HostRow, folder: str) -> None:
         """:raises StateRefused: nothing can be done for this project on its host now."""
