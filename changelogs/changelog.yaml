@@ -564,6 +564,37 @@ releases:
           name: former_keys
           namespace: null
     release_date: '2027-01-03'
+  1.16.1:
+    changes:
+      bugfixes:
+        - A move or drain no longer stops an application for a host that lacks its
+          log collector, or whose Docker has refused its options.
+        - A project of which Compose had recreated only some services in a moved folder
+          could not be deployed after a move.
+        - A project whose Compose file was gone deleted the files of its folder on
+          a host to which it returned. Balancing no longer moves such a project.
+        - After ``down`` and a move of the folder, ``ringfleet compose up`` started
+          a project without the data that another host had. It now refuses.
+        - After a move, ``ringfleet backup`` said that the point is missing on the
+          application's own host.
+        - Right after the first deployment of an application, ``ringfleet status --wait``
+          reported that all is well without knowing it. It now waits (``adoption-under-way``).
+        - The forecast notices a lost log collector within two minutes, also on hosts
+          without the image. A failover goes first to a host that has the collector.
+        - '``ringfleet page`` names the address of the host in its SSH command.'
+      minor_changes:
+        - Hosts compare their restore points after the moves of a drain or failover,
+          so that applications start sooner.
+        - '``ringfleet history`` and the page tell versions with the same image names
+          apart. ``history_info`` returns that as ``version_label``.'
+      release_summary: Moves stop no application for a host that would not start it,
+        and moved project folders lose no files.
+    fragments:
+      - drain.yml
+      - summary.yml
+      - surroundings.yml
+      - tutorial.yml
+    release_date: '2027-01-03'
   1.2.0:
     changes:
       breaking_changes:
