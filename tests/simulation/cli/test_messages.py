@@ -89,7 +89,7 @@ def test_history_lists_a_copy_once(fleet):
 def test_after_a_restore_the_copies_have_their_true_age(fleet, monkeypatch):
     monkeypatch.setattr(fleet["h1"].watcher.standby, "_copy_to", lambda *_arguments: None)
     restore(fleet, to="latest")
-    rows = ringfleet(fleet["h3"], "copies", code=1).partition("A failure of its host")[0].splitlines()[1:]
+    rows = ringfleet(fleet["h3"], "copies", code=1).partition("A failure of an application's host")[0].splitlines()[1:]
     assert [bool(re.search(r"h\d +\d+ s .* no: the data was restored or replaced since$", each)) for each in rows] == [True, True], rows
     power_off(fleet["h1"])
     fleet.run(150)
