@@ -13,6 +13,8 @@ from collections.abc import Callable
 from contextlib import nullcontext
 from dataclasses import dataclass
 
+from lab.shell import LabError
+
 from bench import (
     ambassadors, archive, balance, corpus, corpus_moves, decide, deploy, downtime, drain, failover, false_loss, fencing, fleet, freezes, history, join, move,
     proxy, release, replicas, sampling, scale, score, standby, through, wal, watcher,
@@ -66,6 +68,8 @@ def main() -> int:
     arguments = parser.parse_args()
     # Otherwise some hosts report the cores and memory of the whole machine, and get all applications of a drain.
     os.environ.setdefault("LAB_CGROUP", "machine")
+    # The power cuts of "wal" must lose the page cache.
+    os.environ.setdefault("LAB_DISKS", "1")
     with release.installed(arguments.release) if arguments.release else nullcontext():
         return _run({name: BENCHMARKS[name] for name in arguments.names or BENCHMARKS})
 
@@ -79,7 +83,7 @@ def _run(chosen: dict[str, Benchmark]) -> int:
         try:
             hosts = hosts or fleet.join() if each.needs_hosts else hosts
             print("\n".join(f"  {line}" for line in (each.run(hosts) if each.needs_hosts else each.run())), flush=True)
-        except fleet.BenchError as error:
+        except (fleet.BenchError, LabError) as error:
             # The others take hours, so they go on.
             print(f"bench: {error}", file=sys.stderr, flush=True)
             failed.append(name)
