@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""``python -m bench [NAME ...]``: run these benchmarks, or all of them. ``--help`` lists them. *join* creates a lab of its own."""
+"""``python -m bench [NAME ...]``: run these benchmarks, or all of them. ``--help`` lists them. *wal* and *join* create labs of their own."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from collections.abc import Callable
 from contextlib import nullcontext
 from dataclasses import dataclass
 
+from lab import hosts as lab_hosts
 from lab.shell import LabError
 
 from bench import (
@@ -55,7 +56,7 @@ BENCHMARKS = {
     "false-loss": Benchmark(false_loss.run, needs_hosts=True),
     "freezes": Benchmark(freezes.run, needs_hosts=True),
     "fencing": Benchmark(fencing.run, needs_hosts=True),
-    "wal": Benchmark(wal.run, needs_hosts=True),
+    "wal": Benchmark(wal.run, needs_hosts=False),
     "join": Benchmark(join.run, needs_hosts=False),
 }
 
@@ -68,8 +69,6 @@ def main() -> int:
     arguments = parser.parse_args()
     # Otherwise some hosts report the cores and memory of the whole machine, and get all applications of a drain.
     os.environ.setdefault("LAB_CGROUP", "machine")
-    # The power cuts of "wal" must lose the page cache.
-    os.environ.setdefault("LAB_DISKS", "1")
     with release.installed(arguments.release) if arguments.release else nullcontext():
         return _run({name: BENCHMARKS[name] for name in arguments.names or BENCHMARKS})
 
@@ -81,9 +80,12 @@ def _run(chosen: dict[str, Benchmark]) -> int:
         print(f"\n{name}", flush=True)
         began = time.monotonic()
         try:
-            hosts = hosts or fleet.join() if each.needs_hosts else hosts
-            print("\n".join(f"  {line}" for line in (each.run(hosts) if each.needs_hosts else each.run())), flush=True)
-        except (fleet.BenchError, LabError) as error:
+            if each.needs_hosts:
+                hosts = hosts if hosts and lab_hosts.existing() else fleet.join()
+                fleet.wait_for_rest(hosts)
+            lines = each.run(hosts) if each.needs_hosts else each.run()
+            print("\n".join(f"  {line}" for line in lines), flush=True)
+        except (fleet.BenchError, LabError, AssertionError) as error:
             # The others take hours, so they go on.
             print(f"bench: {error}", file=sys.stderr, flush=True)
             failed.append(name)

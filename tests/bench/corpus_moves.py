@@ -22,6 +22,7 @@ from projects.project import Project
 from projects.test_projects import WORKERS, run as move_there_and_back
 
 from bench.corpus import CONFIGURATION, reasons_of
+from bench.fleet import BenchError
 
 COUNT = 20
 # The projects publish these ports, because several of them choose the same one.
@@ -32,7 +33,7 @@ SYSTEM = ("/etc/localtime", "/etc/timezone", "/dev", "/proc", "/run", "/sys", "/
 
 
 def run(hosts: list[str]) -> list[str]:
-    """One line for each project that failed, and the number of those that moved."""
+    """The projects that moved. Raises BenchError if any did not."""
     path = os.environ.get("CORPUS")
     if not path:
         return ["set CORPUS to a file with projects: make bench BENCH=corpus-moves CORPUS=projects.jsonl"]
@@ -47,7 +48,9 @@ def run(hosts: list[str]) -> list[str]:
         failed = [f"{name}: {str(result.exception())[:300]}" for name, result in results.items() if result.exception()]
     for host in fleet.hosts:
         host.sh("rm", "-rf", ELSEWHERE)
-    return [*failed, f"{COUNT - len(failed)} of {COUNT} projects moved there and back: {', '.join(projects[name]['project'] for name in chosen)}"]
+    if failed:
+        raise BenchError("\n".join([*failed, f"{len(failed)} of {COUNT} projects did not move there and back"]))
+    return [f"{COUNT} of {COUNT} projects moved there and back: {', '.join(projects[name]['project'] for name in chosen)}"]
 
 
 def write(folder: Path, project: dict[str, Any], ports: Any) -> None:

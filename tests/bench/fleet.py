@@ -107,7 +107,9 @@ def wait_for_ports(host: str, ports: list[int], prefix: str, seconds: float = 60
 @contextmanager
 def containers(host: str, count: int, *options: str, command: tuple[str, ...] = ()) -> Iterator[list[str]]:
     """Run managed containers on a host and remove them afterwards. First removes those of an interrupted run."""
-    names = [f"{PREFIX}-{number}" for number in range(1, count + 1)]
+    # The fleet remembers the decisions and moves of former applications with the same names.
+    stamp = int(time.time())
+    names = [f"{PREFIX}-{stamp}-{number}" for number in range(1, count + 1)]
     remove(host)
     try:
         for name in names:

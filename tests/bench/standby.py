@@ -15,8 +15,6 @@ from bench.clients import addresses
 from bench.move import wait_adopted
 from lab.shell import succeeds
 
-NAME = f"{fleet.PREFIX}-standby"
-VOLUME = f"{NAME}-rows"
 # Files of equal size, of which one changes between two copies.
 FILES = 100
 # With many small files, their number decides and one size is enough.
@@ -25,17 +23,17 @@ PORT = 9301
 # With the default settings: until the lease has expired, and until a copy may be used.
 DELAYS_S = 33 + 120
 FILL = "for each in $(seq COUNT); do dd if=/dev/urandom of=/rows/$each bs=1M count=MB 2>/dev/null; done"
-BY_HAND = f"""
+BY_HAND = """
 set -e
-rsync -a /var/lib/docker/volumes/{VOLUME}/_data/ root@ADDRESS:/tmp/{VOLUME}/
-docker exec {NAME} sh -c 'CHANGE'
-docker pause {NAME} >&2
+rsync -a /var/lib/docker/volumes/{name}/_data/ root@ADDRESS:/tmp/{name}/
+docker exec {name} sh -c 'CHANGE'
+docker pause {name} >&2
 began=$(date +%s%N)
-rsync -a /var/lib/docker/volumes/{VOLUME}/_data/ root@ADDRESS:/tmp/{VOLUME}/
-docker unpause {NAME} >&2
+rsync -a /var/lib/docker/volumes/{name}/_data/ root@ADDRESS:/tmp/{name}/
+docker unpause {name} >&2
 echo $((($(date +%s%N) - began) / 1000000))
 """
-CLEAN = f"docker rm -f {NAME}; docker volume rm -f {VOLUME}; rm -rf /tmp/{VOLUME} /var/lib/docker/ringfleet/standby/{NAME}; true"
+CLEAN = "docker rm -f {name}; docker volume rm -f {name}; rm -rf /tmp/{name} /var/lib/docker/ringfleet/standby/{name}; true"
 
 
 def run(hosts: list[str]) -> list[str]:
@@ -45,23 +43,27 @@ def run(hosts: list[str]) -> list[str]:
     return pauses if downtime.SMALL_FILES else [*pauses, outage(hosts)]
 
 
+def new_name() -> str:
+    """For a container and its volume. Under a former name, the fleet would doubt the new data and copy nothing."""
+    return f"{fleet.PREFIX}-standby-{int(time.time())}"
+
+
 def outage(hosts: list[str]) -> str:
     """Measure the time until the workload answers again after a crash of its process, and after the power failure of its host."""
-    first, victim = hosts[0], hosts[-1]
+    first, victim, name = hosts[0], hosts[-1], new_name()
     try:
         labels = ("--label", "ringfleet.managed=true", "--label", "ringfleet.standby=1m")
-        fleet.on(victim, "docker", "run", "-d", "--name", NAME, *labels, "-p", f"{PORT}:80", "-v", f"{VOLUME}:/rows", fleet.IMAGE)
-        # Those of the workload that had this name before are still listed for a while.
-        fleet.until("complete copies", lambda: {each["host"] for each in copies(first, 0) if each["usable"]} == set(hosts[:-1]), 180)
+        fleet.on(victim, "docker", "run", "-d", "--name", name, *labels, "-p", f"{PORT}:80", "-v", f"{name}:/rows", fleet.IMAGE)
+        fleet.until("complete copies", lambda: {each["host"] for each in copies(first, name, 0) if each["usable"]} == set(hosts[:-1]), 180)
         fleet.wait_for_ports(first, [PORT], fleet.PREFIX)
-        crash = until_answer(first, "docker", "exec", victim, "docker", "kill", NAME)
+        crash = until_answer(first, "docker", "exec", victim, "docker", "kill", name)
         power = until_answer(first, "docker", "kill", victim)
         return f"down after a crash {crash:.1f} s, after a power failure {power:.1f} s: {power - DELAYS_S:.1f} s more than the configured {DELAYS_S} s"
     finally:
         fleet.run("docker", "start", victim)
         for host in hosts:
             fleet.until(f"the engine of {host}", lambda host=host: fleet.run("docker", "exec", host, "sh", "-c", "docker version || true"), 120)
-            fleet.on(host, "sh", "-c", CLEAN)
+            fleet.on(host, "sh", "-c", CLEAN.format(name=name))
         fleet.until(f"{victim} to return", lambda: failover.recovered(first, victim), 240)
 
 
@@ -75,28 +77,28 @@ def until_answer(host: str, *command: str) -> float:
 
 def measured(hosts: list[str], size: int) -> str:
     """Measure both ways with data of this size in MB."""
-    home, away = hosts[:2]
+    (home, away), name = hosts[:2], new_name()
     change = FILL.replace("COUNT", "1").replace("MB", str(size // FILES))
     try:
         labels = ("--label", "ringfleet.managed=true", "--label", "ringfleet.standby=1m")
-        fleet.on(home, "docker", "run", "-d", "--name", NAME, *labels, "-v", f"{VOLUME}:/rows", fleet.IMAGE, "sleep", "3600")
-        fleet.on(home, "docker", "exec", NAME, "sh", "-c", FILL.replace("COUNT", str(FILES)).replace("MB", str(size // FILES)))
-        downtime.add_files(home, VOLUME)
-        wait_adopted(home, NAME)
-        fleet.until("complete copies", lambda: len(copies(home, size)) == 2, 1200)
-        fleet.on(home, "docker", "exec", NAME, "sh", "-c", change)
+        fleet.on(home, "docker", "run", "-d", "--name", name, *labels, "-v", f"{name}:/rows", fleet.IMAGE, "sleep", "3600")
+        fleet.on(home, "docker", "exec", name, "sh", "-c", FILL.replace("COUNT", str(FILES)).replace("MB", str(size // FILES)))
+        downtime.add_files(home, name)
+        wait_adopted(home, name)
+        fleet.until("complete copies", lambda: len(copies(home, name, size)) == 2, 1200)
+        fleet.on(home, "docker", "exec", name, "sh", "-c", change)
         changed = time.time()
-        fleet.until("newer copies", lambda: all(time.time() - each["age_s"] > changed + 2 for each in copies(home, size)), 1200)
-        pauses = [each["pause_ms"] for each in copies(home, size)]
-        by_hand = int(fleet.on(home, "sh", "-c", BY_HAND.replace("ADDRESS", addresses([away])[0]).replace("CHANGE", change)))
+        fleet.until("newer copies", lambda: all(time.time() - each["age_s"] > changed + 2 for each in copies(home, name, size)), 1200)
+        pauses = [each["pause_ms"] for each in copies(home, name, size)]
+        by_hand = int(fleet.on(home, "sh", "-c", BY_HAND.format(name=name).replace("ADDRESS", addresses([away])[0]).replace("CHANGE", change)))
         what = f"{size:>5} MB and {downtime.SMALL_FILES} more files"
         return f"{what}, 1 % changed: paused for {min(pauses) / 1000:.1f} to {max(pauses) / 1000:.1f} s; by hand {by_hand / 1000:.1f} s"
     finally:
         for host in hosts:
-            fleet.on(host, "sh", "-c", CLEAN)
+            fleet.on(host, "sh", "-c", CLEAN.format(name=name))
 
 
-def copies(host: str, size: int) -> list[dict]:
+def copies(host: str, name: str, size: int) -> list[dict]:
     """The complete copies that contain all data, as "ringfleet copies" shows them."""
     found = json.loads(fleet.on(host, "sh", "-c", "ringfleet --json copies || true"))["copies"]
-    return [each for each in found if each["name"] == NAME and each["size"] >= size << 20]
+    return [each for each in found if each["name"] == name and each["size"] >= size << 20]

@@ -1,15 +1,19 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compares a PostgreSQL that streams its log with one that has PostgreSQL's own asynchronous standby. Needs a lab with LAB_DISKS=1."""
+"""Compares a PostgreSQL that streams its log with one that has PostgreSQL's own asynchronous standby. Replaces the hosts of the lab."""
 
 import os
 import re
 import time
 from contextlib import ExitStack
+from unittest.mock import patch
 
 from integration.counted_postgres import PORT, STREAMING, Database
 from integration.fleet import Fleet
+from lab import hosts
+
+from bench.fleet import join
 
 MINUTES = float(os.environ.get("MINUTES", "15"))
 COMPARED_S = 60
@@ -18,9 +22,17 @@ SCALE = "5"
 LABELS = {**STREAMING, "ringfleet.standby": "2h"}
 
 
-def run(hosts):
-    """One power cut of each under pgbench, and one more after MINUTES."""
-    fleet = Fleet(hosts)
+def run():
+    """One power cut of each under pgbench, and one more after MINUTES. The hosts have disks of their own, so that they lose their page cache."""
+    hosts.down()
+    try:
+        with patch.dict(os.environ, LAB_DISKS="1"):
+            return _compare(Fleet(join()))
+    finally:
+        hosts.down()
+
+
+def _compare(fleet):
     their_rate, their_loss = _with_standby(fleet)
     with Database(fleet, fleet[3]).running(LABELS) as database:
         database.run("pgbench", "-qi", "-s", SCALE)
