@@ -20,7 +20,6 @@ from ..model import WorkloadRow
 from ..names import LABEL_PROJECT, UP
 from ..workloads.data import Data, data_in
 from ..workloads.file_versions import is_below
-from ..workloads.file_versions import is_below
 from ..workloads.mounts import mount_sources, working_dirs
 from ..workloads.pinned import is_pinned
 from ..workloads.workload import Workload
