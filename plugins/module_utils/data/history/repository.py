@@ -39,7 +39,7 @@ class Repository:
         self._snapshots: dict[str, list[Snapshot]] = {}
         # By application, and all of them under ''.
         self._points: dict[str, list[Point]] = {}
-        self._images: frozenset[str] = frozenset()
+        self._image_sizes: dict[str, int] = {}
         # Otherwise an older listing could replace a newer one.
         self._listing = threading.Lock()
         self.incomplete: list[str] = []
@@ -73,7 +73,8 @@ class Repository:
         for point in in_order(filter(None, (point_in(each[0].tags) for each in found.values()))):
             for name in ('', point.name):
                 points.setdefault(name, []).append(point)
-        self._images = frozenset(key for key, each in found.items() if 'image' in each[0].tags)
+        self._image_sizes = {key: each[0].size for key, each in found.items()
+                             if 'image' in each[0].tags}
         self._snapshots, self._points, self.is_listed, self.exists = found, points, True, True
 
     def points(self, name: str = '') -> list[Point]:
@@ -82,7 +83,7 @@ class Repository:
 
     def images(self) -> set[str]:
         """The keys of its images."""
-        return set(self._images)
+        return set(self._image_sizes)
 
     def sizes(self) -> dict[str, int]:
         """{key: the bytes that it has added}."""
@@ -90,8 +91,7 @@ class Repository:
 
     def image_sizes(self) -> dict[str, int]:
         """{key of an image: the bytes of its file}."""
-        return {key: each[0].size for key, each in self._snapshots.items()
-                if 'image' in each[0].tags}
+        return dict(self._image_sizes)
 
     def has(self, key: str) -> bool:
         """Whether it has the point or image with this key."""
