@@ -53,10 +53,12 @@ def outage(hosts: list[str]) -> str:
     first, victim, name = hosts[0], hosts[-1], new_name()
     try:
         labels = ("--label", "ringfleet.managed=true", "--label", "ringfleet.standby=1m")
-        fleet.on(victim, "docker", "run", "-d", "--name", name, *labels, "-p", f"{PORT}:80", "-v", f"{name}:/rows", fleet.IMAGE)
+        fleet.on(victim, "docker", "run", "-d", "--name", name, *labels, "--restart", "always", "-p", f"{PORT}:80", "-v", f"{name}:/rows", fleet.IMAGE)
         fleet.until("complete copies", lambda: {each["host"] for each in copies(first, name, 0) if each["usable"]} == set(hosts[:-1]), 180)
         fleet.wait_for_ports(first, [PORT], fleet.PREFIX)
-        crash = until_answer(first, "docker", "exec", victim, "docker", "kill", name)
+        # After "docker kill", a container stays stopped.
+        process = fleet.on(victim, "docker", "inspect", "-f", "{{.State.Pid}}", name).strip()
+        crash = until_answer(first, "docker", "exec", victim, "kill", "-KILL", process)
         power = until_answer(first, "docker", "kill", victim)
         return f"down after a crash {crash:.1f} s, after a power failure {power:.1f} s: {power - DELAYS_S:.1f} s more than the configured {DELAYS_S} s"
     finally:
