@@ -35,10 +35,10 @@ test: ## run the tests for every change and print a summary (PARTS="a b": only t
 	@PYTHONPATH= $(ROOT)/tests/gates/bootstrap.sh $(if $(PARTS),,lab)
 	@$(PY) -m gates $(PARTS)
 
-test-share: bootstrap ## run this minor version's share of the other tests, as CI does after make test (SHARE=1 to 13: that one)
+test-share: bootstrap ## run this minor version's share of the other tests, as CI does after make test (SHARE=1 to 14: that one)
 	@$(PY) -m gates --share $(SHARE)
 
-test-all: bootstrap ## run make test and all shares (five hours)
+test-all: bootstrap ## run make test and all shares (five to ten hours)
 	@$(PY) -m gates --all
 
 fast: bootstrap ## run the quick checks, the unit tests and a sample of the simulator

@@ -20,7 +20,7 @@ LOGS = CACHE / "logs"
 BIN = Path(sys.executable).parent
 TAIL = 60
 # Deadline in minutes for parts that run at idle priority, where they can take much longer than alone.
-IDLE_MINUTES = 60
+IDLE_MINUTES = 85
 # Running commands of all parts, for kill_all().
 _running: set[subprocess.Popen[bytes]] = set()
 

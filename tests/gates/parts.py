@@ -15,7 +15,7 @@ from gates.tests import Pytest
 # Worker processes for tests that share no state, lab or fixed port.
 CORES = os.cpu_count() or 1
 _UPGRADE = "tests/life/test_4_released_version.py::test_an_upgrade_loses_nothing"
-# So many shares run simulated variants. The first and fourth have no time for them, and the fifth needs idle hosts.
+# So many shares run simulated variants. The others have no time for them, or need idle hosts.
 SLICES = 3
 
 
@@ -49,6 +49,7 @@ _SIMULATED = ("tests/simulation", "tests/contract")
 _LAB = Part("lab", "create three hosts", lab.up)
 _LAB_DISKS = Part("lab-disks", "create three hosts with disks of their own", partial(lab.up, disks=True))
 _FLEET = Part("fleet", "bare hosts join and pass their drill", lab.join)
+_JOIN = Part("join", "bare hosts join after a failure; joining again changes nothing", lab.molecule("join", "converge", "idempotence"))
 
 FAST = Plan("make fast", early=(*_QUICK, _UNITS, _without_lab("sample", "a fifth of the simulator's tests", *_SIMULATED, options=_slice(1, 5))))
 TEST = Plan(
@@ -70,7 +71,7 @@ TEST = Plan(
         _on_lab("contract", "contract tests on real Cassandra and Docker", "tests/contract", marker="lab"),
     ),
 )
-# Each must fit into CI's 90 minutes together with make test, which takes up to half of them. A part that removes the fleet is the last of its share.
+# Each must fit into CI's 90 minutes together with make test, which takes 70 on slow cores. A part that removes the fleet is the last of its share.
 SHARES = (
     Plan("share 1", setup=(_LAB, _on_lab("upgrade-1.4", "a fleet of 91df784 is upgraded", f"{_UPGRADE}[91df784]")), on_lab=(
         Part("failover", "a host is killed and returns", lab.molecule("failover", "converge")),
@@ -88,14 +89,8 @@ SHARES = (
     Plan("share 4", setup=(_LAB, _FLEET), on_lab=(
         _on_lab("ring", "hosts reboot and are lost for good; the ring is lost", "tests/integration/ring"),
     )),
-    Plan("share 5", setup=(_LAB, Part("join", "bare hosts join after a failure; joining again changes nothing",
-                                      lab.molecule("join", "converge", "idempotence"))), on_lab=(
+    Plan("share 5", setup=(_LAB, _JOIN), on_lab=(
         Part("drain", "a host is drained and used again", lab.molecule("drain", "converge")),
-        Part("balance", "a container leaves an overloaded host", lab.molecule("balance", "converge")),
-        Part("rebalance", "a crowded host shares its load", lab.molecule("rebalance", "converge")),
-        _on_lab("load", "anomalies of containers and hosts", "tests/integration/load"),
-        Part("exit", "a host leaves the fleet and joins again", lab.molecule("exit", "converge")),
-        Part("witness", "two hosts and a witness: each of them is lost", lab.molecule("witness", "converge")),
     )),
     # galaxy-importer gives ansible-lint 180 s, which is too little at idle priority.
     Plan("share 6", early=(Part("importer", "galaxy-importer", importer.run),), setup=(_LAB,), on_lab=(
@@ -127,6 +122,13 @@ SHARES = (
     )),
     Plan("share 13", setup=(_LAB,), on_lab=(
         _on_lab("rotation", "the keys change under load; a stolen host's files open nothing", "tests/rotation", minutes=70),
+    )),
+    Plan("share 14", setup=(_LAB, _JOIN), on_lab=(
+        Part("balance", "a container leaves an overloaded host", lab.molecule("balance", "converge")),
+        Part("rebalance", "a crowded host shares its load", lab.molecule("rebalance", "converge")),
+        _on_lab("load", "anomalies of containers and hosts", "tests/integration/load"),
+        Part("exit", "a host leaves the fleet and joins again", lab.molecule("exit", "converge")),
+        Part("witness", "two hosts and a witness: each of them is lost", lab.molecule("witness", "converge")),
     )),
 )
 # The minor version that runs share 1. When you add a share, choose it so that the present version keeps its own.
