@@ -104,12 +104,16 @@ def wait_for_ports(host: str, ports: list[int], prefix: str, seconds: float = 60
     until(f"the ports to be known on {host}", known, seconds)
 
 
+def new_name() -> str:
+    """A name that no earlier benchmark has used. The fleet remembers the decisions, moves and data of former applications."""
+    return f"{PREFIX}-{int(time.time())}"
+
+
 @contextmanager
 def containers(host: str, count: int, *options: str, command: tuple[str, ...] = ()) -> Iterator[list[str]]:
     """Run managed containers on a host and remove them afterwards. First removes those of an interrupted run."""
-    # The fleet remembers the decisions and moves of former applications with the same names.
-    stamp = int(time.time())
-    names = [f"{PREFIX}-{stamp}-{number}" for number in range(1, count + 1)]
+    stem = new_name()
+    names = [f"{stem}-{number}" for number in range(1, count + 1)]
     remove(host)
     try:
         for name in names:

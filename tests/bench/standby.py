@@ -25,11 +25,11 @@ DELAYS_S = 33 + 120
 FILL = "for each in $(seq COUNT); do dd if=/dev/urandom of=/rows/$each bs=1M count=MB 2>/dev/null; done"
 BY_HAND = """
 set -e
-rsync -a /var/lib/docker/volumes/{name}/_data/ root@ADDRESS:/tmp/{name}/
-docker exec {name} sh -c 'CHANGE'
+rsync -a /var/lib/docker/volumes/{name}/_data/ root@{address}:/tmp/{name}/
+docker exec {name} sh -c '{change}'
 docker pause {name} >&2
 began=$(date +%s%N)
-rsync -a /var/lib/docker/volumes/{name}/_data/ root@ADDRESS:/tmp/{name}/
+rsync -a /var/lib/docker/volumes/{name}/_data/ root@{address}:/tmp/{name}/
 docker unpause {name} >&2
 echo $((($(date +%s%N) - began) / 1000000))
 """
@@ -43,14 +43,9 @@ def run(hosts: list[str]) -> list[str]:
     return pauses if downtime.SMALL_FILES else [*pauses, outage(hosts)]
 
 
-def new_name() -> str:
-    """For a container and its volume. Under a former name, the fleet would doubt the new data and copy nothing."""
-    return f"{fleet.PREFIX}-standby-{int(time.time())}"
-
-
 def outage(hosts: list[str]) -> str:
     """Measure the time until the workload answers again after a crash of its process, and after the power failure of its host."""
-    first, victim, name = hosts[0], hosts[-1], new_name()
+    first, victim, name = hosts[0], hosts[-1], fleet.new_name()
     try:
         labels = ("--label", "ringfleet.managed=true", "--label", "ringfleet.standby=1m")
         fleet.on(victim, "docker", "run", "-d", "--name", name, *labels, "--restart", "always", "-p", f"{PORT}:80", "-v", f"{name}:/rows", fleet.IMAGE)
@@ -79,7 +74,7 @@ def until_answer(host: str, *command: str) -> float:
 
 def measured(hosts: list[str], size: int) -> str:
     """Measure both ways with data of this size in MB."""
-    (home, away), name = hosts[:2], new_name()
+    (home, away), name = hosts[:2], fleet.new_name()
     change = FILL.replace("COUNT", "1").replace("MB", str(size // FILES))
     try:
         labels = ("--label", "ringfleet.managed=true", "--label", "ringfleet.standby=1m")
@@ -92,7 +87,7 @@ def measured(hosts: list[str], size: int) -> str:
         changed = time.time()
         fleet.until("newer copies", lambda: all(time.time() - each["age_s"] > changed + 2 for each in copies(home, name, size)), 1200)
         pauses = [each["pause_ms"] for each in copies(home, name, size)]
-        by_hand = int(fleet.on(home, "sh", "-c", BY_HAND.format(name=name).replace("ADDRESS", addresses([away])[0]).replace("CHANGE", change)))
+        by_hand = int(fleet.on(home, "sh", "-c", BY_HAND.format(name=name, address=addresses([away])[0], change=change)))
         what = f"{size:>5} MB and {downtime.SMALL_FILES} more files"
         return f"{what}, 1 % changed: paused for {min(pauses) / 1000:.1f} to {max(pauses) / 1000:.1f} s; by hand {by_hand / 1000:.1f} s"
     finally:
