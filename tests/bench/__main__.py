@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""``python -m bench [NAME ...]``: run these benchmarks, or all of them. ``--help`` lists them. *wal* and *join* create labs of their own."""
+"""``python -m bench [NAME ...]``: run these benchmarks, or all of them. ``--help`` lists them. *wal* creates a lab of its own."""
 
 from __future__ import annotations
 
@@ -9,16 +9,16 @@ import argparse
 import os
 import sys
 import time
+import traceback
 from collections.abc import Callable
 from contextlib import nullcontext
 from dataclasses import dataclass
 
 from lab import hosts as lab_hosts
-from lab.shell import LabError
 
 from bench import (
-    ambassadors, archive, balance, corpus, corpus_moves, decide, deploy, downtime, drain, failover, false_loss, fencing, fleet, freezes, history, join, move,
-    proxy, release, replicas, sampling, scale, score, standby, through, wal, watcher,
+    ambassadors, archive, balance, corpus, decide, deploy, downtime, drain, failover, fencing, fleet, freezes, history, move,
+    proxy, release, replicas, sampling, scale, score, through, wal, watcher,
 )
 
 
@@ -35,12 +35,10 @@ BENCHMARKS = {
     "balance": Benchmark(balance.run, needs_hosts=False),
     "scale": Benchmark(scale.run, needs_hosts=False),
     "corpus": Benchmark(corpus.run, needs_hosts=False),
-    "corpus-moves": Benchmark(corpus_moves.run, needs_hosts=True),
     "sampling": Benchmark(sampling.run, needs_hosts=True),
     "watcher": Benchmark(watcher.run, needs_hosts=True),
     "move": Benchmark(move.run, needs_hosts=True),
     "downtime": Benchmark(downtime.run, needs_hosts=True),
-    "standby": Benchmark(standby.run, needs_hosts=True),
     "restore": Benchmark(history.downtimes, needs_hosts=True),
     "lost-writes": Benchmark(history.lost_writes, needs_hosts=True),
     "archive": Benchmark(archive.memory, needs_hosts=False),
@@ -53,11 +51,9 @@ BENCHMARKS = {
     "deploy": Benchmark(deploy.run, needs_hosts=True),
     "through": Benchmark(through.run, needs_hosts=True),
     "ambassadors": Benchmark(ambassadors.run, needs_hosts=True),
-    "false-loss": Benchmark(false_loss.run, needs_hosts=True),
     "freezes": Benchmark(freezes.run, needs_hosts=True),
     "fencing": Benchmark(fencing.run, needs_hosts=True),
     "wal": Benchmark(wal.run, needs_hosts=False),
-    "join": Benchmark(join.run, needs_hosts=False),
 }
 
 
@@ -85,9 +81,9 @@ def _run(chosen: dict[str, Benchmark]) -> int:
                 fleet.wait_for_rest(hosts)
             lines = each.run(hosts) if each.needs_hosts else each.run()
             print("\n".join(f"  {line}" for line in lines), flush=True)
-        except (fleet.BenchError, LabError, AssertionError) as error:
-            # The others take hours, so they go on.
-            print(f"bench: {error}", file=sys.stderr, flush=True)
+        except Exception:
+            # The others take hours, so they go on after any error.
+            traceback.print_exc()
             failed.append(name)
         print(f"  ({time.monotonic() - began:.0f} s)", flush=True)
     if failed:

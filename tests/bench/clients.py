@@ -12,10 +12,14 @@ from types import TracebackType
 
 from lab import hosts as lab_hosts
 
+from bench.fleet import BenchError
+
 # Pause between two requests, their time-out, and the time from which they count as slow.
 EVERY_S = 0.05
 TIMEOUT_S = 10.0
 SLOW_S = 1.0
+# At the end, clients wait so long for services that do not answer yet.
+LAST_ANSWER_S = 120.0
 
 
 def addresses(hosts: list[str]) -> list[str]:
@@ -24,13 +28,14 @@ def addresses(hosts: list[str]) -> list[str]:
 
 
 class Clients:
-    """Sends requests to each service while the ``with`` block runs. A request fails if no host answers it.
+    """Sends requests to each service while the ``with`` block runs. A request fails if no host answers it. Raises BenchError if a service stays down.
 
     :param ports: for each service. :param hosts: the hosts where a client looks for its service, one after the other.
     """
 
     def __init__(self, ports: list[int], hosts: list[str]) -> None:
         self._over = threading.Event()
+        self._given_up = threading.Event()
         self._longest = [0.0] * len(ports)
         self._bad = [0] * len(ports)
         self._failed = [0] * len(ports)
@@ -44,8 +49,15 @@ class Clients:
 
     def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None) -> None:
         self._over.set()
+        deadline = time.monotonic() + (0 if error else LAST_ANSWER_S)
+        for thread in self._threads:
+            thread.join(deadline - time.monotonic())
+        waiting = sum(thread.is_alive() for thread in self._threads)
+        self._given_up.set()
         for thread in self._threads:
             thread.join()
+        if waiting and not error:
+            raise BenchError(f"{waiting} of {len(self._threads)} clients still get no answer after {LAST_ANSWER_S:g} s")
 
     def waits(self) -> list[float]:
         """For each service, how long its client waited for an answer at most, in seconds, with all its attempts."""
@@ -61,7 +73,7 @@ class Clients:
 
     def _ask(self, number: int, places: list[tuple[str, int]]) -> None:
         since = None
-        while since is not None or not self._over.is_set():
+        while not (self._over if since is None else self._given_up).is_set():
             began = time.monotonic()
             since = since or began
             # The last known place comes first, so that a service that stays there needs one request.

@@ -20,7 +20,7 @@ from lab import hosts as lab_hosts, proxies, wordpress
 from bench import fleet, proxy
 from bench.clients import addresses
 
-ROUNDS, PLAIN_ROUNDS = int(os.environ.get("ROUNDS", "10")), 2
+ROUNDS, PLAIN_ROUNDS = int(os.environ.get("ROUNDS", "4")), 2
 PORT, PROXY_PORT = 9210, proxy.PORTS[0]
 PLAIN = "docker compose up -d --wait"
 PUBLIC = {"networks": ["default", "proxy"], "labels": ["ringfleet.managed=true", f"traefik.docker.network={proxy.NETWORK}", *proxy.labels(PROXY_PORT)]}
@@ -41,12 +41,13 @@ PROJECTS = {
 def run(hosts):
     """The lines of all projects."""
     lab, lines = Fleet(hosts), []
-    for image in (proxies.ensure("traefik"), wordpress.ensure()):
-        lab_hosts.load(hosts[0], image)
+    lab_hosts.load(hosts[0], proxies.ensure("traefik"))
+    # Otherwise the fleet copies the image during the first rounds.
+    lab.each(lambda host: lab_hosts.load(host.name, wordpress.ensure()))
     lab[1].sh("sh", "-c", f"docker network inspect {proxy.NETWORK} || docker network create {proxy.NETWORK}")
     with proxy.traefik(hosts, "docker", proxy.NETWORK, ()):
         for kind in os.environ.get("DEPLOY", "").split() or PROJECTS:
-            projects, name = Deployments(lab), f"{fleet.PREFIX}-{kind}-{os.getpid()}"
+            projects, name = Deployments(lab), f"{fleet.new_name()}-{kind}"
             try:
                 lines += [f"{kind}: {line}" for line in _compare(lab, projects, name, PROJECTS[kind])]
             finally:
@@ -80,6 +81,7 @@ def _compare(lab, projects, name, services):
     if "db" in services:
         host.run_in(f"{name}-web-1", "blog install")
     lab.wait_for_adoption(name)
+    fleet.wait_for_rest([each.name for each in lab.hosts])
     settle()
     plain = [measure(f"plain{number}", PLAIN) for number in range(PLAIN_ROUNDS)]
     ours = [measure(f"{updates.BAD if number % 2 else 'good'}{number}") for number in range(ROUNDS)]

@@ -12,7 +12,7 @@ from bench.clients import addresses
 from bench.move import wait_adopted
 
 SIZE_MB = 500
-# So many small files are added to the data, here and in standby.py: make bench BENCH="downtime standby" FILES=1000000
+# So many small files are added to the data: make bench BENCH=downtime FILES=1000000
 SMALL_FILES = int(os.environ.get("FILES") or 0)
 ADD_FILES = """
 import os, sys

@@ -48,7 +48,7 @@ def run(hosts: list[str]) -> list[str]:
 def _compare(hosts: list[str]) -> list[str]:
     ours, theirs = [], []
     for number in range(1, ROUNDS + 1):
-        ours.append(_ringfleet(hosts, number))
+        ours.append(_ringfleet(hosts))
         theirs.append(_swarm(hosts))
         for name, turn in (("ringfleet", ours[-1]), ("Swarm", theirs[-1])):
             print(f"  round {number}: {name} {turn.moved:.1f} s, command {turn.ended:.1f} s, {turn.bad} failed or slow requests, longest waits "
@@ -70,9 +70,9 @@ def _wait_until_moved(hosts: list[str], drained_host: str, prefix: str) -> None:
         len(fleet.running(host, prefix)) for host in hosts) == len(PORTS), LIMIT_S)
 
 
-def _ringfleet(hosts: list[str], turn: int) -> Turn:
+def _ringfleet(hosts: list[str]) -> Turn:
     first, drained_host = hosts[0], hosts[-1]
-    prefix = f"{fleet.PREFIX}-drain{turn}"
+    prefix = fleet.new_name()
     for host in hosts:
         fleet.remove(host)
     try:

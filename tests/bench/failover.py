@@ -38,7 +38,7 @@ def run(hosts: list[str]) -> list[str]:
     """Run three rounds of each."""
     ours, theirs = [], []
     for number in range(1, ROUNDS + 1):
-        ours.append(_ringfleet(hosts, number))
+        ours.append(_ringfleet(hosts))
         theirs.append(_swarm(hosts))
         for name, turn in (("ringfleet", ours[-1]), ("Swarm", theirs[-1])):
             print(f"  round {number}: {name} down {turn.down:.1f} s, all running {turn.ran:.1f} s, clients wait {turn.waits:.1f} s, "
@@ -48,16 +48,15 @@ def run(hosts: list[str]) -> list[str]:
         ("requests that fail or take over 1 s", "bad"))]
 
 
-def _ringfleet(hosts: list[str], turn: int) -> Turn:
-    first, victim = hosts[0], hosts[-1]
+def _ringfleet(hosts: list[str]) -> Turn:
+    first, victim, prefix = hosts[0], hosts[-1], fleet.new_name()
     for host in hosts:
         fleet.remove(host)
     try:
         for place, port in enumerate(PORTS):
-            # Each turn uses new names, because the old ones stay reserved for half a minute.
-            fleet.on(hosts[place % len(hosts)], "docker", "run", "-d", "--name", f"{fleet.PREFIX}-{turn}-{port}", "--label", "ringfleet.managed=true",
+            fleet.on(hosts[place % len(hosts)], "docker", "run", "-d", "--name", f"{prefix}-{port}", "--label", "ringfleet.managed=true",
                      "--stop-signal", "SIGKILL", "-p", f"{port}:80", fleet.IMAGE)
-        fleet.wait_for_ports(first, PORTS, f"{fleet.PREFIX}-{turn}-", LIMIT_S)
+        fleet.wait_for_ports(first, PORTS, prefix, LIMIT_S)
         fleet.wait_for_rest(hosts)
         begun, ran, clients = _kill(victim, hosts, fleet.PREFIX, [first])
         events = fleet.module(first, "event_info", since=int(time.time() - begun) + 2, kind="down")["events"]

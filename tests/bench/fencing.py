@@ -20,12 +20,14 @@ ROUNDS = 3
 
 
 def run(hosts: list[str]) -> list[str]:
-    """Three rounds with fencing and standby_delay_s set to 0, and one without."""
+    """Three rounds with fencing, and one without. The database has ringfleet.standby.failover=fast."""
     lab, image = Fleet(hosts), databases.ensure()
     lab.each(lambda host: lab_hosts.load(host.name, image))
     with power_fencing(lab, lab.hosts[-1]):
         rounds = [_downtime(lab) for _round in range(ROUNDS)]
     print(f"  rounds with power fencing: {' '.join(f'{each:.1f}' for each in rounds)} s", flush=True)
+    # The helper of the tests leaves their shorter waiting times behind.
+    fleet.join()
     fenced, leased = statistics.median(rounds), _downtime(lab)
     return [f"s until PostgreSQL answers again: {fenced:.1f} with power fencing, {leased:.1f} without, ratio {fenced / leased:.2f}"]
 

@@ -72,7 +72,7 @@ def _measure(hosts: list[str], prefix: str, event: str, drain: Callable[[], obje
 
 
 def _ringfleet(hosts: list[str], event: str) -> Clients:
-    first, last, prefix = hosts[0], hosts[-1], f"{fleet.PREFIX}-{event}"
+    first, last, prefix = hosts[0], hosts[-1], fleet.new_name()
     try:
         for host in hosts:
             fleet.on(host, "sh", "-c", f"docker network inspect {NETWORK} || docker network create {NETWORK}")

@@ -15,7 +15,7 @@ from lab import hosts
 
 from bench.fleet import join
 
-MINUTES = float(os.environ.get("MINUTES", "15"))
+MINUTES = float(os.environ.get("MINUTES", "5"))
 COMPARED_S = 60
 SCALE = "5"
 # No copy may shorten the replay.
