@@ -12,6 +12,7 @@ if the kernel lacks WireGuard."""
 
 from __future__ import annotations
 
+import os
 import statistics
 import time
 from collections import Counter
@@ -23,7 +24,7 @@ from bench import cpu_time, fleet, swarm
 from bench.clients import Clients
 
 PORTS = list(range(9201, 9210))
-ROUNDS = 5
+ROUNDS = int(os.environ.get("DRAINS", "5"))
 LIMIT_S = 300
 
 
@@ -41,7 +42,7 @@ class Turn:
 
 
 def run(hosts: list[str]) -> list[str]:
-    """Run five rounds of each, without encryption and with it."""
+    """Run the rounds of each, without encryption and with it."""
     return fleet.plain_and_encrypted(lambda: _compare(hosts))
 
 

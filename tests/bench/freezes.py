@@ -17,7 +17,7 @@ import docker
 
 from bench import fleet
 
-ROUNDS, SEED = int(os.environ.get("ROUNDS", "60")), 1
+ROUNDS, SEED = int(os.environ.get("FREEZES", "60")), 1
 # One host is frozen so many times in a row. A host that was frozen judges no others for some seconds, so taking turns would prove nothing.
 IN_A_ROW = 20
 AWAKE_S = 1.5

@@ -5,11 +5,15 @@
 
 from __future__ import annotations
 
+import time
+
 from bench import fleet
 
 COUNT = 30
 SETTLE_S = 240
 SECONDS = 120
+# For the two comparisons, in which the ring node has settled already.
+SHORT_S = 60
 SERVICES = ("ringfleet-node", "ringfleet-watcher", "ringfleet-guard")
 
 
@@ -21,12 +25,13 @@ def run(hosts: list[str]) -> list[str]:
     quiet = fleet.script(host, "process.py", str(SECONDS), *SERVICES)
     least = _without_watchers(hosts, host)
     with fleet.containers(hosts[0], COUNT):
-        fleet.script(hosts[0], "process.py", str(SETTLE_S), SERVICES[1])
-        busy = fleet.script(hosts[0], "process.py", str(SECONDS), SERVICES[1])
+        time.sleep(SHORT_S)
+        fleet.wait_for_rest(hosts)
+        busy = fleet.script(hosts[0], "process.py", str(SHORT_S), SERVICES[1])
     rows = {**quiet, "a quiet host in all": _total(quiet), "the same without watchers": _total(least),
             f"watcher, {COUNT} containers": busy[SERVICES[1]]}
-    return [f"{'':<28}{'memory':>10}{'peak':>10}{'core':>9}",
-            *(f"{name:<28}{seen['rss']:>7.1f} MB{seen['peak']:>7.1f} MB{seen['share']:>8.2%}" for name, seen in rows.items()),
+    return [f"{'':<28}{'memory':>11}{'peak':>11}{'core':>9}",
+            *(f"{name:<28}{seen['rss']:>7.1f} MiB{seen['peak']:>7.1f} MiB{seen['share']:>8.2%}" for name, seen in rows.items()),
             "aims: 380 MB and 2 % of a core for a quiet host"]
 
 
@@ -35,7 +40,7 @@ def _without_watchers(hosts: list[str], host: str) -> dict[str, dict[str, float]
     try:
         for each in hosts:
             fleet.on(each, "systemctl", "stop", SERVICES[1])
-        return fleet.script(host, "process.py", str(SECONDS), SERVICES[0], SERVICES[2])
+        return fleet.script(host, "process.py", str(SHORT_S), SERVICES[0], SERVICES[2])
     finally:
         for each in hosts:
             fleet.on(each, "systemctl", "start", SERVICES[1])
