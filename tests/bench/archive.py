@@ -9,6 +9,7 @@ A script prints the listing in the place of restic, which runs outside the watch
 from __future__ import annotations
 
 import json
+import multiprocessing
 import re
 import tempfile
 import time
@@ -27,6 +28,12 @@ def _peak_mib() -> float:
 
 def memory() -> list[str]:
     """Hourly points of ten applications. The second peak includes the first."""
+    # This process would reuse the memory that other benchmarks have freed, and show no peak.
+    with multiprocessing.get_context("spawn").Pool(1) as pool:
+        return pool.apply(_measure)
+
+
+def _measure() -> list[str]:
     tags = tags_of(Point("%(id)08x", "app%(name)d", host="h1", release="a" * 16, version="db:1", images=("b" * 16,), needs_data=True))
     model = json.dumps({"id": "%(id)064x", "tree": "c" * 64, "paths": ["/volume db", "/application"], "summary": {"data_added_packed": 1},
                         "tags": list(map("=".join, dict(tags, fleet="bench", taken_at="%(at)d").items()))})
