@@ -69,9 +69,8 @@ def hosts() -> list[str]:
 
 def join(**variables: Any) -> list[str]:
     """Start the lab and join its hosts with the default settings and these variables if necessary. Returns their names."""
-    variables = {"ringfleet_settings": {}, "ringfleet_drill": False, **variables}
     for command in ([sys.executable, "-m", "lab", "up"],
-                    ["ansible-playbook", "-i", str(INVENTORY), "ringfleet.core.join", "-e", json.dumps(variables)]):
+                    ["ansible-playbook", "-i", str(INVENTORY), "ringfleet.core.join", "-e", json.dumps({"ringfleet_settings": {}, **variables})]):
         print(f"bench: {' '.join(command[:4])}", flush=True)
         run(*command)
     return hosts()
