@@ -40,10 +40,10 @@ PROJECTS = {
 
 def run(hosts):
     """The lines of all projects."""
-    lab, lines = Fleet(hosts), []
+    lab, image, lines = Fleet(hosts), wordpress.ensure(), []
     lab_hosts.load(hosts[0], proxies.ensure("traefik"))
     # Otherwise the fleet copies the image during the first rounds.
-    lab.each(lambda host: lab_hosts.load(host.name, wordpress.ensure()))
+    lab.each(lambda host: lab_hosts.load(host.name, image))
     lab[1].sh("sh", "-c", f"docker network inspect {proxy.NETWORK} || docker network create {proxy.NETWORK}")
     with proxy.traefik(hosts, "docker", proxy.NETWORK, ()):
         for kind in os.environ.get("DEPLOY", "").split() or PROJECTS:
