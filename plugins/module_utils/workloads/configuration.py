@@ -26,6 +26,7 @@ from ..errors import FilesError, NoSuchContainer
 from ..lib.files.folders import parents
 from ..lib.files.record import Record
 from ..names import LABEL_PROJECT, workload_of
+from ..store.encryption import canonical
 from .data import VOLUME, data_in
 from .file_versions import PERSONAL, hidden, is_below, is_settings
 from .host_files import FILE, MISSING
@@ -49,6 +50,8 @@ _MOST_NAMES = 1000
 # New logs and backups do not count: each new request pauses a workload for its standby copies.
 _FOR_COMPOSE = re.compile(r'.*\.(env|ya?ml)|\.env\..*')
 _NAME_MAX = 255
+# The keys of a request that change when the folder of its project is gone.
+_OF_FILES = ('files', 'names', 'parents', 'paths', 'personal', 'project')
 
 
 class Configuration:
@@ -205,6 +208,20 @@ class Configuration:
         return any(map(_FOR_COMPOSE.fullmatch, changed)) and all(
             files.network_storage(path) or files.kind(path) != MISSING
             for path in (*names, *mounted) if path and not is_below(path, ('/dev',)))
+
+    def lacks_only_folder(self, request: dict[str, Any], former: dict[str, Any]) -> bool:
+        """Whether a request differs from a former one only because its project's folder is gone."""
+        folder = working_dir([{'Config': each['config']} for each in request['containers']])
+        if not folder or not former['files'] or self._files.kind(folder) != MISSING:
+            return False
+
+        def without_folder(found: dict[str, Any]) -> bytes:
+            archive = base64.b64decode(found['files'])
+            packed = self._files.packed_digests(archive) if archive else {}
+            files = {path: each for path, each in packed.items() if not is_below(path, (folder,))}
+            return canonical([files, {key: found[key] for key in found if key not in _OF_FILES}])
+
+        return without_folder(request) == without_folder(former)
 
     def differ(self, request: dict[str, Any]) -> bool:
         """Whether the files of this host are not those of a request any more."""

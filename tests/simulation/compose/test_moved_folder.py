@@ -38,10 +38,40 @@ def test_a_move_is_refused_until_the_folder_is_back(fleet):
     assert OLD in fleet["h2"].host_files.content
 
 
-def test_it_fails_over(fleet):
+def fail_over(fleet):
+    """Returns the files of the new host."""
     fleet["h2"].engine.add_image(image_of("web:1"))
     die(fleet, "h1")
     fleet.run_until(lambda: fleet.row("shop").owner in ("h2", "h3"), 90)
+    return fleet[fleet.row("shop").owner].host_files.content
+
+
+@pytest.mark.parametrize("watcher_restarts", [False, True])
+def test_it_fails_over_with_its_compose_file(fleet, watcher_restarts):
+    if watcher_restarts:
+        fleet["h1"].boot()
+        fleet.run(15)
+    assert OLD in fail_over(fleet)
+
+
+def test_a_folder_that_is_back_is_stored_again(fleet):
+    fleet["h1"].boot()
+    fleet.run(15)
+    fleet["h1"].host_files.rename(NEW, OLD)
+    fleet["h1"].host_files.edit(OLD, "edited")
+    fleet.run(70)
+    assert fail_over(fleet)[OLD] == "edited"
+
+
+def test_a_lost_folder_keeps_no_renewed_certificate_back():
+    fleet, path = Fleet(), "/etc/shop/cert.pem"
+    fleet["h1"].host_files.edit(path, "old")
+    up(fleet["h1"], {"web": ("web:1", "", {"Binds": [f"{path}:/cert.pem:ro"]})}, {"web": {FILES: OLD}})
+    fleet.run(15)
+    fleet["h1"].host_files.delete(FOLDER)
+    fleet["h1"].host_files.edit(path, "renewed")
+    fleet.run(70)
+    assert fail_over(fleet)[path] == "renewed"
 
 
 def test_after_a_drain_only_its_own_folder_deploys_it(fleet):

@@ -229,7 +229,7 @@ class Inspector:
             reason = 'the service %s, which has data, is missing' % ', '.join(missing)
             return replace(found, pinned=(*reasons, reason), spec_hash=before.digest, has_data=True, unstored=reason, lacks_data=(reason,))
         if not reasons:
-            return replace(self._with_spec(found, workload, containers, stored), rebuilt=self._rebuilt(workload.name, containers))
+            return replace(self._with_spec(found, workload, containers, stored, before), rebuilt=self._rebuilt(workload.name, containers))
         mounts = self._workloads.mounts(containers)
         found = replace(found, has_data=bool(mounts.data), unstored='; '.join(mounts.faults))
         # A new request would lack a folder that is gone, and so would the next copy.
@@ -238,7 +238,7 @@ class Inspector:
         if not self._stores_pinned():
             return replace(found, waits_for_upgrade=True, unstored='it cannot move, and a host has a version of ringfleet before %s' % SINCE)
         try:
-            return self._with_spec(found, workload, containers, stored)
+            return self._with_spec(found, workload, containers, stored, before)
         except (EngineUnavailable, NoSuchContainer):
             raise
         except _OF_ONE_WORKLOAD as exc:
@@ -253,11 +253,14 @@ class Inspector:
         before = kept_if_any(self._store, self._key, row.name, row.spec_hash) if row is not None and row.owner == self._host else None
         return before, tuple(self.services.of(row, before, containers)) if before is not None else ()
 
-    def _with_spec(self, found, workload, containers, stored):
-        """Store the creation request, and complete an Inspection with it."""
+    def _with_spec(self, found, workload, containers, stored, former):
+        """Store the creation request, and complete an Inspection with it. :param former: the Spec that the row of a project names, or None."""
         notes = {missing_services.KEY: list(found.missing)} if found.missing else {}
         spec = spec_of(self._workloads, self._key, workload, containers, bool(found.pinned), notes)
-        if found.pinned and stored not in ('', spec.digest) and (before := kept_if_any(self._store, self._key, workload.name, stored)) is not None:
+        if former is not None and former.images == spec.images and self._workloads.files.lacks_only_folder(spec.request, former.request):
+            # The ring may have the last copy of the Compose file.
+            spec = replace(former, host_names=spec.host_names)
+        elif found.pinned and stored not in ('', spec.digest) and (before := kept_if_any(self._store, self._key, workload.name, stored)) is not None:
             # An obstacle that comes and goes, such as a backup container, does not outdate the copies. The report of this host has it.
             if canonical(before.request) == canonical(unmarked(spec.request)) and before.images == spec.images:
                 spec = replace(before, host_names=spec.host_names)
