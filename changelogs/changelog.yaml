@@ -595,6 +595,17 @@ releases:
       - surroundings.yml
       - tutorial.yml
     release_date: '2027-01-03'
+  1.16.2:
+    changes:
+      bugfixes:
+        - Failover - if a project's folder was moved or deleted, a restart of the
+          watcher removed its files from the fleet's database. The project then failed
+          over without its Compose file.
+      release_summary: A failover brings the Compose file of a project whose folder
+        is gone.
+    fragments:
+      - folder.yml
+    release_date: '2027-01-04'
   1.2.0:
     changes:
       breaking_changes:
