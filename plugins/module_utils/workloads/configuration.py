@@ -212,7 +212,9 @@ class Configuration:
     def lacks_only_folder(self, request: dict[str, Any], former: dict[str, Any]) -> bool:
         """Whether a request differs from a former one only because its project's folder is gone."""
         folder = working_dir([{'Config': each['config']} for each in request['containers']])
-        if not folder or not former['files'] or self._files.kind(folder) != MISSING:
+        # A look at network storage hangs while its server is down.
+        is_local = folder and not self._files.network_storage(folder)
+        if not is_local or not former['files'] or self._files.kind(folder) != MISSING:
             return False
 
         def without_folder(found: dict[str, Any]) -> bytes:
