@@ -51,6 +51,20 @@ def test_a_move_writes_nothing_to_the_storage(point, source_size):
     assert bool(files.children(PROJECT + "/src")) == (point != PROJECT)
 
 
+def test_no_look_at_a_project_folder_on_storage_delays_an_inspection(monkeypatch):
+    fleet = Fleet()
+    files = fleet["h1"].host_files
+    files.storage[PROJECT] = NAS
+    files.edit("/etc/shop/cert.pem", "certificate")
+    up(fleet["h1"], {"app": ("db:1", "", {"Binds": ["/etc/shop/cert.pem:/cert.pem:ro"]})})
+    fleet.run(15)
+    kind, seen = files.kind, []
+    monkeypatch.setattr(files, "kind", lambda path: seen.append(path) or kind(path))
+    fleet["h1"].boot()
+    fleet.run(15)
+    assert "/etc/shop/cert.pem" in seen and PROJECT not in seen
+
+
 def test_a_large_project_folder_does_not_replace_storage_of_the_target():
     fleet = deployed(PROJECT + "/backups", ["h2"], 5 << 20)
     move(fleet)
