@@ -601,8 +601,10 @@ releases:
         - Failover - if a project's folder was moved or deleted, a restart of the
           watcher removed its files from the fleet's database. The project then failed
           over without its Compose file.
-      release_summary: A failover brings the Compose file of a project whose folder
-        is gone.
+        - Moves - ``ringfleet move`` and balancing refused a project after an override
+          file was deleted, or ``docker-compose.yml`` was renamed to ``compose.yaml``.
+      release_summary: Fixes for projects whose Compose files were moved, renamed
+        or deleted.
     fragments:
       - folder.yml
     release_date: '2027-01-04'

@@ -11,6 +11,8 @@ from .errors import InvalidName
 LABEL_MANAGED = 'ringfleet.managed'
 LABEL_MODE = 'ringfleet.mode'
 LABEL_MOVE = 'ringfleet.move'
+# Docker Compose: the names of its file, in the order in which it looks for them.
+COMPOSE_FILES = ('compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml')
 # Docker Compose: the container's project, its service, and the services on which that depends.
 LABEL_PROJECT = 'com.docker.compose.project'
 LABEL_SERVICE = 'com.docker.compose.service'

@@ -13,6 +13,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from string import Template
 
+from ..names import COMPOSE_FILES
+
 # Options of Compose before its command that have a value.
 _WITH_VALUE = frozenset(
     (
@@ -37,8 +39,6 @@ _OF_PROJECT = (
     '--env-file',
     '--compatibility',
 )
-# In the order in which Compose looks for them.
-_NAMES = ('compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml')
 
 # These need no project.
 _WITHOUT_PROJECT = frozenset(('', 'config', 'convert', 'help', 'ls', 'version'))
@@ -165,7 +165,7 @@ def compose_files(words: Words, here: str, environ: Mapping[str, str]) -> list[s
         return [os.path.normpath(os.path.join(here, each)) for each in paths]
     folder = here
     while True:
-        for name in _NAMES:
+        for name in COMPOSE_FILES:
             path = os.path.join(folder, name)
             if os.path.isfile(path):
                 stem, end = os.path.splitext(path)

@@ -166,7 +166,8 @@ def test_a_removed_project_does_not_start_empty_in_its_moved_folder():
     assert fleet["h1"].call("compose.place", name="shop", folder=FOLDER)["host"] == "h2"
 
 
-def test_a_deleted_override_file_does_not_come_back():
+@pytest.mark.parametrize("is_requested", [False, True])
+def test_a_deleted_override_file_does_not_come_back(is_requested):
     fleet, override = Fleet(), f"{FOLDER}/compose.override.yaml"
     fleet["h1"].host_files.edit(override, "services: {}")
     up(fleet["h1"], {"web": ("web:1", "", {})}, {"web": {FILES: f"{OLD},{override}"}})
@@ -175,8 +176,19 @@ def test_a_deleted_override_file_does_not_come_back():
     fleet["h3"].call("drain.start", host="h3", by="ada")
     fleet["h2"].host_files.delete(override)
     fleet.run(10)
-    drain(fleet, "h2")
+    if is_requested:
+        assert command(fleet["h1"], "move", "shop", "h1")[0] == 0
+    else:
+        drain(fleet, "h2")
     assert {OLD, override} & set(fleet["h1"].host_files.content) == {OLD}
+
+
+@pytest.mark.parametrize(("name", "moves"), [("docker-compose.yml", True), ("notes.txt", False)])
+def test_a_project_moves_with_a_renamed_file_that_compose_finds(name, moves):
+    fleet, path = project(), f"{FOLDER}/{name}"
+    fleet["h1"].host_files.rename(OLD, path)
+    assert (command(fleet["h1"], "move", "shop", "h2")[0] == 0) == moves
+    assert (path in fleet["h2"].host_files.content) == moves
 
 
 def test_only_the_folder_with_the_mounted_data_deploys_a_project_from_two_folders():

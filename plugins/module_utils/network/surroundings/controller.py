@@ -152,15 +152,20 @@ class Surroundings:
         passed_on = self._passed_on() if found else ()
         return dependencies.pins(found, passed_on) if self._is_enforced() else ()
 
-    def lost_files(self, name: str) -> tuple[str, ...]:
-        """A reason for each Compose file that has left this host. Call ``blocking_reasons`` first.
+    def lost_files(self, name: str, containers: Sequence[dict[str, Any]]) -> tuple[str, ...]:
+        """Why a move would leave a project without its Compose file. Call ``blocking_reasons``
+        first.
 
         After "mv", Compose keeps unchanged containers, and their labels name the former folder.
         """
+        def is_lost(dependency: Dependency) -> bool:
+            return dependency.kind == TWO_FOLDERS or (
+                dependency.kind == NO_COMPOSE_FILE
+                and bool(self._records.noted([dependency.subject]))
+                and not self._survey.has_compose_file(containers))
+
         return tuple('%s, or set the label %s' % (each.text, each.overruling)
-                     for each in self._known().get(name, ())
-                     if each.kind == TWO_FOLDERS or (
-                         each.kind == NO_COMPOSE_FILE and self._records.noted([each.subject]))
+                     for each in self._known().get(name, ()) if is_lost(each)
                      if not self._host_versions.has_older(_LOST_FILES_SINCE))
 
     def _dependencies(self, name: str, profile: Profile) -> tuple[Dependency, ...] | None:

@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ...engine.create_request import name_of, ports_of
-from ...names import LABEL_PROJECT, LABEL_SERVICE
+from ...names import COMPOSE_FILES, LABEL_PROJECT, LABEL_SERVICE
 from ...workloads.data import VOLUME
 from ...workloads.file_versions import is_below
 from ...workloads.host_files import MISSING
@@ -115,6 +115,17 @@ class Survey:
                  *self._owner(folder, mounts))
         return Profile(labels, folder, tuple(map(name_of, containers)), found,
                        tuple(dict.fromkeys(path for each in containers for path in _paths(each))))
+
+    def has_compose_file(self, containers: Sequence[dict[str, Any]]) -> bool:
+        """Whether the project of inspected containers still has its main Compose file.
+
+        People delete override files, and rename docker-compose.yml to compose.yaml.
+        """
+        folder = working_dir(containers)
+        paths = [*compose_files(containers)[:1], *(
+            posixpath.join(folder, each) for each in COMPOSE_FILES if not is_wide(folder))]
+        return any(self._files.network_storage(each) or self._files.kind(each) != MISSING
+                   for each in paths)
 
     def _addresses(self, containers: Sequence[dict[str, Any]], mounts: Mounts,
                    facts: Facts) -> Iterator[Dependency]:
