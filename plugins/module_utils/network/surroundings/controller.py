@@ -153,16 +153,14 @@ class Surroundings:
         return dependencies.pins(found, passed_on) if self._is_enforced() else ()
 
     def lost_files(self, name: str, containers: Sequence[dict[str, Any]]) -> tuple[str, ...]:
-        """Why a move would leave a project without its Compose file. Call ``blocking_reasons``
-        first.
+        """Why a move would leave the Compose file behind. Call ``blocking_reasons`` first.
 
         After "mv", Compose keeps unchanged containers, and their labels name the former folder.
         """
         def is_lost(dependency: Dependency) -> bool:
-            return dependency.kind == TWO_FOLDERS or (
-                dependency.kind == NO_COMPOSE_FILE
-                and bool(self._records.noted([dependency.subject]))
-                and not self._survey.has_compose_file(containers))
+            if dependency.kind == NO_COMPOSE_FILE and self._records.noted([dependency.subject]):
+                return not self._survey.has_compose_file(containers)
+            return dependency.kind == TWO_FOLDERS
 
         return tuple('%s, or set the label %s' % (each.text, each.overruling)
                      for each in self._known().get(name, ()) if is_lost(each)
