@@ -11,12 +11,16 @@ import pytest
 
 LISTING = """docker ps -a --format '{{.Names}}' | sort; docker images -aq | sort; docker volume ls -q; docker network ls -q -f type=custom
              find /var/lib/docker/ringfleet /var/lib/ringfleet/transfer/incoming -mindepth 1 -name history -prune -o ! -name standby -print
-             grep -l drill /var/lib/ringfleet/*.json; true"""
+             grep -l --exclude=operations.json drill /var/lib/ringfleet/*.json; true"""
 CONTAINERS = "/var/lib/docker/containers"
 
 
 def listings(fleet):
     return fleet.each(lambda host: host.sh("sh", "-c", LISTING))
+
+
+def open_drills(fleet):
+    return [each for host in fleet.hosts for each in host.call("operation.info")["operations"] if each["kind"] == "drill"]
 
 
 def drill(host, *words):
@@ -49,6 +53,8 @@ def nothing_stays(fleet):
     before = listings(fleet)
     yield
     fleet.until(lambda: listings(fleet) == before, f"the hosts to be as before: {before}", 90)
+    # The listings leave out operations.json, which keeps the result of a drill for "ringfleet operations --all".
+    fleet.until(lambda: not open_drills(fleet), "no open drill", 30)
     # The listings leave out the history, which still gets points of the applications of former tests.
     assert "ringfleet.drill" not in [each["name"] for each in fleet[1].call("history.info")["applications"]]
 
