@@ -26,6 +26,7 @@ def test_parts_are_written_and_read(disk, tmp_path):
     disk.write(root + '/a/b', 1, b'x')
     assert (disk.read(root, 'a/b', 1, 9), disk.names(root), disk.names(root, 'a'), disk.link(root, 'a')) == (b'x\0\xffz', ['a'], ['b'], '')
     assert inode == disk.inode(root, 'a/b') != 0
+    assert disk.modified_ns(root, 'a/b') > disk.modified_ns(root, 'missing') == 0
 
 
 def test_links_and_pipes_are_not_read(tmp_path):

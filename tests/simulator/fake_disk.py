@@ -26,6 +26,9 @@ class FakeDisk:
     def inode(self, root, path):
         return self._files.created_ns(posixpath.join(root, path))
 
+    def modified_ns(self, root, path):
+        return self._files.modified_ns(posixpath.join(root, path))
+
     def sync(self, path):
         """Files in memory need no disk."""
 

@@ -97,6 +97,9 @@ class FakeHostFiles:
     def created_ns(self, path):
         return min((self._created.get(each, 0) for each in self._below(path)), default=0)
 
+    def modified_ns(self, path):
+        return self._changed[path] if path in self.content else 0
+
     def restored_file(self, path, from_ns, to_ns):
         return next((each for each in self._below(path) if each in self._restored and from_ns < self._created[each] < to_ns), '')
 

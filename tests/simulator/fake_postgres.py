@@ -45,6 +45,7 @@ class FakePostgres:
             self._write(SEGMENT, HEADER.pack(0, 1, SEGMENT, 0))
         self.stop()
         self._files.write(self.folder + '/postmaster.pid', '1\n/data\n%d\n5432\n/run\n*\n0\nready   \n' % self._clock.wall())
+        self._files.write(self.folder + '/postmaster.opts', 'postgres\n')
 
     def stop(self):
         """A clean shutdown."""

@@ -54,20 +54,35 @@ class Folder:
 
 
 @dataclass(frozen=True)
+class Run:
+    """Differs with each start of a server."""
+
+    # The inode and first lines of postmaster.pid. Two starts within a second may share them,
+    # because the process id in a container is always 1, and ext4 reuses the inode.
+    lock_file: str
+    # When postmaster.opts was written: once in each start, before any log.
+    started_ns: int
+
+
+STOPPED = Run('', 0)
+
+
+@dataclass(frozen=True)
 class Database:
-    """One run of a server. ``run``: as ``run_in`` returned it."""
+    """One run of a server."""
 
     stream: Stream
     data: Folder
     wal: Folder
-    run: str
+    run: Run
 
 
-def run_in(data: Folder) -> str:
-    """A text that changes with each start of the server; '' after its shutdown."""
+def run_in(data: Folder) -> Run:
+    """The present run of the server; STOPPED after its shutdown."""
     lines = data.read(_PID).split(b'\n')
     inode = data.disk.inode(data.root, posixpath.join(data.path, _PID))
-    return '%d %r' % (inode, lines[:3]) if inode else ''
+    started_ns = data.disk.modified_ns(data.root, posixpath.join(data.path, 'postmaster.opts'))
+    return Run('%d %r' % (inode, lines[:3]), started_ns) if inode else STOPPED
 
 
 def control_in(data: Folder) -> Control:

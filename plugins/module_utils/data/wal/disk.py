@@ -46,6 +46,11 @@ class Disk:
         with _found(root, path) as file:
             return 0 if file is None else os.fstat(file).st_ino
 
+    def modified_ns(self, root: str, path: str) -> int:
+        """Wall-clock nanoseconds of the last write; 0 if the file is missing."""
+        with _found(root, path) as file:
+            return 0 if file is None else os.fstat(file).st_mtime_ns
+
     def write(self, path: str, offset: int, data: bytes) -> None:
         """Creates the file and its folders, for root alone."""
         try:

@@ -134,7 +134,9 @@ class Sources:
 
     def _source(self, workload: Workload, container: Inspected, database: Database,
                 has_other_data: bool, former: tuple[Source, ...]) -> Source:
-        run = '%s %s %s' % (container['Id'], container['State'].get('StartedAt'), database.run)
+        # Docker's time tells two starts apart. Another text would end all streams in an upgrade.
+        run = '%s %s %s' % (container['Id'], container['State'].get('StartedAt'),
+                            database.run.lock_file)
         known, ident = self._ids.entries().get(name_of(container), ('', ''))
         if known != run:
             ident = self._new_id()

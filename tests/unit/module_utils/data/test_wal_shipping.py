@@ -56,6 +56,15 @@ class Pair:
         return rows_in(self.host_files, self.host_files.children(self.stored.root + '/db')[0])
 
 
+def test_the_log_of_a_second_start_with_the_same_lock_file_is_not_shipped():
+    pair = Pair()
+    pair.server.commit('first run')
+    assert pair.ship() == ['first run']
+    pair.host_files.write('/pg/postmaster.opts', 'postgres\n')
+    pair.server.commit('second run')
+    assert pair.ship() == ['first run']
+
+
 def test_a_page_that_is_read_while_it_is_written_is_not_final():
     pair = Pair()
     pair.server.commit(*ROWS[:6])
