@@ -608,6 +608,15 @@ releases:
     fragments:
       - folder.yml
     release_date: '2027-01-04'
+  1.16.3:
+    changes:
+      bugfixes:
+        - Streaming - if PostgreSQL started twice within one second, the log of the
+          second run was added to the stream of the first.
+      release_summary: A fix for the streaming of PostgreSQL's log.
+    fragments:
+      - same-second.yml
+    release_date: '2027-01-04'
   1.2.0:
     changes:
       breaking_changes:
