@@ -117,6 +117,27 @@ def test_a_restarted_watcher_continues_the_stream_without_a_copy(host):
     assert fetched(fleet['h2'], without=('h3',)) == MANY and copy_on(fleet['h2']) == copy
 
 
+def test_an_upgraded_watcher_continues_a_stream_that_1_16_2_recorded():
+    fleet = fleet_with()
+    copy, files = copy_on(fleet['h2']), fleet['h1'].host_files
+    run, ident = files.read_record('streams')['db']
+    files.write_record('streams', {'db': [run[:run.index(']') + 1], ident]})
+    fleet['h1'].boot()
+    commit(fleet, *MANY)
+    until_protected(fleet)
+    assert fetched(fleet['h2'], without=('h3',)) == MANY and copy_on(fleet['h2']) == copy
+    assert files.read_record('streams') == {'db': [run, ident]}
+
+
+def test_a_new_stream_begins_if_only_the_file_of_the_start_has_changed():
+    fleet = fleet_with()
+    (before,) = copy_on(fleet['h2']).streams
+    fleet['h1'].host_files.write(database(fleet['h1']).folder + '/postmaster.opts', 'postgres\n')
+    until_protected(fleet)
+    commit(fleet, 'row')
+    assert copy_on(fleet['h2']).streams[0].id != before.id and fetched(fleet['h2']) == ['row']
+
+
 def test_a_hanging_loop_does_not_stop_the_stream():
     fleet = fleet_with()
     fleet['h1'].hangs = True

@@ -57,14 +57,11 @@ class Folder:
 class Run:
     """Differs with each start of a server."""
 
-    # The inode and first lines of postmaster.pid. Two starts within a second may share them,
-    # because the process id in a container is always 1, and ext4 reuses the inode.
+    # The inode and first lines of postmaster.pid; '' after the shutdown. Two starts within a second
+    # may share them, because the process id in a container is 1, and ext4 reuses the inode.
     lock_file: str
     # When postmaster.opts was written: once in each start, before any log.
     started_ns: int
-
-
-STOPPED = Run('', 0)
 
 
 @dataclass(frozen=True)
@@ -78,11 +75,11 @@ class Database:
 
 
 def run_in(data: Folder) -> Run:
-    """The present run of the server; STOPPED after its shutdown."""
+    """The present or last run of the server."""
     lines = data.read(_PID).split(b'\n')
     inode = data.disk.inode(data.root, posixpath.join(data.path, _PID))
     started_ns = data.disk.modified_ns(data.root, posixpath.join(data.path, 'postmaster.opts'))
-    return Run('%d %r' % (inode, lines[:3]), started_ns) if inode else STOPPED
+    return Run('%d %r' % (inode, lines[:3]) if inode else '', started_ns)
 
 
 def control_in(data: Folder) -> Control:

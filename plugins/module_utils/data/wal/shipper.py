@@ -13,7 +13,7 @@ from ...errors import RingfleetError
 from ...lib.clock import Clock
 from ..transfer.channel import Channel
 from . import tail
-from .database import STOPPED, Database, run_in
+from .database import Database, run_in
 from .layout import PAGE
 from .stored import Note
 
@@ -122,7 +122,8 @@ class Shipper:
         run, now = run_in(database.data), self._clock.monotonic()
         if run == database.run:
             progress.seen_running = now
-        return run in (database.run, STOPPED) and now - progress.seen_running < _AFTER_SHUTDOWN_S
+        stopped = replace(database.run, lock_file='')
+        return run in (database.run, stopped) and now - progress.seen_running < _AFTER_SHUTDOWN_S
 
 
 def _next_chunk(database: Database, last: Note, cursor: tail.Cursor) -> tuple[Note, tail.Chunk]:

@@ -134,12 +134,13 @@ class Sources:
 
     def _source(self, workload: Workload, container: Inspected, database: Database,
                 has_other_data: bool, former: tuple[Source, ...]) -> Source:
-        # Docker's time tells two starts apart. Another text would end all streams in an upgrade.
-        run = '%s %s %s' % (container['Id'], container['State'].get('StartedAt'),
-                            database.run.lock_file)
+        # Versions before 1.16.3 recorded only this. Their streams go on after an upgrade.
+        short = '%s %s %s' % (container['Id'], container['State'].get('StartedAt'),
+                              database.run.lock_file)
+        run = '%s %d' % (short, database.run.started_ns)
         known, ident = self._ids.entries().get(name_of(container), ('', ''))
         if known != run:
-            ident = self._new_id()
+            ident = ident if known == short else self._new_id()
             self._ids.put(name_of(container), [run, ident])
         stream = replace(database.stream, id=ident, has_other_data=has_other_data)
         progress = next((each.progress for each in former if each.database.stream.id == ident), {})

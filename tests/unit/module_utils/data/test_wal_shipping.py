@@ -65,6 +65,17 @@ def test_the_log_of_a_second_start_with_the_same_lock_file_is_not_shipped():
     assert pair.ship() == ['first run']
 
 
+@pytest.mark.parametrize(('starts_again', 'shipped'), [(False, ['row']), (True, [])])
+def test_after_a_shutdown_only_the_log_of_the_same_run_is_shipped(starts_again, shipped):
+    pair = Pair()
+    if starts_again:
+        pair.server.start()
+    pair.server.commit('row')
+    pair.server.stop()
+    Shipper('h2', pair, pair.clock).run([pair.source])
+    assert pair.ship() == shipped
+
+
 def test_a_page_that_is_read_while_it_is_written_is_not_final():
     pair = Pair()
     pair.server.commit(*ROWS[:6])
