@@ -11,8 +11,9 @@ from .errors import InvalidName
 LABEL_MANAGED = 'ringfleet.managed'
 LABEL_MODE = 'ringfleet.mode'
 LABEL_MOVE = 'ringfleet.move'
-# Docker Compose: the names of its file, in the order in which it looks for them.
+# Docker Compose: the names of its file and of an override file, in the order in which it looks for them.
 COMPOSE_FILES = ('compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml')
+OVERRIDE_FILES = ('compose.override.yml', 'compose.override.yaml', 'docker-compose.override.yml', 'docker-compose.override.yaml')
 # Docker Compose: the container's project, its service, and the services on which that depends.
 LABEL_PROJECT = 'com.docker.compose.project'
 LABEL_SERVICE = 'com.docker.compose.service'

@@ -221,6 +221,10 @@ class FakeHostFiles:
     def packed_digests(self, archive):
         return {path: each.data.decode() for path, each in self.contents(archive).items()}
 
+    def packed_permissions(self, archive):
+        """Files in memory have no owner."""
+        return {}
+
     def copy_permissions(self, path, other):
         """Files in memory have no owner."""
 

@@ -13,7 +13,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from string import Template
 
-from ..names import COMPOSE_FILES
+from ..names import COMPOSE_FILES, OVERRIDE_FILES
 
 # Options of Compose before its command that have a value.
 _WITH_VALUE = frozenset(
@@ -168,8 +168,8 @@ def compose_files(words: Words, here: str, environ: Mapping[str, str]) -> list[s
         for name in COMPOSE_FILES:
             path = os.path.join(folder, name)
             if os.path.isfile(path):
-                stem, end = os.path.splitext(path)
-                return [path, *filter(os.path.isfile, [stem + '.override' + end])]
+                overrides = [os.path.join(folder, each) for each in OVERRIDE_FILES]
+                return [path, *filter(os.path.isfile, overrides)][:2]
         if folder == os.path.dirname(folder):
             return []
         folder = os.path.dirname(folder)

@@ -37,6 +37,7 @@ from .mounts import (
     inside,
     is_wide,
     local_project_files,
+    lost_compose_files,
     mount_sources,
     mounted_outside,
     mounted_paths,
@@ -136,8 +137,8 @@ class Configuration:
         if not folder or not files.noted([folder]):
             return bool
         packed = files.packed_digests(base64.b64decode(request['files']))
-        named = compose_files(containers)
-        if files.noted(named) and not any(path in packed for path in named):
+        lost = lost_compose_files(containers, lambda path: path in packed)
+        if files.noted(lost) and lost == compose_files(containers):
             # The folder was moved or deleted on the other host. This one may have the last copy.
             return lambda _path: False
         # After a failover, the other host has never had the rest of a large folder.
@@ -151,7 +152,7 @@ class Configuration:
                 named = [{'Config': {'Labels': other.labels}}]
                 used.update(other.mounts, [working_dir(named)], needed_files(named))
         foreign = inside(folder, used, files).difference(own)
-        return lambda path: not is_below(path, foreign) and (
+        return lambda path: path not in lost and not is_below(path, foreign) and (
             is_below(path, (*small, *own)) or not is_below(path, rest))
 
     def packed(self, mounts: Mounts, containers: list[dict[str, Any]],
@@ -217,13 +218,20 @@ class Configuration:
         if not is_local or not former['files'] or self._files.kind(folder) != MISSING:
             return False
 
-        def without_folder(found: dict[str, Any]) -> bytes:
-            archive = base64.b64decode(found['files'])
-            packed = self._files.packed_digests(archive) if archive else {}
-            files = {path: each for path, each in packed.items() if not is_below(path, (folder,))}
-            return canonical([files, {key: found[key] for key in found if key not in _OF_FILES}])
+        inner = (folder, self._files.locally_real(folder))
 
-        return without_folder(request) == without_folder(former)
+        def without_folder(found: dict[str, Any]) -> bytes:
+            archive, files = base64.b64decode(found['files']), self._files
+            packed = [files.packed_digests(archive),
+                      files.packed_permissions(archive)] if archive else [{}, {}]
+            outside = [{path: each for path, each in its.items() if not is_below(path, inner)}
+                       for its in packed]
+            return canonical([outside, {key: found[key] for key in found if key not in _OF_FILES}])
+
+        # The former request also has the parents of the folder.
+        before = former.get('parents', {})
+        return without_folder(request) == without_folder(former) and all(
+            before.get(path, each) == each for path, each in request.get('parents', {}).items())
 
     def differ(self, request: dict[str, Any]) -> bool:
         """Whether the files of this host are not those of a request any more."""

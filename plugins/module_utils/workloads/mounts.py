@@ -6,12 +6,14 @@ from __future__ import annotations
 
 import posixpath
 import re
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from functools import lru_cache
+from typing import Any
 
 from ..engine.create_request import labels_of, name_of
 from ..errors import FilesError, NoSuchVolume
-from ..names import LABEL_DOCKER, LABEL_REPLICAS, LABEL_VOLUMES
+from ..names import COMPOSE_FILES, LABEL_DOCKER, LABEL_REPLICAS, LABEL_VOLUMES, OVERRIDE_FILES
 from ..notation import ALL, replica_count, word
 from .data import VOLUME, Data
 from .file_versions import is_below
@@ -255,6 +257,20 @@ def mounted_outside(containers, paths):
 def compose_files(containers, key='config_files'):
     """The paths of the Compose files of inspected containers, or those in another label of their project. Without the standard input."""
     return [posixpath.normpath(each) for each in _named_files(containers, key) if posixpath.basename(each) != '-']
+
+
+def lost_compose_files(containers: Sequence[dict[str, Any]], exists: Callable[[str], bool]) -> list[str]:
+    """Those Compose files of inspected containers that are gone, and that "docker compose up" would miss.
+
+    People delete override files, and rename docker-compose.yml to compose.yaml. That loses nothing while Compose finds a file in the project's folder,
+    unless the folder is wide: there a move brings only the files that the labels name, and deletes none.
+    """
+    folder = working_dir(containers)
+    missing = [path for path in compose_files(containers) if not exists(path)]
+    if missing and not is_wide(folder) and any(exists(posixpath.join(folder, name)) for name in COMPOSE_FILES):
+        optional = {posixpath.join(folder, name) for name in (*COMPOSE_FILES, *OVERRIDE_FILES)}
+        return [path for path in missing if path not in optional]
+    return missing
 
 
 def needed_files(containers):

@@ -191,6 +191,54 @@ def test_a_project_moves_with_a_renamed_file_that_compose_finds(name, moves):
     assert (path in fleet["h2"].host_files.content) == moves
 
 
+def on_h2(names, folder=FOLDER, others=()):
+    """A fleet in which shop, deployed from these Compose files, has moved to h2. A drain brings it back."""
+    fleet = Fleet()
+    for name in (*names, *others):
+        fleet["h1"].host_files.edit(f"{folder}/{name}", name)
+    up(fleet["h1"], {"web": ("web:1", "", {})}, {"web": {FILES: ",".join(f"{folder}/{each}" for each in names)}}, folder=folder)
+    if "compose.yaml" not in (*names, *others):
+        fleet["h1"].host_files.delete(f"{folder}/compose.yaml")
+    fleet.run(20)
+    assert command(fleet["h1"], "move", "shop", "h2")[0] == 0
+    fleet["h3"].call("drain.start", host="h3", by="ada")
+    return fleet
+
+
+@pytest.mark.parametrize("names", [["prod.yaml"], ["compose.yaml", "prod.yaml"], ["prod.yaml", "compose.yaml"]])
+def test_no_other_file_replaces_one_that_was_named_with_f(names):
+    fleet = on_h2(names, others=["compose.yaml"])
+    fleet["h2"].host_files.delete(f"{FOLDER}/prod.yaml")
+    fleet.run(70)
+    assert "prod.yaml is not on its host" in command(fleet["h1"], "move", "shop", "h1")[1]
+    drain(fleet, "h2")
+    assert fleet["h1"].host_files.content[f"{FOLDER}/prod.yaml"] == "prod.yaml"
+
+
+@pytest.mark.parametrize("is_requested", [False, True])
+def test_deleted_files_stay_deleted_after_the_compose_file_was_renamed(is_requested):
+    fleet = on_h2(["docker-compose.yml", "docker-compose.override.yml"], others=["html/customers.csv"])
+    files = fleet["h2"].host_files
+    files.rename(f"{FOLDER}/docker-compose.yml", OLD)
+    files.delete(f"{FOLDER}/docker-compose.override.yml")
+    files.delete(f"{FOLDER}/html/customers.csv")
+    fleet.run(70)
+    if is_requested:
+        assert command(fleet["h1"], "move", "shop", "h1")[0] == 0
+    else:
+        drain(fleet, "h2")
+    assert [each for each in fleet["h1"].host_files.content if each.startswith(FOLDER)] == [OLD]
+    assert "put it back" not in command(fleet["h1"], "why", "shop")[1]
+
+
+def test_in_a_shared_folder_a_deleted_override_file_refuses_a_move():
+    """A move deletes nothing there, so the file would apply again on h1."""
+    fleet = on_h2(["compose.yaml", "compose.override.yaml"], "/home/ada")
+    fleet["h2"].host_files.delete("/home/ada/compose.override.yaml")
+    fleet.run(70)
+    assert "compose.override.yaml is not on its host" in command(fleet["h1"], "move", "shop", "h1")[1]
+
+
 def test_only_the_folder_with_the_mounted_data_deploys_a_project_from_two_folders():
     fleet, folder = Fleet(), NEW.rpartition("/")[0]
     fleet["h1"].host_files.write(f"{folder}/uploads/a.png", "picture")

@@ -71,6 +71,12 @@ def digests(archive: bytes) -> dict[str, str]:
             for path, each in contents(archive).items()}
 
 
+def permissions(archive: bytes) -> dict[str, list[int]]:
+    """{path: [user id, group id, mode]} of everything in an archive."""
+    with opened(archive) as members:
+        return {'/' + member.name: [member.uid, member.gid, member.mode] for member in members}
+
+
 def digest_of(path: str) -> str:
     """The same for a path of this host; '' for a placeholder, or if nothing can be read."""
     try:

@@ -31,6 +31,7 @@ class DataFiles:
     changed_here_since = staticmethod(changed_here_since)
     contents = staticmethod(archives.contents)
     packed_digests = staticmethod(archives.digests)
+    packed_permissions = staticmethod(archives.permissions)
     created_ns = staticmethod(created_ns)
     delete = staticmethod(delete)
     exists = staticmethod(os.path.lexists)

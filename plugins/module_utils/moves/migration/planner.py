@@ -139,7 +139,7 @@ class Planner:
         reasons = pinned(self._workloads, workload, containers) + self._surroundings.blocking_reasons(workload, containers)
         if request.trigger in (ASKED, *FOR_BALANCE) and not request.version:
             # The application runs without them, so they must not hold up a drain or a failover. A new version brings its own.
-            reasons += self._surroundings.lost_files(name, containers)
+            reasons += self._surroundings.lost_files(name)
         # Only the inspector can tell.
         reasons += self._last_pass.view.lacks_data.get(name, ())
         verdict = self._ledger.check_content(name, workload.id, containers) if not reasons else None

@@ -152,14 +152,14 @@ class Surroundings:
         passed_on = self._passed_on() if found else ()
         return dependencies.pins(found, passed_on) if self._is_enforced() else ()
 
-    def lost_files(self, name: str, containers: Sequence[dict[str, Any]]) -> tuple[str, ...]:
+    def lost_files(self, name: str) -> tuple[str, ...]:
         """Why a move would leave the Compose file behind. Call ``blocking_reasons`` first.
 
         After "mv", Compose keeps unchanged containers, and their labels name the former folder.
         """
         def is_lost(dependency: Dependency) -> bool:
-            if dependency.kind == NO_COMPOSE_FILE and self._records.noted([dependency.subject]):
-                return not self._survey.has_compose_file(containers)
+            if dependency.kind == NO_COMPOSE_FILE:
+                return bool(self._records.noted([dependency.subject]))
             return dependency.kind == TWO_FOLDERS
 
         return tuple('%s, or set the label %s' % (each.text, each.overruling)

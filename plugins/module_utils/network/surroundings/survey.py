@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ...engine.create_request import name_of, ports_of
-from ...names import COMPOSE_FILES, LABEL_PROJECT, LABEL_SERVICE
+from ...names import LABEL_PROJECT, LABEL_SERVICE
 from ...workloads.data import VOLUME
 from ...workloads.file_versions import is_below
 from ...workloads.host_files import MISSING
@@ -20,6 +20,7 @@ from ...workloads.mounts import (
     Mounts,
     compose_files,
     is_wide,
+    lost_compose_files,
     mounted_outside,
     mounted_paths,
     working_dir,
@@ -116,17 +117,6 @@ class Survey:
         return Profile(labels, folder, tuple(map(name_of, containers)), found,
                        tuple(dict.fromkeys(path for each in containers for path in _paths(each))))
 
-    def has_compose_file(self, containers: Sequence[dict[str, Any]]) -> bool:
-        """Whether the project of inspected containers still has its main Compose file.
-
-        People delete override files, and rename docker-compose.yml to compose.yaml.
-        """
-        folder = working_dir(containers)
-        paths = [*compose_files(containers)[:1], *(
-            posixpath.join(folder, each) for each in COMPOSE_FILES if not is_wide(folder))]
-        return any(self._files.network_storage(each) or self._files.kind(each) != MISSING
-                   for each in paths)
-
     def _addresses(self, containers: Sequence[dict[str, Any]], mounts: Mounts,
                    facts: Facts) -> Iterator[Dependency]:
         services = {(each['Config'].get('Labels') or {}).get(LABEL_SERVICE) for each in containers}
@@ -163,7 +153,8 @@ class Survey:
                  mounts: Mounts) -> Iterator[Dependency]:
         files, folder = self._files, working_dir(containers)
         named = [each for each in compose_files(containers) if not files.network_storage(each)]
-        missing = [each for each in named if files.kind(each) == MISSING]
+        missing = lost_compose_files(containers, lambda path: bool(
+            files.network_storage(path) or files.kind(path) != MISSING))
         if _PORTAINER.fullmatch(folder) and (missing or folder.startswith('/data/')):
             yield Dependency(dependencies.MANAGER, 'Portainer')
             return

@@ -52,6 +52,12 @@ def test_the_folder_is_found_as_compose_does(tmp_path: Path, line: str, environm
     assert folder_of(words, here, environment) == str(tmp_path / folder)
 
 
+def test_an_override_file_need_not_be_named_like_the_compose_file(tmp_path: Path) -> None:
+    for name in ("compose.yaml", "docker-compose.override.yml", "docker-compose.override.yaml"):
+        (tmp_path / name).touch()
+    assert compose_files(split(["up"]), str(tmp_path), {}) == [str(tmp_path / "compose.yaml"), str(tmp_path / "docker-compose.override.yml")]
+
+
 def test_without_a_file_it_is_the_current_folder() -> None:
     assert folder_of(split(["up"]), "/proc", {}) == "/proc"
 

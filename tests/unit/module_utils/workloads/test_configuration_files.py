@@ -16,6 +16,7 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.configuration import Configuration
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import FOLDER, LARGE, HostFiles
+from ansible_collections.ringfleet.core.plugins.module_utils.workloads.mounts import Mounts
 
 MIB = 1 << 20
 
@@ -117,3 +118,26 @@ def test_a_sync_reaches_the_kernel(files, monkeypatch):
 def test_a_new_file_for_compose_counts_unless_a_mounted_path_is_lost(files, shop, mounted, counts):
     (shop / 'compose.override.yaml').touch()
     assert Configuration(files, None, None).has_other_names({str(shop): ['conf']}, [str(shop / mounted)]) == counts
+
+
+@pytest.mark.parametrize('parent', ['disk', 'link'])
+@pytest.mark.parametrize('protected', ['', 'keys', 'keys/key.pem'])
+def test_a_lost_folder_keeps_its_stored_files_unless_permissions_outside_it_change(files, tmp_path, parent, protected):
+    (tmp_path / 'disk').mkdir()
+    (tmp_path / 'link').symlink_to('disk')
+    folder, key = tmp_path / parent / 'shop', tmp_path / 'keys' / 'key.pem'
+    for path in (folder / 'compose.yaml', key):
+        path.parent.mkdir()
+        path.parent.chmod(0o755)
+        path.write_text('text')
+    config = {'Labels': {'com.docker.compose.project.working_dir': str(folder)}}
+    configuration = Configuration(files, None, None)
+
+    def request(*paths):
+        return {'containers': [{'config': config}], **configuration.packed(Mounts(tuple(map(str, paths))), [], False)}
+
+    former = request(folder, key)
+    shutil.rmtree(folder)
+    if protected:
+        (tmp_path / protected).chmod(0o700)
+    assert configuration.lacks_only_folder(request(key), former) == (not protected)
