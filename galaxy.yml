@@ -1,7 +1,7 @@
 ---
 namespace: ringfleet
 name: core
-version: 1.16.3
+version: 1.16.4
 readme: README.md
 authors:
   - the ringfleet.core authors

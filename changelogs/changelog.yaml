@@ -617,6 +617,25 @@ releases:
     fragments:
       - same-second.yml
     release_date: '2027-01-04'
+  1.16.4:
+    changes:
+      bugfixes:
+        - Commands - ``ringfleet why`` no longer advises putting back a deleted override
+          file, and ``ringfleet compose`` finds override files under all four names.
+        - Failover - a restart of the watcher still dropped the stored files of a
+          lost folder if its path had a symbolic link.
+        - Failover - while a project's folder was gone, new permissions of files that
+          it mounts from elsewhere were ignored.
+        - Moves - a project moved without a file that was named with ``-f`` if its
+          folder had another Compose file. A former host could lose its copy of that
+          file.
+        - Moves - after ``docker-compose.yml`` was renamed to ``compose.yaml``, deleted
+          files came back on a former host.
+      release_summary: More fixes for projects whose Compose files were moved, renamed
+        or deleted.
+    fragments:
+      - 1.16.4.yml
+    release_date: '2027-01-04'
   1.2.0:
     changes:
       breaking_changes:
