@@ -25,7 +25,7 @@ from ..engine.layer import ns_of
 from ..errors import FilesError, NoSuchContainer
 from ..lib.files.folders import parents
 from ..lib.files.record import Record
-from ..names import LABEL_PROJECT, workload_of
+from ..names import COMPOSE_FILES, LABEL_PROJECT, workload_of
 from ..store.encryption import canonical
 from .data import VOLUME, data_in
 from .file_versions import PERSONAL, hidden, is_below, is_settings
@@ -136,10 +136,9 @@ class Configuration:
         folder = working_dir(containers)
         if not folder or not files.noted([folder]):
             return bool
-        packed = files.packed_digests(base64.b64decode(request['files']))
-        lost = lost_compose_files(containers, lambda path: path in packed)
-        if files.noted(lost) and lost == compose_files(containers):
-            # The folder was moved or deleted on the other host. This one may have the last copy.
+        lost, has_last_copy = self._lost(containers, base64.b64decode(request['files']))
+        if has_last_copy and lost and lost == compose_files(containers):
+            # The folder was moved or deleted on the other host.
             return lambda _path: False
         # After a failover, the other host has never had the rest of a large folder.
         data = {each.path for each in data_in(request) if each.kind != VOLUME}
@@ -152,8 +151,22 @@ class Configuration:
                 named = [{'Config': {'Labels': other.labels}}]
                 used.update(other.mounts, [working_dir(named)], needed_files(named))
         foreign = inside(folder, used, files).difference(own)
-        return lambda path: path not in lost and not is_below(path, foreign) and (
+        staying = {*foreign, *lost, *map(files.locally_real, lost)}
+        return lambda path: not is_below(path, staying) and (
             is_below(path, (*small, *own)) or not is_below(path, rest))
+
+    def _lost(self, containers: list[dict[str, Any]], archive: bytes) -> tuple[list[str], bool]:
+        """The Compose files that an archive has lost, and whether only this host has one."""
+        files, named = self._files, compose_files(containers)
+        packed = files.packed_digests(archive)
+        paths = {*named, *(posixpath.join(working_dir(containers), each) for each in COMPOSE_FILES)}
+        # Files behind links are packed and noted under their real paths.
+        there = {path for path in paths if path in packed or files.locally_real(path) in packed}
+        here = {path for path in paths
+                if files.noted([path, files.locally_real(path)]) and files.kind(path) != MISSING}
+        # A file that this host has too is a leftover, not the new name of another.
+        found = there - here.difference(named)
+        return lost_compose_files(containers, lambda path: path in found), bool(here - there)
 
     def packed(self, mounts: Mounts, containers: list[dict[str, Any]],
                follows: bool) -> dict[str, Any]:

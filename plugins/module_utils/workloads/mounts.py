@@ -329,7 +329,7 @@ def project_files(containers, host_files, data, is_wanted=bool, is_stored=False)
         small = [each for each in host_files.children(folder) if each not in data and is_wanted(each)
                  if host_files.kind(each) == FILE and host_files.size(each) <= LIMIT // 64 and not _BUILD_FILE.search(posixpath.basename(each))]
         if is_stored and not _can_be_stored(host_files, tuple(small), sum(map(host_files.size, small))):
-            small = [each for each in small if each in named]
+            small = [each for each in small if each in named or posixpath.basename(each) in (*COMPOSE_FILES, *OVERRIDE_FILES)]
         return small, found
     return [path for path in named if is_wanted(path) and host_files.kind(path) != MISSING], []
 

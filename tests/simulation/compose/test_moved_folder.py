@@ -231,6 +231,31 @@ def test_deleted_files_stay_deleted_after_the_compose_file_was_renamed(is_reques
     assert "put it back" not in command(fleet["h1"], "why", "shop")[1]
 
 
+@pytest.mark.parametrize(("names", "leftover"), [
+    (["compose.yaml"], "docker-compose.yml"), (["prod.yaml", "compose.override.yaml"], "compose.yaml")])
+def test_a_leftover_file_is_not_taken_for_a_renamed_one(names, leftover):
+    fleet, gone = on_h2(names, others=[leftover, ".env"]), {f"{FOLDER}/{each}" for each in (*names, ".env")}
+    for path in gone:
+        fleet["h2"].host_files.delete(path)
+    fleet.run(70)
+    drain(fleet, "h2")
+    assert gone <= set(fleet["h1"].host_files.content)
+
+
+@pytest.mark.parametrize("is_lost", [False, True])
+def test_a_renamed_file_counts_in_later_moves(is_lost):
+    fleet, env = on_h2(["docker-compose.yml"], others=[".env", "notes.txt"]), f"{FOLDER}/.env"
+    fleet["h2"].host_files.rename(f"{FOLDER}/docker-compose.yml", OLD)
+    for target in ("h1", "h2"):
+        fleet.run(70)
+        assert command(fleet["h1"], "move", "shop", target)[0] == 0
+    for path in (env, OLD) if is_lost else (env,):
+        fleet["h2"].host_files.delete(path)
+    fleet.run(70)
+    drain(fleet, "h2")
+    assert OLD in fleet["h1"].host_files.content and (env in fleet["h1"].host_files.content) == is_lost
+
+
 def test_in_a_shared_folder_a_deleted_override_file_refuses_a_move():
     """A move deletes nothing there, so the file would apply again on h1."""
     fleet = on_h2(["compose.yaml", "compose.override.yaml"], "/home/ada")

@@ -16,7 +16,7 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.configuration import Configuration
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import FOLDER, LARGE, HostFiles
-from ansible_collections.ringfleet.core.plugins.module_utils.workloads.mounts import Mounts
+from ansible_collections.ringfleet.core.plugins.module_utils.workloads.mounts import Mounts, local_project_files
 
 MIB = 1 << 20
 
@@ -141,3 +141,35 @@ def test_a_lost_folder_keeps_its_stored_files_unless_permissions_outside_it_chan
     if protected:
         (tmp_path / protected).chmod(0o700)
     assert configuration.lacks_only_folder(request(key), former) == (not protected)
+
+
+def request_for(configuration, files, folder, names):
+    labels = {'com.docker.compose.project.working_dir': str(folder), 'com.docker.compose.project.config_files': ','.join(names)}
+    containers = [{'Config': {'Labels': labels, 'HostConfig': {}}}]
+    paths = local_project_files(containers, files, set())[0]
+    return {'containers': [{'config': containers[0]['Config']}], 'paths': paths, 'data': [], **configuration.packed(Mounts(tuple(paths)), containers, True)}
+
+
+@pytest.mark.parametrize('name', ['shop', 'parent/shop', 'link'])
+@pytest.mark.parametrize(('gone', 'deleted'), [(['prod.yaml'], ['.env']), (['compose.yaml', 'prod.yaml'], [])])
+def test_the_last_copy_of_a_compose_file_stays_under_any_path(files, shop, name, gone, deleted):
+    (shop.parent / 'parent').symlink_to('.')
+    (shop.parent / 'link').symlink_to('shop')
+    configuration, names = Configuration(files, Mock(containers=list), Mock()), ['compose.yaml', 'prod.yaml']
+    for each in (*names, '.env'):
+        (shop / each).write_text(each)
+    request_for(configuration, files, shop.parent / name, names)
+    for each in (*gone, '.env'):
+        (shop / each).unlink()
+    request = request_for(configuration, files, shop.parent / name, names)
+    for each in (*gone, '.env'):
+        (shop / each).write_text(each)
+    configuration.unpack(request, 'x')
+    assert [each for each in (*names, '.env') if not (shop / each).exists()] == deleted
+
+
+def test_a_renamed_compose_file_is_stored_however_many_files_lie_beside_it(files, shop):
+    (shop / 'compose.yaml').write_text('services: {}')
+    for number in range(90):
+        (shop / f'{number}.jpg').write_bytes(os.urandom(50000))
+    assert request_for(Configuration(files, None, None), files, shop, ['docker-compose.yml'])['paths'] == [str(shop / 'compose.yaml')]
