@@ -136,9 +136,8 @@ class Configuration:
         folder = working_dir(containers)
         if not folder or not files.noted([folder]):
             return bool
-        lost, has_last_copy = self._lost(containers, base64.b64decode(request['files']))
-        if has_last_copy and lost and lost == compose_files(containers):
-            # The folder was moved or deleted on the other host.
+        if self._has_lost_compose_file(containers, base64.b64decode(request['files'])):
+            # The folder was moved or emptied on the other host. This one may have the last copy.
             return lambda _path: False
         # After a failover, the other host has never had the rest of a large folder.
         data = {each.path for each in data_in(request) if each.kind != VOLUME}
@@ -151,22 +150,26 @@ class Configuration:
                 named = [{'Config': {'Labels': other.labels}}]
                 used.update(other.mounts, [working_dir(named)], needed_files(named))
         foreign = inside(folder, used, files).difference(own)
-        staying = {*foreign, *lost, *map(files.locally_real, lost)}
-        return lambda path: not is_below(path, staying) and (
+        return lambda path: not is_below(path, foreign) and (
             is_below(path, (*small, *own)) or not is_below(path, rest))
 
-    def _lost(self, containers: list[dict[str, Any]], archive: bytes) -> tuple[list[str], bool]:
-        """The Compose files that an archive has lost, and whether only this host has one."""
-        files, named = self._files, compose_files(containers)
-        packed = files.packed_digests(archive)
-        paths = {*named, *(posixpath.join(working_dir(containers), each) for each in COMPOSE_FILES)}
-        # Files behind links are packed and noted under their real paths.
-        there = {path for path in paths if path in packed or files.locally_real(path) in packed}
-        here = {path for path in paths
-                if files.noted([path, files.locally_real(path)]) and files.kind(path) != MISSING}
-        # A file that this host has too is a leftover, not the new name of another.
-        found = there - here.difference(named)
-        return lost_compose_files(containers, lambda path: path in found), bool(here - there)
+    def _has_lost_compose_file(self, containers: list[dict[str, Any]], archive: bytes) -> bool:
+        """Whether an archive has lost a Compose file that this host has had."""
+        files, folder, named = self._files, working_dir(containers), compose_files(containers)
+        packed, real = files.packed_digests(archive), files.locally_real(folder)
+        default = {posixpath.join(folder, each) for each in COMPOSE_FILES}
+        # A folder behind a link is packed and noted under its real path.
+        spellings = {path: [path, real + path[len(folder):]] if is_below(path, (folder,))
+                     else [path] for path in (*named, *default)}
+        there = {path for path, its in spellings.items() if any(each in packed for each in its)}
+        known = {path for path, its in spellings.items() if files.noted(its)}
+        if any(files.network_storage(path) or files.kind(path) != MISSING
+               for path in (default & known).intersection(named) - there):
+            # This host has had both files, so the other is a leftover and not a new name.
+            there -= known.difference(named)
+        lost = set(lost_compose_files(containers, lambda path: path in there))
+        # The labels keep the former name of a renamed file.
+        return bool(lost & known or lost & default and known & default)
 
     def packed(self, mounts: Mounts, containers: list[dict[str, Any]],
                follows: bool) -> dict[str, Any]:

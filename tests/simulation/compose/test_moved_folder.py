@@ -244,16 +244,26 @@ def test_a_leftover_file_is_not_taken_for_a_renamed_one(names, leftover):
 
 @pytest.mark.parametrize("is_lost", [False, True])
 def test_a_renamed_file_counts_in_later_moves(is_lost):
-    fleet, env = on_h2(["docker-compose.yml"], others=[".env", "notes.txt"]), f"{FOLDER}/.env"
+    fleet, env = on_h2(["docker-compose.yml", "compose.override.yml"], others=[".env"]), f"{FOLDER}/.env"
     fleet["h2"].host_files.rename(f"{FOLDER}/docker-compose.yml", OLD)
     for target in ("h1", "h2"):
         fleet.run(70)
         assert command(fleet["h1"], "move", "shop", target)[0] == 0
-    for path in (env, OLD) if is_lost else (env,):
+    for path in (env, OLD if is_lost else f"{FOLDER}/compose.override.yml"):
         fleet["h2"].host_files.delete(path)
     fleet.run(70)
     drain(fleet, "h2")
     assert OLD in fleet["h1"].host_files.content and (env in fleet["h1"].host_files.content) == is_lost
+
+
+def test_a_former_host_without_the_compose_file_keeps_the_rest():
+    fleet, env = on_h2(["compose.yaml"], others=[".env", "notes.txt"]), f"{FOLDER}/.env"
+    fleet["h1"].host_files.rename(OLD, f"{OLD}.off")
+    for path in (OLD, env):
+        fleet["h2"].host_files.delete(path)
+    fleet.run(70)
+    drain(fleet, "h2")
+    assert env in fleet["h1"].host_files.content
 
 
 def test_in_a_shared_folder_a_deleted_override_file_refuses_a_move():

@@ -151,7 +151,7 @@ def request_for(configuration, files, folder, names):
 
 
 @pytest.mark.parametrize('name', ['shop', 'parent/shop', 'link'])
-@pytest.mark.parametrize(('gone', 'deleted'), [(['prod.yaml'], ['.env']), (['compose.yaml', 'prod.yaml'], [])])
+@pytest.mark.parametrize(('gone', 'deleted'), [([], ['.env']), (['prod.yaml'], []), (['compose.yaml', 'prod.yaml'], [])])
 def test_the_last_copy_of_a_compose_file_stays_under_any_path(files, shop, name, gone, deleted):
     (shop.parent / 'parent').symlink_to('.')
     (shop.parent / 'link').symlink_to('shop')
@@ -166,6 +166,17 @@ def test_the_last_copy_of_a_compose_file_stays_under_any_path(files, shop, name,
         (shop / each).write_text(each)
     configuration.unpack(request, 'x')
     assert [each for each in (*names, '.env') if not (shop / each).exists()] == deleted
+
+
+def test_a_lost_link_to_a_compose_file_deletes_nothing(files, shop):
+    configuration, link, env = Configuration(files, Mock(containers=list), Mock()), shop / 'compose.yaml', shop / '.env'
+    (shop / 'prod.yaml').write_text('services: {}')
+    request = request_for(configuration, files, shop, ['compose.yaml'])
+    link.symlink_to('prod.yaml')
+    env.write_text('A=1')
+    request_for(configuration, files, shop, ['compose.yaml'])
+    configuration.unpack(request, 'x')
+    assert link.exists() and env.exists()
 
 
 def test_a_renamed_compose_file_is_stored_however_many_files_lie_beside_it(files, shop):
