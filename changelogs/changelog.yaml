@@ -623,7 +623,7 @@ releases:
         - Commands - ``ringfleet why`` no longer advises putting back a deleted override
           file, and ``ringfleet compose`` finds override files under all four names.
         - Failover - a restart of the watcher still dropped the stored files of a
-          lost folder that lay behind a symbolic link.
+          lost folder that was reached through a symlink.
         - Failover - while a project's folder was gone, new permissions of files that
           it mounts from elsewhere were ignored.
         - Moves - a project moved without a file that was named with ``-f`` if its

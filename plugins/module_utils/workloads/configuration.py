@@ -38,6 +38,7 @@ from .mounts import (
     is_wide,
     local_project_files,
     lost_compose_files,
+    may_exist,
     mount_sources,
     mounted_outside,
     mounted_paths,
@@ -137,7 +138,7 @@ class Configuration:
         if not folder or not files.noted([folder]):
             return bool
         if self._has_lost_compose_file(containers, base64.b64decode(request['files'])):
-            # The folder was moved or emptied on the other host. This one may have the last copy.
+            # The folder was moved or emptied on the other host. This host may have the last copy.
             return lambda _path: False
         # After a failover, the other host has never had the rest of a large folder.
         data = {each.path for each in data_in(request) if each.kind != VOLUME}
@@ -154,21 +155,20 @@ class Configuration:
             is_below(path, (*small, *own)) or not is_below(path, rest))
 
     def _has_lost_compose_file(self, containers: list[dict[str, Any]], archive: bytes) -> bool:
-        """Whether an archive has lost a Compose file that this host has had."""
+        """Whether an archive lacks a required Compose file that this host had before."""
         files, folder, named = self._files, working_dir(containers), compose_files(containers)
         packed, real = files.packed_digests(archive), files.locally_real(folder)
         default = {posixpath.join(folder, each) for each in COMPOSE_FILES}
-        # A folder behind a link is packed and noted under its real path.
+        # Archives and records may use the folder's resolved path if it contains a symlink.
         spellings = {path: [path, real + path[len(folder):]] if is_below(path, (folder,))
                      else [path] for path in (*named, *default)}
         there = {path for path, its in spellings.items() if any(each in packed for each in its)}
         known = {path for path, its in spellings.items() if files.noted(its)}
-        if any(files.network_storage(path) or files.kind(path) != MISSING
-               for path in (default & known).intersection(named) - there):
-            # This host has had both files, so the other is a leftover and not a new name.
+        if any(may_exist(path, files) for path in (default & known).intersection(named) - there):
+            # Both files existed on this host, so the packed one is a leftover, not a rename.
             there -= known.difference(named)
         lost = set(lost_compose_files(containers, lambda path: path in there))
-        # The labels keep the former name of a renamed file.
+        # After a rename, the container labels still have the old file name.
         return bool(lost & known or lost & default and known & default)
 
     def packed(self, mounts: Mounts, containers: list[dict[str, Any]],
@@ -223,7 +223,7 @@ class Configuration:
                    for name in set(before) ^ set(self._names(folder))}
         # The watcher does not see the devices of its host.
         return any(map(_FOR_COMPOSE.fullmatch, changed)) and all(
-            files.network_storage(path) or files.kind(path) != MISSING
+            may_exist(path, files)
             for path in (*names, *mounted) if path and not is_below(path, ('/dev',)))
 
     def lacks_only_folder(self, request: dict[str, Any], former: dict[str, Any]) -> bool:
@@ -244,7 +244,7 @@ class Configuration:
                        for its in packed]
             return canonical([outside, {key: found[key] for key in found if key not in _OF_FILES}])
 
-        # The former request also has the parents of the folder.
+        # Compare only the remaining parents: the old request also lists those of the lost folder.
         before = former.get('parents', {})
         return without_folder(request) == without_folder(former) and all(
             before.get(path, each) == each for path, each in request.get('parents', {}).items())

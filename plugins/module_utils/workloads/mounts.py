@@ -17,7 +17,7 @@ from ..names import COMPOSE_FILES, LABEL_DOCKER, LABEL_REPLICAS, LABEL_VOLUMES, 
 from ..notation import ALL, replica_count, word
 from .data import VOLUME, Data
 from .file_versions import is_below
-from .host_files import FILE, FOLDER, LIMIT, MISSING, SPECIAL
+from .host_files import FILE, FOLDER, LIMIT, MISSING, SPECIAL, HostFiles
 from .placeholders import is_placeholder
 
 # Compared before symbolic links are resolved: /etc/localtime leads into /usr/share.
@@ -259,11 +259,16 @@ def compose_files(containers, key='config_files'):
     return [posixpath.normpath(each) for each in _named_files(containers, key) if posixpath.basename(each) != '-']
 
 
-def lost_compose_files(containers: Sequence[dict[str, Any]], exists: Callable[[str], bool]) -> list[str]:
-    """Those Compose files of inspected containers that are gone, and that "docker compose up" would miss.
+def may_exist(path: str, host_files: HostFiles) -> bool:
+    """Whether a path exists or is on network storage. Checking there would hang while the server is down."""
+    return bool(host_files.network_storage(path) or host_files.kind(path) != MISSING)
 
-    People delete override files, and rename docker-compose.yml to compose.yaml. That loses nothing while Compose finds a file in the project's folder,
-    unless the folder is wide: there a move brings only the files that the labels name, and deletes none.
+
+def lost_compose_files(containers: Sequence[dict[str, Any]], exists: Callable[[str], bool]) -> list[str]:
+    """The missing Compose files of inspected containers that "docker compose up" still needs.
+
+    Users delete override files, and rename docker-compose.yml to compose.yaml. Neither counts if Compose still finds a file in the project's folder.
+    In a shared folder such as /srv both count, because a move copies only the files in the labels and deletes nothing.
     """
     folder = working_dir(containers)
     missing = [path for path in compose_files(containers) if not exists(path)]

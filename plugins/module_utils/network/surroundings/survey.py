@@ -21,6 +21,7 @@ from ...workloads.mounts import (
     compose_files,
     is_wide,
     lost_compose_files,
+    may_exist,
     mounted_outside,
     mounted_paths,
     working_dir,
@@ -153,8 +154,7 @@ class Survey:
                  mounts: Mounts) -> Iterator[Dependency]:
         files, folder = self._files, working_dir(containers)
         named = [each for each in compose_files(containers) if not files.network_storage(each)]
-        missing = lost_compose_files(containers, lambda path: bool(
-            files.network_storage(path) or files.kind(path) != MISSING))
+        missing = lost_compose_files(containers, lambda path: may_exist(path, files))
         if _PORTAINER.fullmatch(folder) and (missing or folder.startswith('/data/')):
             yield Dependency(dependencies.MANAGER, 'Portainer')
             return

@@ -179,7 +179,7 @@ def test_a_lost_link_to_a_compose_file_deletes_nothing(files, shop):
     assert link.exists() and env.exists()
 
 
-def test_a_renamed_compose_file_is_stored_however_many_files_lie_beside_it(files, shop):
+def test_a_renamed_compose_file_is_stored_in_a_folder_with_many_files(files, shop):
     (shop / 'compose.yaml').write_text('services: {}')
     for number in range(90):
         (shop / f'{number}.jpg').write_bytes(os.urandom(50000))
