@@ -27,8 +27,8 @@ from ..model import RUNNING, WorkloadRow
 from ..names import UP
 from ..store.interface import Store
 from ..workloads import networks, start_order
-from ..workloads.host_files import MISSING, HostFiles
-from ..workloads.mounts import is_temporary, mounted_only_by_others
+from ..workloads.host_files import HostFiles
+from ..workloads.mounts import is_temporary, may_exist, mounted_only_by_others
 from ..workloads.workloads import Workloads, stop_timeout_s
 from .stops import Stops
 
@@ -185,7 +185,7 @@ class Starter:
         # The watcher does not see the devices of its host.
         return [path for path, volume in paths.items()
                 if path and not (path + '/').startswith(_KERNEL)
-                if not self._files.network_storage(path) and self._files.kind(path) == MISSING
+                if not may_exist(path, self._files)
                 if not is_temporary(path, self._files)
                 if not volume or self._workloads.data.is_plain(volume)]
 
