@@ -141,6 +141,8 @@ class StandbyCopies(FromDict):
             return ''
         if copy.is_changed:
             return 'somebody has changed it'
+        if copy.is_superseded:
+            return 'the data was restored or replaced since'
         return 'it was made before the last deployment' if copy.deployment and self.deployment not in ('', copy.deployment) else ''
 
     def aged(self, seconds):
@@ -178,14 +180,14 @@ class StandbyCopies(FromDict):
         if not self.hosts:
             return '; '.join(data)
         newest = self.newest
+        if newest.is_superseded and not self.is_forced:
+            return 'its data was restored or replaced, and has not been copied since (to start the former data: ringfleet use-copy)'
         flaw = self.flaw(newest)
         if flaw:
             return 'the newest copy of its data does not count: %s (to start it anyway: ringfleet use-copy)' % flaw
         if _age_s(newest, report) <= self.max_age_s:
             has_witness = any(row.host in self.hosts and WITNESS in row.facts for row in rows)
             return 'the hosts with copies of its data are down%s: %s' % (' or witnesses' if has_witness else '', ', '.join(sorted(self.hosts)))
-        if newest.is_superseded:
-            return 'its data was restored or replaced, and has not been copied since (to start the former data: ringfleet use-copy)'
         return 'the newest copy of its data is %d min old, and ringfleet.standby.max_age allows %d min (to start it anyway: ringfleet use-copy)' % (
             _age_s(newest, report) // 60, self.max_age_s // 60)
 

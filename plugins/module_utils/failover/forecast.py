@@ -18,6 +18,7 @@ from ..cluster.detector.liveness import HEARTBEAT
 from ..cluster.detector.range_quorum import Quorums
 from ..cluster.host_states import NORMAL
 from ..cluster.leases import lease_rules
+from ..cluster.load.load_report import for_failover
 from ..cluster.membership import Membership
 from ..cluster.scheduler.evacuate import Leaver, pinned
 from ..cluster.scheduler.rehearse import Rehearsal
@@ -89,7 +90,7 @@ class Forecast:
     def describe(self, hosts):
         """The forecast as plain objects, one for each of these members."""
         rehearsal = Rehearsal(self._scheduler.views('', self._scheduler.moving(rows=self._rows.values())), self._config.weights())
-        copies, refusals, reports = all_copies(self._store), self._refusals.all(), self._scheduler.reports_of(hosts)
+        copies, refusals, reports = all_copies(self._store), self._refusals.all(), self._reports(hosts)
         found = []
         for host in dict.fromkeys(hosts):
             leavers = [leaver_of(row, reports[host].get(row.name), self._hosts, copies.get(row.name, StandbyCopies()),
@@ -108,6 +109,11 @@ class Forecast:
             found.append(dict(plan, costs=costs, before=before, after=dict(before, **after)))
         return found
 
+    def _reports(self, hosts):
+        """{host: {workload: the LoadReport that its failover would use, or None}}."""
+        shared = self._scheduler.reports_of(hosts)
+        return {host: {row.name: for_failover(row, shared[host].get(row.name), self._has_data) for row in self._owned.get(host, ())} for host in hosts}
+
     def _cost(self, row, report, copies, choice, can_start):
         """The Cost of a workload as a plain object. :param choice: as in its Departure."""
         able = {each.host for each in choice.scores if not each.excluded} if choice else ()
@@ -121,7 +127,7 @@ class Forecast:
         lags = [lag_ms / 1000.0 + silent_s for host, lag_ms in load.log_lag_ms.get(row.name, {}).items()
                 if host in hosts and copies.hosts[host].generation == copy.generation]
         # The inspection of a pinned workload may have ended before it came to the data.
-        has_data = bool(report and report.data) or (report is None or bool(report.pinned)) and row.name in self._with_data
+        has_data = report is not None and bool(report.data or report.pinned and self._has_data(row))
         exposure = Exposure(
             mode=mode_in_force(row, copies.failover) if copy else '', has_lease=row.exclusive, has_data=has_data, copy=copy,
             log_lag_s=min(lags, default=None), is_ahead_of_files=row.name in load.ahead_of_files, can_start=can_start and (bool(copy) or not has_data),
@@ -129,6 +135,9 @@ class Forecast:
             boot_wait_until=max((self._last_load(host)[0].boot_wait_until for host in self._backups.get(row.owner, ()) if copy), default=0))
         cost = cost_of(exposure, self._settings, self._clock.wall())
         return dict(cost.to_dict(), name=row.name, host=row.owner, text=str(cost))
+
+    def _has_data(self, row):
+        return row.name in self._with_data
 
     @cached_property
     def _with_data(self):

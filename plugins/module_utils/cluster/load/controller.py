@@ -30,6 +30,11 @@ def _has_standby(labels):
         return False
 
 
+def _is_inspected(view, name):
+    """The target of a move inspects a workload only after that move has ended."""
+    return name not in view.uninspected and view.rows[name].move_to != view.rows[name].owner
+
+
 class LoadMonitor:
     """Measures with ``sample`` and answers from the last sample.
 
@@ -82,6 +87,7 @@ class LoadMonitor:
         self._since = {ids: self._since.get(ids, now) for ids in map(_ids, own)}
         self._reports = tuple(replace(combine(workload, parts), pinned=view.pinned.get(workload.name, ()), data=view.data.get(workload.name, ()),
                                       deployed_s=self._deployed_s(workload, now), standby=_has_standby(workload.labels),
+                                      inspected=_is_inspected(view, workload.name),
                                       **move_options(workload.labels, view.devices.get(workload.name, ()), is_replica(workload.name)))
                               for workload, parts in found if parts)
 

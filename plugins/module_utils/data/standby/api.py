@@ -117,6 +117,5 @@ def _why_unusable(copies, copy, now, is_on_witness):
     """Why a failover would not start a StandbyCopy, or ''."""
     if is_on_witness:
         return 'a witness runs no applications'
-    if now - copy.taken_at > copies.max_age_s * 1000:
-        return 'the data was restored or replaced since' if copy.is_superseded else 'it is older than ringfleet.standby.max_age'
-    return copies.flaw(copy)
+    is_old = now - copy.taken_at > copies.max_age_s * 1000
+    return copies.flaw(copy) or ('it is older than ringfleet.standby.max_age' if is_old else '')
