@@ -219,7 +219,7 @@ class LoadReport(FromDict):
     # Seconds since its containers have changed (-1 from older hosts), and whether it has the label ringfleet.standby.
     deployed_s: int = -1
     standby: bool = False
-    # False while ``data`` may be empty only because its containers have not been inspected yet.
+    # False while ``data`` and ``pinned`` may be empty only because its containers have not been inspected yet.
     inspected: bool = True
 
 

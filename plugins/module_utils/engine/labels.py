@@ -121,6 +121,14 @@ def standby_s(labels):
     return period_s
 
 
+def has_standby(labels):
+    """Whether the labels ask for copies. An invalid value does not; the reconciler reports it."""
+    try:
+        return bool(standby_s(labels))
+    except LabelError:
+        return False
+
+
 def standby_max_age_s(labels):
     """How old a copy of the data may be for a failover, in seconds. :raises LabelError: if the value is no duration."""
     return _seconds(labels, LABEL_STANDBY_MAX_AGE) or _MAX_PERIODS * (standby_s(labels) and max(standby_s(labels), STRETCHED_S))

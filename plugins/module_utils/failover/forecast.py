@@ -18,20 +18,24 @@ from ..cluster.detector.liveness import HEARTBEAT
 from ..cluster.detector.range_quorum import Quorums
 from ..cluster.host_states import NORMAL
 from ..cluster.leases import lease_rules
-from ..cluster.load.load_report import for_failover
 from ..cluster.membership import Membership
 from ..cluster.scheduler.evacuate import Leaver, pinned
 from ..cluster.scheduler.rehearse import Rehearsal
+from ..cluster.spec_store import kept_if_any
 from ..cluster.standby_copies import StandbyCopies, all_copies
 from ..data.ledger import names_with_data
 from ..engine.failover_label import MANUAL, mode_in_force
+from ..engine.labels import has_standby
+from ..errors import SealError
 from ..lib.clock import Clock
-from ..model import RUNNING, HostLoad, HostRow, WorkloadRow
+from ..model import RUNNING, HostLoad, HostRow, LoadReport, WorkloadRow
 from ..moves.migration.cluster_snapshot import ClusterSnapshot, need_of
 from ..names import DRILL
 from ..settings import Settings
 from ..store.interface import Store
 from ..store.partitioner import token_of
+from ..workloads.data import bound_to_host
+from ..workloads.pinned import is_pinned
 from .cost import Exposure, cost_of
 from .obstacles import NO_PLACE, UNDER_WAY, obstacle
 from .pending import NO_LEASE, STOPPED_BY_USER
@@ -63,7 +67,8 @@ class Forecast:
     """
 
     def __init__(self, accept, *, arming: Arming, config: ClusterConfig, detector: FailureDetector, is_spare_replica: Callable[..., bool], members: Membership,
-                 refusals: FleetRefusals, scheduler: ClusterSnapshot, settings: Settings, store: Store, clock: Clock, heartbeats: Heartbeats):
+                 refusals: FleetRefusals, scheduler: ClusterSnapshot, settings: Settings, store: Store, clock: Clock, heartbeats: Heartbeats, key: bytes):
+        self._key = key
         self._clock = clock
         self._heartbeats = heartbeats
         self._members = members
@@ -90,12 +95,13 @@ class Forecast:
     def describe(self, hosts):
         """The forecast as plain objects, one for each of these members."""
         rehearsal = Rehearsal(self._scheduler.views('', self._scheduler.moving(rows=self._rows.values())), self._config.weights())
-        copies, refusals, reports = all_copies(self._store), self._refusals.all(), self._reports(hosts)
+        copies, refusals, reports = all_copies(self._store), self._refusals.all(), self._scheduler.reports_of(hosts)
         found = []
         for host in dict.fromkeys(hosts):
+            running = [row for row in self._owned.get(host, ()) if row.desired_state == RUNNING]
+            reports[host] = {row.name: self._with_obstacles(row, reports[host].get(row.name)) for row in running}
             leavers = [leaver_of(row, reports[host].get(row.name), self._hosts, copies.get(row.name, StandbyCopies()),
-                                 refusals.against(row.name, self._backups.get(host, ())))
-                       for row in self._owned.get(host, ()) if row.desired_state == RUNNING]
+                                 refusals.against(row.name, self._backups.get(host, ()))) for row in running]
             departures, after = rehearsal.of(self._scheduler.origin(host), leavers)
             # For every host of a large fleet the utilisation of all others would be millions of figures.
             shown = rehearsal.before if len(hosts) * len(rehearsal.before) <= _MOST_FIGURES else after
@@ -109,10 +115,23 @@ class Forecast:
             found.append(dict(plan, costs=costs, before=before, after=dict(before, **after)))
         return found
 
-    def _reports(self, hosts):
-        """{host: {workload: the LoadReport that its failover would use, or None}}."""
-        shared = self._scheduler.reports_of(hosts)
-        return {host: {row.name: for_failover(row, shared[host].get(row.name), self._has_data) for row in self._owned.get(host, ())} for host in hosts}
+    def _with_obstacles(self, row, report):
+        """The LoadReport of a workload, or None, with the obstacles that the planner of its failover would find in its specification.
+
+        After a deployment, a restore or a move, its host needs some seconds to inspect the new containers and to report on them.
+        """
+        if report is not None and report.inspected and report.instance == row.instance:
+            return report
+        # As in Rescheduler.report.
+        known = report or LoadReport(row.name, sampled_at=row.moved_at)
+        try:
+            spec = kept_if_any(self._store, self._key, row.name, row.spec_hash)
+        except SealError as exc:
+            return replace(known, pinned=(exc.message,))
+        if spec is None:
+            return report
+        pins = ('it is pinned to its host',) if is_pinned(spec.request) else ()
+        return replace(known, data=known.data or bound_to_host(spec.request, row.exclusive), pinned=known.pinned or pins, standby=has_standby(spec.labels))
 
     def _cost(self, row, report, copies, choice, can_start):
         """The Cost of a workload as a plain object. :param choice: as in its Departure."""
@@ -127,7 +146,7 @@ class Forecast:
         lags = [lag_ms / 1000.0 + silent_s for host, lag_ms in load.log_lag_ms.get(row.name, {}).items()
                 if host in hosts and copies.hosts[host].generation == copy.generation]
         # The inspection of a pinned workload may have ended before it came to the data.
-        has_data = report is not None and bool(report.data or report.pinned and self._has_data(row))
+        has_data = bool(report and report.data) or (report is None or bool(report.pinned)) and row.name in self._with_data
         exposure = Exposure(
             mode=mode_in_force(row, copies.failover) if copy else '', has_lease=row.exclusive, has_data=has_data, copy=copy,
             log_lag_s=min(lags, default=None), is_ahead_of_files=row.name in load.ahead_of_files, can_start=can_start and (bool(copy) or not has_data),
@@ -135,9 +154,6 @@ class Forecast:
             boot_wait_until=max((self._last_load(host)[0].boot_wait_until for host in self._backups.get(row.owner, ()) if copy), default=0))
         cost = cost_of(exposure, self._settings, self._clock.wall())
         return dict(cost.to_dict(), name=row.name, host=row.owner, text=str(cost))
-
-    def _has_data(self, row):
-        return row.name in self._with_data
 
     @cached_property
     def _with_data(self):

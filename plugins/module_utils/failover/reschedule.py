@@ -13,13 +13,13 @@ from itertools import product
 
 from ..cluster.detector.detector import FailureDetector
 from ..cluster.leases.failsafe_time import FailsafeTime
-from ..cluster.load.load_report import for_failover
 from ..cluster.membership import Membership
 from ..cluster.scheduler.cooldown import DOWN as TRIGGER
 from ..cluster.scheduler.decision_log import Considered, DecisionLog
 from ..cluster.standby_copies import StandbyCopies, all_copies
 from ..lib.clock import Clock
 from ..lib.workers import Hurry
+from ..model import LoadReport
 from ..moves.migration import state_machine
 from ..moves.migration.cluster_snapshot import FEW_REPORTS, ClusterSnapshot, need_of
 from ..moves.migration.planner import choice_for
@@ -118,7 +118,11 @@ class Rescheduler:
 
     def report(self, row):
         """The last LoadReport of a workload that its failed host shared, or None."""
-        return for_failover(row, self._hosts(row.owner)[2].get(row.name), lambda each: bool(self.copies(each).hosts))
+        found = self._hosts(row.owner)[2].get(row.name)
+        if found is None and self.copies(row).hosts:
+            # Its host has failed right after a move. The workload has written until then.
+            return LoadReport(row.name, data=('only its host has its data',), sampled_at=row.moved_at)
+        return found
 
     def copies(self, row):
         """The StandbyCopies of a workload, read once a pass.

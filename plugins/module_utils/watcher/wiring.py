@@ -959,7 +959,7 @@ class Watcher:
         """A Forecast from the ring as it is now. Raises as the store does."""
         return Forecast(
             accept, is_spare_replica=self.replicas.is_spare, arming=self.arming, config=self.config,
-            clock=self.clock, heartbeats=self.heartbeats,
+            clock=self.clock, heartbeats=self.heartbeats, key=self.key,
             detector=self.detector, members=self.members, refusals=self.refusals,
             scheduler=self.scheduler, settings=self.settings, store=self.store)
 

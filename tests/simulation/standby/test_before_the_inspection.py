@@ -10,8 +10,10 @@ from simulator.fake_images import image_of
 from simulator.fixtures import standby
 from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.exclusive import power_off
-from simulator.fixtures.history import deploy, fleet_with_history, read, restore, write
+from simulator.fixtures.history import CONTAINER, deploy, fleet_with_history, problems, read, restore, running, write
 from simulator.fleet import TICK_S, Fleet
+
+MANAGED = {"ringfleet.managed": "true"}
 
 
 def hold_inspections(host, monkeypatch):
@@ -38,6 +40,12 @@ def never_well(fleet, seconds=15):
         fleet.run(TICK_S)
 
 
+def fail_over(fleet, lost):
+    """Returns the new host of the shop."""
+    fleet.run_until(lambda: fleet.row("shop").owner != lost and not fleet.row("shop").move)
+    return fleet[fleet.row("shop").owner]
+
+
 @pytest.fixture(params=[hold_inspections, hold_reports])
 def restored(request, monkeypatch):
     """The shop had the data "mistake", which its copies still have."""
@@ -59,18 +67,16 @@ def test_status_waits_for_the_copy_of_restored_data(restored, monkeypatch):
     monkeypatch.undo()
     restored.run_until(lambda: is_well(restored["h3"]), 90)
     power_off(restored["h1"])
-    restored.run_until(lambda: restored.row("shop").owner != "h1" and not restored.row("shop").move)
-    assert read(restored[restored.row("shop").owner]) == "first"
+    assert read(fail_over(restored, "h1")) == "first"
 
 
 def test_only_a_person_starts_the_data_that_a_restore_has_replaced(restored):
     power_off(restored["h1"])
     restored.run(300)
     assert restored.row("shop").owner == "h1"
-    assert "its data was restored or replaced, and has not been copied since" in ringfleet(restored["h3"], "status", code=1)
+    assert "Still down: shop" in ringfleet(restored["h3"], "status", code=1)
     restored["h3"].call("standby.use", name="shop")
-    restored.run_until(lambda: restored.row("shop").owner != "h1" and not restored.row("shop").move)
-    assert read(restored[restored.row("shop").owner]) == "mistake"
+    assert read(fail_over(restored, "h1")) == "mistake"
 
 
 def test_status_waits_for_the_first_copy(monkeypatch):
@@ -81,27 +87,45 @@ def test_status_waits_for_the_first_copy(monkeypatch):
     never_well(fleet)
 
 
-@pytest.mark.parametrize("is_moved", [False, True])
-def test_data_without_copies_stays_a_risk_after_a_deployment_or_a_move(monkeypatch, is_moved):
+def fleet_without_copies(*binds):
     fleet = Fleet()
     for host in fleet.hosts.values():
         host.engine.add_image(image_of("db:1"))
     standby.write(fleet["h1"], "row 1")
-    fleet["h1"].engine.run("db", "db:1", {"ringfleet.managed": "true"}, Binds=["rows:/var/lib/db"])
+    fleet["h1"].engine.run("db", "db:1", MANAGED, Binds=list(binds))
     fleet.run(30)
+    return fleet
+
+
+@pytest.mark.parametrize("is_moved", [False, True])
+def test_data_without_copies_stays_a_risk_after_a_deployment_or_a_move(monkeypatch, is_moved):
+    fleet = fleet_without_copies("rows:/var/lib/db")
     hold_inspections(fleet["h2" if is_moved else "h1"], monkeypatch)
     if is_moved:
         fleet["h1"].call("move.ask", name="db", target="h2")
     else:
-        standby.recreate(fleet["h1"], {"ringfleet.managed": "true"})
+        standby.recreate(fleet["h1"], MANAGED)
     never_well(fleet, 30)
 
 
-def test_an_application_that_has_given_up_its_data_fails_over():
+def test_a_pinned_application_stays_a_risk_without_a_report(monkeypatch):
+    fleet = fleet_without_copies("/var/run/docker.sock:/var/run/docker.sock")
+    hold_reports(fleet["h1"], monkeypatch)
+    never_well(fleet)
+
+
+@pytest.mark.parametrize("binds", [[], ["/mnt/nas/db:/var/lib/db"]], ids=["no data", "network storage"])
+def test_former_data_is_no_obstacle(monkeypatch, binds):
     fleet = fleet_with_history()
-    deploy(fleet["h1"], "db:2", has_data=False)
-    fleet.run_until(lambda: fleet.row("shop").image == "db:2")
-    fleet.run(30)
-    assert is_well(fleet["h3"])
-    power_off(fleet["h1"])
-    fleet.run_until(lambda: fleet.row("shop").owner != "h1" and not fleet.row("shop").move)
+    for host in fleet.hosts.values():
+        host.host_files.edit("/mnt/nas/db/.keep", "")
+        host.host_files.storage["/mnt/nas/db"] = "nfs4, nas:/db"
+    deploy(fleet["h1"], "db:2", has_data=bool(binds), Binds=binds)
+    fleet.run(90)
+    hold_inspections(fleet["h2"], monkeypatch)
+    fleet["h1"].call("move.ask", name="shop", target="h2")
+    for _tick in range(int(20 / TICK_S)):
+        fleet.run(TICK_S)
+        assert problems(fleet) == []
+    power_off(fleet["h2"])
+    assert running(fail_over(fleet, "h2")) == {CONTAINER: "db:2"}

@@ -53,19 +53,6 @@ def completed(report, last):
                    pinned=report.pinned or last.pinned, data=report.data or last.data, rules=last.rules, inspected=report.inspected or last.inspected)
 
 
-def for_failover(row, report, has_data):
-    """The LoadReport by which to decide the failover of a WorkloadRow, or None.
-
-    After a deployment, a restore or a move, its host needs some seconds to report on the new containers and to inspect them.
-
-    :param report: the last one from its host, or None. :param has_data: a row to whether the ring knows of its data. It may read the ring.
-    """
-    if report is not None and (report.inspected or report.data) or not has_data(row):
-        return report
-    # The workload has written at least until its last move. Copies may be under way.
-    return replace(report or LoadReport(row.name, sampled_at=row.moved_at, standby=True), data=('only its host has its data',))
-
-
 def combine(workload, reports):
     """The LoadReport of a workload, from the LoadReports of its containers.
 
