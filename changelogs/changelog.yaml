@@ -636,6 +636,18 @@ releases:
     fragments:
       - 1.16.4.yml
     release_date: '2027-01-04'
+  1.16.5:
+    changes:
+      bugfixes:
+        - Failover - if a host failed seconds after a restore, another host could
+          start the data that the restore had replaced.
+        - Status - right after a restore, a first deployment or a move, ``ringfleet
+          status --wait`` could end before another host had a usable copy.
+      release_summary: Fixes for the first seconds after a restore, a deployment or
+        a move.
+    fragments:
+      - restore.yml
+    release_date: '2027-01-04'
   1.2.0:
     changes:
       breaking_changes:
