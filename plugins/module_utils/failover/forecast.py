@@ -21,25 +21,21 @@ from ..cluster.leases import lease_rules
 from ..cluster.membership import Membership
 from ..cluster.scheduler.evacuate import Leaver, pinned
 from ..cluster.scheduler.rehearse import Rehearsal
-from ..cluster.spec_store import kept_if_any
 from ..cluster.standby_copies import StandbyCopies, all_copies
 from ..data.ledger import names_with_data
 from ..engine.failover_label import MANUAL, mode_in_force
-from ..engine.labels import has_standby
-from ..errors import SealError
 from ..lib.clock import Clock
-from ..model import RUNNING, HostLoad, HostRow, LoadReport, WorkloadRow
+from ..model import RUNNING, HostLoad, HostRow, WorkloadRow
 from ..moves.migration.cluster_snapshot import ClusterSnapshot, need_of
 from ..names import DRILL
 from ..settings import Settings
 from ..store.interface import Store
 from ..store.partitioner import token_of
-from ..workloads.data import bound_to_host
-from ..workloads.pinned import is_pinned
 from .cost import Exposure, cost_of
 from .obstacles import NO_PLACE, UNDER_WAY, obstacle
 from .pending import NO_LEASE, STOPPED_BY_USER
 from .rehearsal.refusals import FleetRefusals
+from .unreported import with_obstacles
 
 # A plan for the loss of each host has the utilisation of all other hosts up to this number of figures.
 _MOST_FIGURES = 200 ** 2
@@ -99,7 +95,7 @@ class Forecast:
         found = []
         for host in dict.fromkeys(hosts):
             running = [row for row in self._owned.get(host, ()) if row.desired_state == RUNNING]
-            reports[host] = {row.name: self._with_obstacles(row, reports[host].get(row.name)) for row in running}
+            reports[host] = {row.name: with_obstacles(self._store, self._key, row, reports[host].get(row.name)) for row in running}
             leavers = [leaver_of(row, reports[host].get(row.name), self._hosts, copies.get(row.name, StandbyCopies()),
                                  refusals.against(row.name, self._backups.get(host, ()))) for row in running]
             departures, after = rehearsal.of(self._scheduler.origin(host), leavers)
@@ -115,24 +111,6 @@ class Forecast:
             found.append(dict(plan, costs=costs, before=before, after=dict(before, **after)))
         return found
 
-    def _with_obstacles(self, row, report):
-        """The LoadReport of a workload, or None, with the obstacles that the planner of its failover would find in its specification.
-
-        After a deployment, a restore or a move, its host needs some seconds to inspect the new containers and to report on them.
-        """
-        if report is not None and report.inspected and report.instance == row.instance:
-            return report
-        # As in Rescheduler.report.
-        known = report or LoadReport(row.name, sampled_at=row.moved_at)
-        try:
-            spec = kept_if_any(self._store, self._key, row.name, row.spec_hash)
-        except SealError as exc:
-            return replace(known, pinned=(exc.message,))
-        if spec is None:
-            return report
-        pins = ('it is pinned to its host',) if is_pinned(spec.request) else ()
-        return replace(known, data=known.data or bound_to_host(spec.request, row.exclusive), pinned=known.pinned or pins, standby=has_standby(spec.labels))
-
     def _cost(self, row, report, copies, choice, can_start):
         """The Cost of a workload as a plain object. :param choice: as in its Departure."""
         able = {each.host for each in choice.scores if not each.excluded} if choice else ()
@@ -146,7 +124,7 @@ class Forecast:
         lags = [lag_ms / 1000.0 + silent_s for host, lag_ms in load.log_lag_ms.get(row.name, {}).items()
                 if host in hosts and copies.hosts[host].generation == copy.generation]
         # The inspection of a pinned workload may have ended before it came to the data.
-        has_data = bool(report and report.data) or (report is None or bool(report.pinned)) and row.name in self._with_data
+        has_data = bool(report.data) or bool(report.pinned or not report.inspected) and row.name in self._with_data
         exposure = Exposure(
             mode=mode_in_force(row, copies.failover) if copy else '', has_lease=row.exclusive, has_data=has_data, copy=copy,
             log_lag_s=min(lags, default=None), is_ahead_of_files=row.name in load.ahead_of_files, can_start=can_start and (bool(copy) or not has_data),
@@ -183,7 +161,7 @@ class Forecast:
         kind = obstacle(row, report, copies, bool(copies.usable(others, report)), refusals.is_awaited(row.name))
         if kind == UNDER_WAY and not any(self._hosts[host].state == NORMAL for host in self._backups.get(row.owner, ()) if host in self._hosts):
             kind = NO_PLACE
-        if report is not None and report.standby and report.data and not report.pinned and not copies.hosts:
+        if report.standby and report.data and not report.pinned and not copies.hosts:
             reason = 'no other host has a copy of its data yet'
         is_chosen = copies.failover == MANUAL and bool(copies.usable(others, report))
         return {'name': row.name, 'reason': reason, 'stopped': False, 'obstacle': kind, 'accepted': is_chosen}

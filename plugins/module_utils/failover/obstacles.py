@@ -15,11 +15,9 @@ _OVERDUE_S = 900
 _BYTES_PER_S = 2 << 20
 
 
-def obstacle(row: WorkloadRow, report: LoadReport | None, copies: StandbyCopies,
+def obstacle(row: WorkloadRow, report: LoadReport, copies: StandbyCopies,
              has_usable_copy: bool, awaits_images: bool) -> str:
     """PINNED, NO_PLACE or UNDER_WAY, for an application that no other host could start now."""
-    if report is None:
-        return UNDER_WAY if awaits_images else NO_PLACE
     if report.pinned or report.data and not (report.standby or copies.hosts):
         return PINNED
     newest = copies.newest

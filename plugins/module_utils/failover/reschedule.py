@@ -19,7 +19,6 @@ from ..cluster.scheduler.decision_log import Considered, DecisionLog
 from ..cluster.standby_copies import StandbyCopies, all_copies
 from ..lib.clock import Clock
 from ..lib.workers import Hurry
-from ..model import LoadReport
 from ..moves.migration import state_machine
 from ..moves.migration.cluster_snapshot import FEW_REPORTS, ClusterSnapshot, need_of
 from ..moves.migration.planner import choice_for
@@ -31,6 +30,7 @@ from .early_plans import EarlyPlans
 from .moves import FailoverMoves
 from .pending import BEING_PLACED, NO_PLACE, UNDER_WAY, Wait
 from .rehearsal.refusals import FleetRefusals
+from .unreported import with_obstacles
 
 _AGAIN_S = 30.0
 # While no host can take a workload, a try costs no request.
@@ -73,7 +73,8 @@ class Rescheduler:
 
     def __init__(self, in_loop=True, *, clock: Clock, decisions: DecisionLog, detector: FailureDetector, early_plans: EarlyPlans, failsafe_time: FailsafeTime,
                  hurry: Hurry, members: Membership, new_id: Callable[[], str], refusals: FleetRefusals, scheduler: ClusterSnapshot, settings: Settings,
-                 store: Store):
+                 store: Store, key: bytes):
+        self._key = key
         self._clock = clock
         self._decisions = decisions
         self._detector = detector
@@ -119,10 +120,8 @@ class Rescheduler:
     def report(self, row):
         """The last LoadReport of a workload that its failed host shared, or None."""
         found = self._hosts(row.owner)[2].get(row.name)
-        if found is None and self.copies(row).hosts:
-            # Its host has failed right after a move. The workload has written until then.
-            return LoadReport(row.name, data=('only its host has its data',), sampled_at=row.moved_at)
-        return found
+        # Without copies there is nothing to choose, and the planner of the move reads the specification anyway.
+        return with_obstacles(self._store, self._key, row, found) if self.copies(row).hosts else found
 
     def copies(self, row):
         """The StandbyCopies of a workload, read once a pass.

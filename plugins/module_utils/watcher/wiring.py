@@ -952,7 +952,7 @@ class Watcher:
         return Rescheduler(
             in_loop, clock=self.clock, decisions=self.decisions, detector=self.detector,
             early_plans=self.early_plans, failsafe_time=self.failsafe_time, hurry=self.hurry,
-            members=self.members, new_id=self.new_id, refusals=self.refusals,
+            key=self.key, members=self.members, new_id=self.new_id, refusals=self.refusals,
             scheduler=self.scheduler, settings=self.settings, store=self.store)
 
     def new_forecast(self, accept: tuple[str, ...]) -> Forecast:

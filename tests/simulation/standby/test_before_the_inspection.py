@@ -74,7 +74,7 @@ def test_only_a_person_starts_the_data_that_a_restore_has_replaced(restored):
     power_off(restored["h1"])
     restored.run(300)
     assert restored.row("shop").owner == "h1"
-    assert "Still down: shop" in ringfleet(restored["h3"], "status", code=1)
+    assert "its data was restored or replaced, and has not been copied since" in ringfleet(restored["h3"], "status", code=1)
     restored["h3"].call("standby.use", name="shop")
     assert read(fail_over(restored, "h1")) == "mistake"
 
@@ -114,15 +114,16 @@ def test_a_pinned_application_stays_a_risk_without_a_report(monkeypatch):
     never_well(fleet)
 
 
+@pytest.mark.parametrize("hold", [hold_inspections, hold_reports])
 @pytest.mark.parametrize("binds", [[], ["/mnt/nas/db:/var/lib/db"]], ids=["no data", "network storage"])
-def test_former_data_is_no_obstacle(monkeypatch, binds):
+def test_former_data_is_no_obstacle(monkeypatch, binds, hold):
     fleet = fleet_with_history()
     for host in fleet.hosts.values():
         host.host_files.edit("/mnt/nas/db/.keep", "")
         host.host_files.storage["/mnt/nas/db"] = "nfs4, nas:/db"
     deploy(fleet["h1"], "db:2", has_data=bool(binds), Binds=binds)
     fleet.run(90)
-    hold_inspections(fleet["h2"], monkeypatch)
+    hold(fleet["h2"], monkeypatch)
     fleet["h1"].call("move.ask", name="shop", target="h2")
     for _tick in range(int(20 / TICK_S)):
         fleet.run(TICK_S)

@@ -1,0 +1,41 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The obstacles to a failover that the host of an application has not reported yet.
+
+After a deployment, a restore or a move, a host needs some seconds to inspect the new containers
+and to report on them. Until then, the stored specification says what they need.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ..cluster.spec_store import kept_if_any
+from ..engine.labels import has_standby
+from ..errors import SealError
+from ..model import LoadReport, WorkloadRow
+from ..store.interface import Store
+from ..workloads.data import bound_to_host
+from ..workloads.pinned import is_pinned
+
+
+def with_obstacles(store: Store, key: bytes, row: WorkloadRow,
+                   report: LoadReport | None) -> LoadReport:
+    """The LoadReport by which to decide a failover. Raises as the store does.
+
+    :param key: the fleet's sealing key. :param report: the last one from the host, or None.
+    """
+    if report is not None and report.inspected and report.instance == row.instance:
+        return report
+    # The age of copies counts up to the report. The application has run at least until its move.
+    known = report or LoadReport(row.name, sampled_at=row.moved_at, inspected=False)
+    try:
+        spec = kept_if_any(store, key, row.name, row.spec_hash)
+    except SealError as exc:
+        return replace(known, pinned=(exc.message,))
+    if spec is None:
+        return known
+    pins = ('it is pinned to its host',) if is_pinned(spec.request) else ()
+    return replace(known, data=known.data or bound_to_host(spec.request, row.exclusive),
+                   pinned=known.pinned or pins, standby=has_standby(spec.labels), inspected=True)
