@@ -95,7 +95,8 @@ class Forecast:
         found = []
         for host in dict.fromkeys(hosts):
             running = [row for row in self._owned.get(host, ()) if row.desired_state == RUNNING]
-            reports[host] = {row.name: with_obstacles(self._store, self._key, row, reports[host].get(row.name)) for row in running}
+            reports[host] = {row.name: with_obstacles(self._store, self._key, row, reports[host].get(row.name), copies.get(row.name, StandbyCopies()))
+                             for row in running}
             leavers = [leaver_of(row, reports[host].get(row.name), self._hosts, copies.get(row.name, StandbyCopies()),
                                  refusals.against(row.name, self._backups.get(host, ()))) for row in running]
             departures, after = rehearsal.of(self._scheduler.origin(host), leavers)

@@ -119,9 +119,9 @@ class Rescheduler:
 
     def report(self, row):
         """The last LoadReport of a workload that its failed host shared, or None."""
-        found = self._hosts(row.owner)[2].get(row.name)
+        found, copies = self._hosts(row.owner)[2].get(row.name), self.copies(row)
         # Without copies there is nothing to choose, and the planner of the move reads the specification anyway.
-        return with_obstacles(self._store, self._key, row, found) if self.copies(row).hosts else found
+        return with_obstacles(self._store, self._key, row, found, copies) if copies.hosts else found
 
     def copies(self, row):
         """The StandbyCopies of a workload, read once a pass.

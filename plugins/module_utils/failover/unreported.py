@@ -12,6 +12,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ..cluster.spec_store import kept_if_any
+from ..cluster.standby_copies import StandbyCopies
 from ..engine.labels import has_standby
 from ..errors import SealError
 from ..model import LoadReport, WorkloadRow
@@ -20,8 +21,8 @@ from ..workloads.data import bound_to_host
 from ..workloads.pinned import is_pinned
 
 
-def with_obstacles(store: Store, key: bytes, row: WorkloadRow,
-                   report: LoadReport | None) -> LoadReport:
+def with_obstacles(store: Store, key: bytes, row: WorkloadRow, report: LoadReport | None,
+                   copies: StandbyCopies) -> LoadReport:
     """The LoadReport by which to decide a failover. Raises as the store does.
 
     :param key: the fleet's sealing key. :param report: the last one from the host, or None.
@@ -36,6 +37,7 @@ def with_obstacles(store: Store, key: bytes, row: WorkloadRow,
         return replace(known, pinned=(exc.message,))
     if spec is None:
         return known
-    pins = ('it is pinned to its host',) if is_pinned(spec.request) else ()
+    # As in the planner, "ringfleet use-copy" overrides a pin.
+    pins = () if copies.is_forced or not is_pinned(spec.request) else ('it is pinned to its host',)
     return replace(known, data=known.data or bound_to_host(spec.request, row.exclusive),
                    pinned=known.pinned or pins, standby=has_standby(spec.labels), inspected=True)

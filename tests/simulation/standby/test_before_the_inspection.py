@@ -10,10 +10,11 @@ from simulator.fake_images import image_of
 from simulator.fixtures import standby
 from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.exclusive import power_off
-from simulator.fixtures.history import CONTAINER, deploy, fleet_with_history, problems, read, restore, running, write
+from simulator.fixtures.history import CONTAINER, deploy, fleet_with_history, new_fleet, problems, read, restore, running, write
 from simulator.fleet import TICK_S, Fleet
 
 MANAGED = {"ringfleet.managed": "true"}
+SOCKET = "/var/run/docker.sock:/var/run/docker.sock"
 
 
 def hold_inspections(host, monkeypatch):
@@ -109,9 +110,23 @@ def test_data_without_copies_stays_a_risk_after_a_deployment_or_a_move(monkeypat
 
 
 def test_a_pinned_application_stays_a_risk_without_a_report(monkeypatch):
-    fleet = fleet_without_copies("/var/run/docker.sock:/var/run/docker.sock")
+    fleet = fleet_without_copies(SOCKET)
     hold_reports(fleet["h1"], monkeypatch)
     never_well(fleet)
+
+
+def test_use_copy_still_counts_if_the_target_of_a_pinned_application_fails_at_once():
+    fleet = new_fleet(size=5)
+    write(fleet["h1"], "first")
+    deploy(fleet["h1"], Binds=["shop_db:/var/lib/db", SOCKET])
+    fleet.run(50)
+    power_off(fleet["h1"])
+    fleet.run(80)
+    fleet["h3"].call("standby.use", name="shop")
+    fleet.run_until(lambda: fleet.row("shop").owner != "h1")
+    target = fleet.row("shop").owner
+    power_off(fleet[target])
+    assert running(fail_over(fleet, target)) == {CONTAINER: "db:1"}
 
 
 @pytest.mark.parametrize("hold", [hold_inspections, hold_reports])
