@@ -8,6 +8,7 @@ from __future__ import annotations
 import hashlib
 import os
 import threading
+import time
 from types import SimpleNamespace
 
 import pytest
@@ -163,7 +164,11 @@ def test_a_local_copy_shows_its_progress_while_it_runs(transfer, program, data, 
         os.mkfifo(tmp_path / name)
     program('rsync', 'read line < a; read line < b; read line < c')
     copy, seen = threading.Thread(target=transfer.copy_back, args=(data, str(tmp_path / 'new'))), []
+    idle, deadline = transfer.local_progress(), time.monotonic() + 60
     copy.start()
+    # On a busy machine, the script could end before its thread has noted that it runs.
+    while transfer.local_progress() == idle and time.monotonic() < deadline:
+        time.sleep(0.01)
     for name in 'abc':
         with open(tmp_path / name, 'w', encoding='utf-8') as pipe:
             seen.append(transfer.local_progress())
