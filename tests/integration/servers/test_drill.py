@@ -9,8 +9,9 @@ import contextlib
 
 import pytest
 
+# The folders standby and snapshots serve all applications and may stay. What is in them is listed.
 LISTING = """docker ps -a --format '{{.Names}}' | sort; docker images -aq | sort; docker volume ls -q; docker network ls -q -f type=custom
-             find /var/lib/docker/ringfleet /var/lib/ringfleet/transfer/incoming -mindepth 1 -name history -prune -o ! -name standby -print
+             find /var/lib/docker/ringfleet /var/lib/ringfleet/transfer/incoming -mindepth 1 -name history -prune -o ! -name standby ! -name snapshots -print
              grep -l --exclude=operations.json drill /var/lib/ringfleet/*.json; true"""
 CONTAINERS = "/var/lib/docker/containers"
 
@@ -21,6 +22,13 @@ def listings(fleet):
 
 def open_drills(fleet):
     return [each for host in fleet.hosts for each in host.call("operation.info")["operations"] if each["kind"] == "drill"]
+
+
+def docker_answers(fleet):
+    """A drill believes the heartbeats at once, while status keeps quiet about a short restart."""
+    if any(host.call("watcher.status")["docker_silent_s"] for host in fleet.hosts):
+        return False
+    return all("*" not in each["load"].get("states", {}) for host in fleet.hosts for each in host.call("host.info")["hosts"])
 
 
 def drill(host, *words):
@@ -50,6 +58,7 @@ def without_creation(host):
 @pytest.fixture(autouse=True)
 def nothing_stays(fleet):
     fleet.until(lambda: not fleet[1].call("fleet.status")["problems"], "a fleet without problems", 180)
+    fleet.until(lambda: docker_answers(fleet), "every host to see that Docker answers")
     before = listings(fleet)
     yield
     fleet.until(lambda: listings(fleet) == before, f"the hosts to be as before: {before}", 90)
