@@ -86,8 +86,13 @@ class Server:
                 time.sleep(0.001)
         assert work.returncode == 0
 
-    def assert_equals_archive(self):
+    def commit_rows(self):
+        """The flushed position. None if archive_timeout has switched the segment meanwhile: the position is then behind padding."""
         flushed = int(self.sql(ROWS % 40, "select pg_current_wal_flush_lsn() - '0/0'"))
+        return flushed if flushed % self.stream.segment_size else None
+
+    def assert_equals_archive(self):
+        flushed = until(self.commit_rows, "a commit at the end of the log")
         self.ship()
         fetched = self.logs.fetch("db", self.stream, str(self.folder / "fetched"))
         assert self.stream.position <= fetched.must_reach <= int(self.sql("select pg_switch_wal() - '0/0'")) and flushed <= fetched.end
