@@ -23,7 +23,7 @@ RELEASE ?=
 FAULTS ?=
 
 .DEFAULT_GOAL := help
-.PHONY: help bootstrap test test-share test-all fast parts simulate lab demo picture molecule bench chaos endure mutants clean distclean fmt shell build constraints
+.PHONY: help bootstrap test test-changed test-share test-all fast parts simulate lab demo picture molecule bench chaos endure mutants clean distclean fmt shell build constraints
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -35,7 +35,10 @@ test: ## run the tests for every change and print a summary (PARTS="a b": only t
 	@PYTHONPATH= $(ROOT)/tests/gates/bootstrap.sh $(if $(PARTS),,lab)
 	@$(PY) -m gates $(PARTS)
 
-test-share: bootstrap ## run this minor version's share of the other tests, as CI does after make test (SHARE=1 to 14: that one)
+test-changed: bootstrap ## run the slow parts that the changes since the last release touch
+	@$(PY) -m gates --changed $(if $(SPENT),--spent $(SPENT))
+
+test-share: bootstrap ## run one share of the slow parts (SHARE=1 to 14)
 	@$(PY) -m gates --share $(SHARE)
 
 test-all: bootstrap ## run make test and all shares (five to ten hours)

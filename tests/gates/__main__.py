@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""``python -m gates [--fast | --share [N] | --all | --list | PART ...]``: run tests and print a summary. Without arguments, those of make test."""
+"""``python -m gates [--fast | --changed | --share N | --all | --list | PART ...]``: run tests and print a summary. Without arguments, those of make test."""
 
 from __future__ import annotations
 
@@ -10,14 +10,14 @@ import sys
 import time
 from collections.abc import Sequence
 
-import yaml
-
-from gates import lab, parts
-from gates.part import LOGS, ROOT, Plan
+from gates import changes, choice, failures, lab, parts
+from gates.part import LOGS, ROOT, Outcome, Plan
 from gates.running import Run, interrupt_on_sigterm
 
 # The parts that create hosts.
 _LABS = {"lab", "lab-disks"}
+# CI has 90 minutes. The rest is for estimates that are too low.
+CI_MINUTES = 78
 
 
 def summary(plan: Plan, run: Run, seconds: float) -> str:
@@ -32,9 +32,23 @@ def summary(plan: Plan, run: Run, seconds: float) -> str:
     return "\n".join(lines)
 
 
-def turn(version: str) -> Plan:
-    """The share of a version. Only its minor number counts, so the fix for a failed share runs that share again."""
-    return parts.SHARES[(int(version.split(".")[1]) - parts.FIRST_TURN) % len(parts.SHARES)]
+def for_changes(spent: float | None) -> tuple[list[Plan], list[str]]:
+    """(plans with the slow parts that are due, the names of those that are due and do not fit).
+
+    :param spent: the minutes that CI has needed for make test, which also show how slow the machine is. None: there is no limit.
+    """
+    changed, slow = changes.since_last_release(ROOT), choice.slow_parts(parts.SHARES)
+    failed = failures.names() | changed.retest
+    ordered = choice.in_order(slow, changed.lines, failed, changed.releases)
+    due = [part for part in ordered if part.name in failed or choice.covered(part) & changed.lines.keys()]
+    print(f"changed since {changed.since}, or failed before: {' '.join(part.name for part in due) or 'no slow part'}")
+    if spent is None:
+        plans = choice.plans_for(due, parts.SHARES)
+    else:
+        plans = choice.fitting(ordered, parts.SHARES, (CI_MINUTES - spent) / max(1, spent / parts.TEST_MINUTES))
+    chosen = [part for plan in plans for part in plan.parts if part.covers]
+    print(f"chosen: {' '.join(part.name for part in chosen) or 'none'}", flush=True)
+    return plans, [part.name for part in due if part not in chosen]
 
 
 def of_parts(names: Sequence[str]) -> Plan:
@@ -48,14 +62,14 @@ def of_parts(names: Sequence[str]) -> Plan:
     return Plan(" ".join(names), **stages, on_lab=tuple(on_lab[name] for name in dict.fromkeys(names) if name in on_lab))
 
 
-def _chosen() -> Sequence[Plan]:
-    """The plans that the command line asks for."""
+def _options() -> argparse.Namespace:
     names = list(dict.fromkeys(part.name for plan in parts.PLANS for part in plan.parts))
     parser = argparse.ArgumentParser(prog="gates", description=__doc__)
     parser.add_argument("parts", nargs="*", metavar="PART", help=f"one of: {' '.join(names)}")
     parser.add_argument("--fast", action="store_true", help="run the parts of make fast")
-    parser.add_argument("--share", type=int, nargs="?", const=0, choices=range(len(parts.SHARES) + 1), metavar="N",
-                        help=f"run share 1 to {len(parts.SHARES)}; without a number, that of this minor version")
+    parser.add_argument("--changed", action="store_true", help="run the slow parts that the changes since the last release touch")
+    parser.add_argument("--spent", type=float, metavar="MINUTES", help="with --changed: fill the time that CI has left after so many minutes")
+    parser.add_argument("--share", type=int, choices=range(1, len(parts.SHARES) + 1), metavar="N", help=f"run share 1 to {len(parts.SHARES)}")
     parser.add_argument("--all", action="store_true", help="run make test and every share")
     parser.add_argument("--list", action="store_true", help="list the parts")
     options = parser.parse_args()
@@ -65,18 +79,21 @@ def _chosen() -> Sequence[Plan]:
     if options.list:
         print("\n\n".join("\n".join([plan.name, *(f"  {part.name:<14}{part.what}" for part in plan.parts)]) for plan in parts.PLANS))
         parser.exit()
+    return options
+
+
+def _named(options: argparse.Namespace) -> Sequence[Plan]:
     if options.all:
         return [parts.TEST, *parts.SHARES, *[parts.WITH_REGISTRY] * lab.has_registry()]
-    if options.share == 0:
-        return [turn(yaml.safe_load((ROOT / "galaxy.yml").read_text(encoding="utf-8"))["version"])]
     if options.share:
         return [parts.SHARES[options.share - 1]]
     return [of_parts(options.parts) if options.parts else parts.FAST if options.fast else parts.TEST]
 
 
 def main() -> int:
-    """Run the chosen plans. Returns 0 only if all their parts have run and passed."""
-    plans = _chosen()
+    """Run the chosen plans. Returns 0 only if all their parts have run and passed, and no part that has failed before was left out."""
+    options = _options()
+    plans, left_out = for_changes(options.spent) if options.changed else (_named(options), [])
     LOGS.mkdir(parents=True, exist_ok=True)
     interrupt_on_sigterm()
     runs, summaries = [Run() for _plan in plans], []
@@ -90,10 +107,16 @@ def main() -> int:
     others = [plan.name for plan in parts.PLANS if not ran >= {part.name for part in plan.parts}]
     if others:
         print(f"not in this run: {', '.join(others)} (see make parts)")
+    if left_out:
+        print(f"due, but left out for lack of time: {' '.join(left_out)} (make test-changed runs them too)")
     outcomes = [outcome for run in runs for outcome, _seconds in run.done.values()]
+    for name in sorted(failures.names().intersection(left_out)):
+        outcomes.append(Outcome(0, 1, names=(f"{name}, which has failed before and was left out",)))
     # Print the failures last: a long log is read from its end.
     for name in [name for outcome in outcomes for name in outcome.names]:
         print(f"did not pass: {name}")
+    if again := failures.names() & ran:
+        print(f"If the next run is on another machine, end a commit message with: Retest: {' '.join(sorted(again))}")
     failed = sum(outcome.failed for outcome in outcomes)
     print(f"{sum(outcome.passed for outcome in outcomes)} passed, {failed} failed")
     return 0 if failed == 0 and len(outcomes) == sum(len(plan.parts) for plan in plans) else 1

@@ -95,11 +95,16 @@ def _kill(process: subprocess.Popen[bytes]) -> None:
 
 @dataclass(frozen=True)
 class Part:
-    """A part of ``make test``: its name, a description, and the function that runs it."""
+    """A part of the tests: its name, a description, and the function that runs it.
+
+    A slow part also has the ``minutes`` that it takes, and the folders that it ``covers`` (gates/choice.py).
+    """
 
     name: str
     what: str
     run: Callable[[Log], Outcome]
+    minutes: float = 0
+    covers: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)

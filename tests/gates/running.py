@@ -16,6 +16,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
+from gates import failures
 from gates.part import LOGS, Log, Outcome, Part, Plan, kill_all
 
 # With 1 the kernel compares priorities only within a session, and each worker process of Ansible creates a session of its own.
@@ -86,7 +87,12 @@ class Run:
         # One write for the line and its end, because several parts begin at once.
         print(f"... {part.name}: {part.what}\n", end="", flush=True)
         begun = time.monotonic()
+        if part.covers:
+            # Beforehand, because a part that hangs is killed together with this process.
+            failures.note(part.name, has_passed=False)
         outcome = run_part(part)
+        if part.covers:
+            failures.note(part.name, outcome.green)
         seconds = time.monotonic() - begun
         self.done[part.name] = (outcome, seconds)
         # The summary is missing if the whole run is killed at its deadline.

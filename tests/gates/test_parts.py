@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""No test is left out in silence: each is in a part, and each share has its turn."""
+"""No test is left out in silence: each is in a part, and each folder has a part that tests it."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import subprocess
 import sys
 
 from gates import __main__ as runner
-from gates import parts
+from gates import choice, parts
 from gates.part import ROOT
 from gates.tests import Pytest
 
@@ -37,13 +37,20 @@ def test_every_scenario_of_molecule_is_a_part():
     assert scenarios - {part.name for plan in parts.SHARES for part in plan.parts} == set()
 
 
-def test_every_share_has_its_turn_within_as_many_minor_versions():
-    for first in range(10, 15):
-        assert {runner.turn(f"1.{minor}.0").name for minor in range(first, first + len(parts.SHARES))} == {plan.name for plan in parts.SHARES}
+def test_every_folder_is_covered_and_every_covered_folder_exists():
+    files = subprocess.run(["git", "ls-files", "-zco", "--exclude-standard"], cwd=ROOT, capture_output=True, text=True, check=True).stdout.split("\0")
+    covered = {folder for part in choice.slow_parts(parts.SHARES) for folder in choice.covered(part)}
+    assert covered.union(parts.WITHOUT_SLOW_PART) == {choice.folder_of(name) for name in files if (ROOT / name).is_file()}
 
 
-def test_a_fix_runs_the_share_that_has_failed():
-    assert len({runner.turn(f"1.11.{patch}").name for patch in range(7)}) == 1
+def test_no_folder_of_the_product_goes_without_a_slow_part():
+    assert [name for name in parts.WITHOUT_SLOW_PART if name.startswith(("plugins", "roles", "playbooks"))] == []
+
+
+def test_every_slow_part_names_its_folders_and_fits_into_ci():
+    slow = choice.slow_parts(parts.SHARES)
+    assert {part.name for plan in parts.SHARES for part in plan.parts if part not in slow} == {"lab", "lab-disks", "fleet"}
+    assert [part.name for part in slow if not part.minutes or not choice.fitting([part], parts.SHARES, runner.CI_MINUTES - parts.TEST_MINUTES)] == []
 
 
 def test_the_shares_run_every_slice_of_the_variants():
