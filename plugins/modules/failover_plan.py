@@ -116,6 +116,10 @@ hosts:
         downtime_s:
           description: Estimated seconds until its containers start elsewhere. Null if it would wait for its host or for a person.
           type: int
+        note:
+          description: Names the programs that save so seldom that they decide C(lost_s). Otherwise empty.
+          type: str
+          version_added: 1.17.0
         text:
           description: The same for people.
           type: str

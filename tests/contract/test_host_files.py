@@ -276,3 +276,8 @@ def test_only_names_and_content_of_the_source_change_its_digest(host, tmp_path, 
     before = host.files.source_digest([folder, folder + '/gone'])
     host.restore(folder + '/' + name, text)
     assert (host.files.source_digest([folder]) == before) is is_same
+
+
+def test_a_file_has_the_time_of_its_last_write(host, folder):
+    at_ns = host.files.modified_ns(folder + '/compose.yaml')
+    assert (host.files.changed_since(folder + '/compose.yaml', at_ns - 1), host.files.changed_since(folder + '/compose.yaml', at_ns + 10 ** 9)) == (True, False)

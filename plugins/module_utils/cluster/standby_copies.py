@@ -58,6 +58,10 @@ class StandbyCopy(FromDict):
     made_at: int = 0
     # The Streams that continue it, one for each database.
     streams: tuple = ()
+    # {container: the wall-clock millisecond up to which the copy has its writes} of programs that save seldom (data/standby/redis.py).
+    saved_at: dict = field(default_factory=dict)
+    # The containers that could write to the data through a mount such as /, and were not paused.
+    agents: tuple = ()
 
     @classmethod
     def from_dict(cls, data):

@@ -16,6 +16,8 @@ from ..settings import Settings
 
 # Estimates: to choose a host and start the containers, and to duplicate a copy into the volumes.
 _START_S, _BYTES_PER_S = 5.0, 100e6
+# A file that is this much older than its copy needs an explanation.
+_SELDOM_S = 60
 
 
 @dataclass(frozen=True)
@@ -44,14 +46,19 @@ class Exposure:
 class Cost(FromDict):
     """``lost_s``: seconds of writes that no other host has; None for all. ``files_lost_s``: the
     same for data beside a streamed database. ``downtime_s``: None if it does not start by itself.
+    ``note``: why more is lost than the age of the copy, or ''.
     """
 
     failover: str
     lost_s: int | None
     files_lost_s: int | None
     downtime_s: int | None
+    note: str = ''
 
     def __str__(self) -> str:
+        return '%s (%s)' % (self._figures(), self.note) if self.note else self._figures()
+
+    def _figures(self) -> str:
         lost = 'no writes'
         if self.lost_s is None:
             lost = 'all data that only its host has'
@@ -69,13 +76,20 @@ class Cost(FromDict):
 def cost_of(exposure: Exposure, settings: Settings, now: int) -> Cost:
     """:param now: wall-clock milliseconds."""
     lost_s = files_s = None if exposure.has_data else 0
+    note = ''
     if exposure.copy is not None:
         # Never 0: copies and logs are asynchronous.
         lost_s = files_s = max(1, math.ceil((now - exposure.copy.copied_at) / 1000))
         if exposure.log_lag_s is not None:
             lost_s = min(lost_s, max(1, math.ceil(exposure.log_lag_s)))
+        unsaved = {name: math.ceil((now - at) / 1000)
+                   for name, at in exposure.copy.saved_at.items()}
+        if seldom := sorted(name for name, each in unsaved.items() if each > files_s + _SELDOM_S):
+            note = '%s saves seldom without appendonly; other writes: %s' % (
+                ', '.join(seldom), age(lost_s))
+        lost_s, files_s = max([lost_s, *unsaved.values()]), max([files_s, *unsaved.values()])
     return Cost(exposure.mode, lost_s, files_s if exposure.is_ahead_of_files else lost_s,
-                _downtime_s(exposure, settings, now))
+                _downtime_s(exposure, settings, now), note)
 
 
 def _downtime_s(exposure: Exposure, settings: Settings, now: int) -> int | None:

@@ -81,6 +81,8 @@ class Runner:
         # By application. The first pause lets Docker's events arrive, and Docker try it first.
         self._tries = Backoff(clock.boottime, SETTLED_S, _LONGEST_S)
         self._crashes = Backoff(clock.boottime, _AFTER_CRASH_S, _LONGEST_S)
+        # {id of an exclusive container: how often it was restarted after it had ended by itself}
+        self._restarts = Notes()
         # {id of a container that is down against its row: when it ended, or None}
         self._down: dict[str, float | None] = {}
         # {container: why it does not run}, {the same: what it waits for}, and the exclusive ones
@@ -125,6 +127,7 @@ class Runner:
         states = {each.id: each.state for workload in view.managed for each in workload.containers
                   if view.statuses.get(workload.name) != RELEASED}
         self._stops.update([ident for ident, state in states.items() if state in UP], states)
+        self._workloads.restarts.save()
 
     def run(self) -> None:
         """Start the jobs that are due."""
@@ -151,6 +154,7 @@ class Runner:
         self._down, self._exclusive = down, exclusive
         present = {each.id for workload in ours for each in workload.containers}
         self._crashes.retain(present.__contains__)
+        self._restarts.retain(present)
         self._unstarted.retain(down)
         self._tries.retain(present.__contains__)
         for notes in (self._reasons, self._waiting, self._refused):
@@ -198,8 +202,10 @@ class Runner:
         """The containers to start now, by id. Records the end of those that stay stopped."""
         containers, due = self._workloads.inspect(workload.id), {}
         may_be_stopping = any(self._stops.may_be_stopping(each['Id']) for each in containers)
+        self._workloads.restarts.ask_compose(containers)
+        policies = self._workloads.restarts.in_force(containers)
         for each in containers:
-            down = self._down_of(each, len(containers) > 1)
+            down = self._down_of(each, containers, policies[name_of(each)])
             if self._awaits_compose(workload, each, containers):
                 down = replace(down, awaits_compose=True,
                                is_given_up=self._is_given_up(workload, each['Id'], containers))
@@ -208,8 +214,11 @@ class Runner:
                 self._log.warning('container %s stays down: Compose has not started it', down.name)
                 self._record_stop(workload, down.name)
             elif action is Action.RECORD_STOP:
-                self._log.info('container %s ended by itself and is not restarted, as its label '
-                               'ringfleet.restart says', down.name)
+                self._log.info('container %s ended with exit code %d, and stays down by its '
+                               'restart policy %s', down.name, down.exit_code, down.policy)
+                if down.exit_code:
+                    self._stops.give_up(each['Id'])
+                self._restarts.drop(each['Id'])
                 self._record_stop(workload, down.name)
             elif action is Action.START and not (may_be_stopping and self._waiting.get(down.name)):
                 due[each['Id']] = down
@@ -248,22 +257,22 @@ class Runner:
         self._unstarted.put(ident, since)
         return now >= since + SETTLED_S and not is_replica(workload.name)
 
-    def _down_of(self, container: Inspected, is_in_project: bool) -> Down:
+    def _down_of(self, container: Inspected, project: Sequence[Inspected], policy: str) -> Down:
         ident, state = container['Id'], container['State']
         # The loop has not seen this end yet, so the container may have crashed this moment.
         ended = self._stops.ended_at(ident)
         is_seen = ident in self._down and self._down.get(ident) == ended
         return Down(name_of(container), state['Status'] if is_seen else 'running',
-                    self._stops.stopper(container), labels_of(container),
-                    state.get('ExitCode', 0), bool(failed_start(container)), is_in_project,
+                    self._stops.stopper(container, project), policy, state.get('ExitCode', 0),
+                    bool(failed_start(container)), self._restarts.get(ident, 0),
                     ended is None or self._clock.boottime() - ended >= SETTLED_S,
-                    not self._crashes.ready(ident))
+                    not self._crashes.ready(ident), self._stops.has_just_ended(container))
 
     def _start(self, workload: Workload, row: WorkloadRow, due: Mapping[str, Down]) -> None:
         crashed = [ident for ident, each in due.items()
                    if row.exclusive and each.stopper is Stopper.ITSELF]
         outcome, turns = self._starter.resume(row, due, crashed)
-        for each in due.values():
+        for ident, each in due.items():
             self._reasons.drop(each.name)
             self._refused.drop(each.name)
             if outcome.step is Step.REFUSE:
@@ -273,6 +282,7 @@ class Runner:
                 self._waiting.put(each.name, turns.waiting[each.name])
             elif each.name in turns.started:
                 self._waiting.drop(each.name)
+                self._restarts.put(ident, each.restarts + (ident in crashed))
                 self._log.warning('container %s has been started; %s', each.name, _why(each))
                 self._last_pass.dirty = True
             elif each.name in turns.failed:

@@ -5,20 +5,17 @@
 
 Docker restarts ordinary containers by their restart policies, so the fleet starts only those that
 Docker leaves down: after a shutdown, or after a start that failed. Exclusive containers have no
-policy in Docker, because it would start them without a lease. The fleet restarts them as their
-label ``ringfleet.restart`` says.
+policy in Docker, because it would start them without a lease. The fleet restarts them as Docker
+would have (engine/restart_policy.py).
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import Enum
 
-from ..engine.labels import NO, ON_FAILURE, restart_of
-from ..errors import LabelError
+from ..engine.restart_policy import restarts
 from ..model import RUNNING, WorkloadRow
-from ..names import LABEL_RESTART
 
 
 class Stopper(Enum):
@@ -50,20 +47,23 @@ class Action(Enum):
 class Down:
     """A container that does not run.
 
-    ``has_failed_start``: Docker could not start it, and will not try again. ``is_settled``: its end
-    is too long ago to be the begin of a shutdown. ``is_paced``: its pause after a crash is not
-    over.
+    ``policy``: the restart policy that counts under a lease. ``has_failed_start``: Docker could not
+    start it, and will not try again. ``restarts``: how often the fleet has restarted it.
+    ``is_settled``: its end is too long ago to be the begin of a shutdown. ``is_paced``: its pause
+    after a crash is not over.
     """
 
     name: str
     state: str
     stopper: Stopper
-    labels: Mapping[str, str]
+    policy: str
     exit_code: int = 0
     has_failed_start: bool = False
-    is_in_project: bool = False
+    restarts: int = 0
     is_settled: bool = True
     is_paced: bool = False
+    # Docker's events may still tell that it has ended by itself.
+    has_just_ended: bool = False
     # Compose has created it, and has not started it; and Compose has had the time to do so.
     awaits_compose: bool = False
     is_given_up: bool = False
@@ -87,21 +87,10 @@ def decide(row: WorkloadRow, host: str, down: Down) -> Action:
     if not row.exclusive:
         is_left_down = down.has_failed_start or down.stopper is Stopper.SHUTDOWN
         return Action.START if is_left_down else Action.LEAVE
+    is_done = not restarts(down.policy, down.exit_code, down.restarts)
     if down.stopper is not Stopper.ITSELF:
-        return Action.START
-    if _is_done(down):
+        is_unclear = down.stopper is Stopper.SHUTDOWN and down.has_just_ended
+        return Action.WAIT if is_done and is_unclear else Action.START
+    if is_done:
         return Action.RECORD_STOP if down.is_settled and not row.move else Action.WAIT
     return Action.WAIT if down.is_paced else Action.START
-
-
-def _is_done(down: Down) -> bool:
-    """Whether an exclusive container that ended by itself stays stopped."""
-    try:
-        policy = restart_of(down.labels)
-    except LabelError:
-        # The label is reported as a problem.
-        return False
-    # In a project, a service without the label that ended well has done its work.
-    if policy == ON_FAILURE or down.is_in_project and LABEL_RESTART not in down.labels:
-        return down.exit_code == 0
-    return bool(policy == NO)

@@ -156,7 +156,7 @@ class LeaseController:
         return [each for each in view.managed if has_lease(each.labels, view.rows.get(each.name))]
 
     def release(self, workload):
-        """A workload was released: Docker restarts its containers again as their labels say, and the guard leaves them alone."""
+        """A workload was released: Docker restarts its containers again, and the guard leaves them alone."""
         idents = {each.id for each in workload.containers}
         if not idents & (self._restart_disabled | self._fencing.known()):
             return

@@ -11,17 +11,19 @@ predecessor. So the record ``runs`` has the containers that run, and those that 
 from __future__ import annotations
 
 import threading
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass
 from logging import Logger
 
-from ..engine.create_request import name_of
+from ..engine.create_request import labels_of, name_of
 from ..engine.interface import Event, Inspected
 from ..engine.layer import ns_of
 from ..errors import FilesError
 from ..lib.clock import Clock
 from ..lib.files.record import RecordFiles
 from ..lib.timestamps import is_before
+from ..names import LABEL_SERVICE, UP
+from ..workloads.start_order import jobs_of
 from .decision import Stopper
 
 _RECORD = 'runs'
@@ -39,6 +41,8 @@ _SHUTDOWN_MS = _DEPLOYMENT_MS = 600_000
 _REFRESH_MS = 60_000
 # Exit codes after SIGKILL and SIGTERM.
 _SIGNALLED = (137, 143)
+# Docker's exit code for a container that ran when the power failed.
+_LOST = 255
 # SIGHUP, SIGUSR1 and SIGUSR2, with which programs usually reload their files.
 _RELOADS = ('1', '10', '12')
 
@@ -83,6 +87,9 @@ class Stops:
         self._seen: dict[str, int] = dict(self._written['seen'])
         self._own: dict[str, int] = dict(self._written['own'])
         self._interrupted: dict[str, int] = dict(self._written['interrupted'])
+        # The same: when the fleet left it down after a crash, as its restart policy says.
+        self._given_up: dict[str, int] = dict(known.get('given_up', {}))
+        self._written['given_up'] = dict(self._given_up)
         self._inherited = set(self._own)
         self.before_boot = {ident for ident, at in self._seen.items() if at < self.booted_at()}
         self._runs: dict[str, _Run] = {}
@@ -113,7 +120,7 @@ class Stops:
             self._seen[event.id] = now
             self._stopping.pop(event.name, None)
         # The event may be older than the stop: events wait in a queue, and are repeated.
-        for stops in (self._own, self._interrupted):
+        for stops in (self._own, self._interrupted, self._given_up):
             if event.id in stops and not is_before(event.at_ms, stops[event.id], now):
                 del stops[event.id]
 
@@ -159,6 +166,8 @@ class Stops:
                               if (self.ended_at(ident) or since) <= since)
             self._interrupted = {ident: at for ident, at in self._interrupted.items()
                                  if ident in present}
+            self._given_up = {ident: at for ident, at in self._given_up.items()
+                              if ident in present and ident not in running}
             # The former watcher's stop has been undone, and no event may tell that any more.
             for ident in self._inherited.intersection(running) | (self._inherited - set(present)):
                 self._inherited.discard(ident)
@@ -171,7 +180,8 @@ class Stops:
             before, seen = self._written['seen'], self._seen
             is_old = any(at - before.get(ident, 0) >= _REFRESH_MS for ident, at in seen.items())
             found = {'seen': dict(seen) if is_old or seen.keys() != before.keys() else before,
-                     'own': dict(self._own), 'interrupted': dict(self._interrupted)}
+                     'own': dict(self._own), 'interrupted': dict(self._interrupted),
+                     'given_up': dict(self._given_up)}
             if found == self._written:
                 return
             self._files.write_record(_RECORD, found)
@@ -204,10 +214,19 @@ class Stops:
                 stops.update(dict.fromkeys(idents, self._clock.wall()))
             self.save()
 
+    def give_up(self, ident: str) -> None:
+        """A container has failed and stays down. Its row cannot tell that from a person's stop."""
+        with self._lock:
+            self._given_up[ident] = self._clock.wall()
+
     # -- questions --------------------------------------------------------------------------------
 
-    def stopper(self, container: Inspected) -> Stopper:
-        """Who stopped an inspected container that is down."""
+    def is_given_up(self, ident: str) -> bool:
+        """Whether a container has not been started since ``give_up``."""
+        return ident in self._given_up
+
+    def stopper(self, container: Inspected, project: Sequence[Inspected] = ()) -> Stopper:
+        """Who stopped an inspected container that is down. :param project: all of its project."""
         ident = container['Id']
         run, fenced = self._runs.get(ident, _Run()), self._fenced().get(ident)
         if self.is_stopping(name_of(container)):
@@ -218,7 +237,8 @@ class Stops:
             return Stopper.FLEET
         if fenced is not None and fenced >= (run.started_at or 0.0):
             return Stopper.GUARD
-        return Stopper.UNKNOWN if run.ended_at is None else Stopper.ITSELF
+        is_own_end = run.ended_at is not None or _has_ended_alone(container, project)
+        return Stopper.ITSELF if is_own_end else Stopper.UNKNOWN
 
     def ran(self, ident: str) -> bool:
         """Whether a container runs, or ran when Docker or this host went away."""
@@ -311,3 +331,13 @@ class Stops:
     def recorded(self, name: str) -> None:
         """The row of a container has its stop, or does not need it."""
         self._stopping.pop(name, None)
+
+
+def _has_ended_alone(container: Inspected, project: Sequence[Inspected]) -> bool:
+    """For an end that no watcher saw. The guard and a reboot stop all containers, by a signal."""
+    state = container['State']
+    if not project or state['Status'] != 'exited' or state['ExitCode'] in (*_SIGNALLED, _LOST):
+        return False
+    return labels_of(container).get(LABEL_SERVICE) in jobs_of(project) or any(
+        ns_of(each['State']['StartedAt']) < ns_of(state['FinishedAt'])
+        for each in project if each['State']['Status'] in UP)

@@ -395,7 +395,7 @@ class Watcher:
         self.engine = cast(Engine, WithoutPrepared(outside.engine, self.prepared))
         self.workloads = Workloads(
             self.engine, self.records, self.for_each, self.clock, self.host, self.new_lock,
-            self._connects_hosts)
+            self._connects_hosts, PolicyReader(self.records, outside.compose).restarts)
 
     def _build_cluster(self, outside: Outside) -> None:
         self.last_pass = LastPass(self._wake)
@@ -442,6 +442,7 @@ class Watcher:
             explained=lambda: {*self._more_problems(), *self.runner.explained(),
                                *self.supervisor.deploying()},
             missing_reasons=lambda: self.missing.reasons(), ran=lambda ident: self.stops.ran(ident),
+            is_given_up=lambda ident: self.stops.is_given_up(ident),
             hint=lambda name: self.replacements.hint(name))
         self.lookups = Lookups(
             has_replicas=lambda name: name in self.sets.known, engine_watch=self.engine_watch,

@@ -89,6 +89,11 @@ class HostFiles(DataFiles):
                 return has_changes(path, at_ns)
         return False
 
+    @staticmethod
+    def modified_ns(path):
+        """When a file was last written, in nanoseconds since the epoch. :raises OSError: it is gone."""
+        return os.stat(path).st_mtime_ns
+
     def has_database(self, path):
         """Whether a file is a database, or a folder contains one."""
         return has_database(each for each in _walk(os.path.realpath(path))

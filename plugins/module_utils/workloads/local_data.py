@@ -10,14 +10,14 @@ from dataclasses import replace
 
 from ..engine.create_request import name_of
 from ..engine.layer import NEVER, ns_of
-from ..errors import EngineError, NoSuchVolume
+from ..errors import EngineError, NoSuchContainer, NoSuchVolume
 from ..lib.files.record import Record
 from ..names import UP, is_one_off
 from .aside import Aside
-from .data import LOG, VOLUME
+from .data import LAYER, LOG, VOLUME
 from .file_versions import is_below
 from .host_files import FILE, FOLDER, MISSING
-from .mounts import WIDE, real_path, sort_mounts
+from .mounts import FOR_DATA, WIDE, real_path, sort_mounts
 from .placeholders import Placeholders, is_placeholder
 from .tracking.network_storage import NetworkStorage
 from .tracking.written import Written
@@ -158,6 +158,28 @@ class LocalData:
                 if with_readers or any(overlap(path, self._real(one)) for one in writable if one not in WIDE for path in paths):
                     found[each.name] = _run_of(inspected)
         return found
+
+    def writers(self, data, containers, others):
+        """(the inspects of other containers that mount the Data of a workload writable, the names of running agents that can reach it through / or the like).
+
+        :param containers: the inspected containers of the workload. :param others: the Summaries to look at.
+        """
+        paths, found, agents = [self._real(each.on_host(containers)) for each in data if each.kind not in (LAYER, LOG)], [], []
+
+        def reaching(sources):
+            return {source for source in sources if source and any(source == '/' or overlap(path, self._real(source)) for path in paths)}
+
+        for each in (each for each in others if reaching(each.mounts)):
+            try:
+                inspected = self._engine.inspect(each.id)
+            except NoSuchContainer:
+                continue
+            writable = reaching(one.get('Source') for one in inspected.get('Mounts') or () if one.get('RW'))
+            if writable - WIDE.difference(FOR_DATA):
+                found.append(inspected)
+            elif writable and each.state in UP:
+                agents.append(each.name)
+        return found, tuple(sorted(agents))
 
     def exists(self, data):
         """Whether there is a volume, folder or file of the name of Data. A placeholder does not count."""

@@ -24,6 +24,8 @@ from .placeholders import is_placeholder
 _OF_THE_HOST = ('/etc/localtime', '/etc/timezone', '/proc', '/sys', '/dev', '/run', '/var/run', '/lib/modules')
 WIDE = frozenset(('/', '/bin', '/boot', '/etc', '/home', '/lib', '/media', '/mnt', '/opt', '/root', '/sbin', '/srv', '/tmp', '/usr', '/var', '/var/lib',
                   '/var/lib/docker', '/var/lib/docker/volumes', '/var/log'))
+# A container that may write to one of these as a whole probably keeps data there.
+FOR_DATA = ('/home', '/media', '/mnt', '/opt', '/root', '/srv')
 # What monitoring agents read of each host: the first as a whole, the others also in parts.
 _SYSTEM = ('/', '/etc', '/usr', '/var', '/var/lib', '/var/lib/docker')
 _WATCHED = ('/var/log', '/var/lib/docker/containers', '/etc/machine-id', '/etc/hostname', '/etc/os-release', '/etc/passwd', '/etc/group')

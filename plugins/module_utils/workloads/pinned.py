@@ -17,7 +17,7 @@ from ..engine.interface import Inspected
 from .data import VOLUME
 from .file_versions import is_below
 from .local_data import overlap
-from .mounts import Mounts, mounted_paths
+from .mounts import FOR_DATA, Mounts, mounted_paths
 
 # Older versions take every stored request for that of an application that can move.
 SINCE = '1.12.0'
@@ -32,8 +32,6 @@ _OF_THE_HOST = (
 _OF_DOCKER = ('btrfs', 'buildkit', 'containerd', 'containers', 'fuse-overlayfs', 'image', 'network',
               'overlay2', 'plugins', 'ringfleet', 'rootfs', 'runtimes', 'swarm', 'tmp', 'vfs',
               'volumes', 'zfs')
-# A container that may write to one of these as a whole probably keeps data there.
-_FOR_DATA = ('/home', '/media', '/mnt', '/opt', '/root', '/srv')
 Request = Mapping[str, Any]
 
 
@@ -68,7 +66,7 @@ def mark(mounts: Mounts, containers: Sequence[Inspected], reasons: Iterable[str]
     paths = {path for each in containers for path in mounted_paths(each)
              if path in mounts.wide or path not in mounts.of_the_host and not any(
                  overlap(path, other) for other in known)}
-    with_data = sorted(path for path in paths & _writable(containers) if is_below(path, _FOR_DATA))
+    with_data = sorted(path for path in paths & _writable(containers) if is_below(path, FOR_DATA))
     return {_KEY: {'left_out': sorted(paths), 'unsaved': with_data,
                    'against_copies': list(reasons)}}
 

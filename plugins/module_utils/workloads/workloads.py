@@ -24,7 +24,7 @@ from ..errors import EngineError, NoSuchContainer
 from ..lib.files.record import NameRecord
 from ..lib.notes import Notes
 from ..names import ALIAS, LABEL_IMAGE, LABEL_MOVE, LABEL_PROJECT, UP, is_one_off, is_replica, leftover_name
-from . import layers, networks, pinned, start_order
+from . import layers, networks, pinned, restarts, start_order
 from .configuration import Configuration
 from .data import data_in, loses_layer, mode_of
 from .host_files import MISSING
@@ -58,13 +58,13 @@ class Workloads:
     """The workloads of one host. ``ref`` is the id of a Workload. All methods raise as those of the Engine do.
 
     ``data``: their data, workloads.local_data.LocalData. ``used_images``: engine.used_images.UsedImages. ``listing``: workloads.listing.Listing.
-    ``files``: workloads.configuration.Configuration.
+    ``files``: workloads.configuration.Configuration. ``restarts``: workloads.restarts.Restarts.
 
     :param engine: engine.interface.Engine. :param host_files: workloads.host_files.HostFiles. :param for_each: as lib.workers.for_each.
-    :param lock: () to a new lock.
+    :param lock: () to a new lock. :param declared_restarts: as Restarts takes it.
     """
 
-    def __init__(self, engine, host_files, for_each, clock, host, lock=threading.Lock, connects_hosts=lambda: True):
+    def __init__(self, engine, host_files, for_each, clock, host, lock=threading.Lock, connects_hosts=lambda: True, declared_restarts=lambda _containers: {}):
         self._engine = engine
         self._host_files = host_files
         self._for_each, self._clock = for_each, clock
@@ -81,6 +81,7 @@ class Workloads:
         self._arriving, self._image_lock = Notes(), lock()
         self.data = LocalData(engine, host_files, clock, host, lock)
         self.files = Configuration(host_files, engine, self.data.written)
+        self.restarts = restarts.Restarts(host_files, declared_restarts, lock)
 
     # -- questions --------------------------------------------------------------------------------------------------
 
@@ -154,9 +155,10 @@ class Workloads:
             mounts = pinned.own_mounts(mounts, containers, self._engine.about()['root'], self._host_files.real)
             mark = pinned.mark(mounts, containers, (*mounts.gaps, *self.data.blocking_reasons(mounts.data, containers, ())))
         found, copied = self._networks(containers), {name_of(each): self._copied_in(each) for each in containers}
+        policies = self.restarts.for_request(containers)
         return {
             'name': workload.name, **mark,
-            'containers': [dict(each, copied=copied[each['name']]) for each in self.container_requests(containers)],
+            'containers': [dict(each, copied=copied[each['name']], **policies.get(each['name'], {})) for each in self.container_requests(containers)],
             'networks': [networks.request_of(each, containers) for each in found if networks.is_own(each, project)],
             'external_networks': [each['Name'] for each in found if not networks.is_own(each, project)],
             'creatable_networks': [networks.request_of(each, containers) for each in found if networks.can_be_created(each, project)],
@@ -260,6 +262,7 @@ class Workloads:
             ident = self.create_container(each, move, idents, ident, refs.get(each['config']['Image'], ''), image, host_names.get(each['name'], ''))
             if each['copied']:
                 self._engine.write_files(ident, base64.b64decode(each['copied']))
+        self.restarts.keep({idents[each['name']]: each[restarts.KEY] for each in request['containers'] if restarts.KEY in each and each['name'] not in staying})
         return idents[min(each['name'] for each in request['containers'])]
 
     def create_container(self, request, move, idents, ident=None, alias='', image=None, host_name=''):

@@ -26,10 +26,11 @@ knows. Before an expired lease is regained, all these ids are blocked, and start
 from __future__ import annotations
 
 from ...engine.create_request import name_of
-from ...engine.labels import NO, ON_FAILURE, restart_of
-from ...errors import Conflict, LabelError, NoSuchContainer
+from ...engine.labels import standby_s
+from ...engine.restart_policy import for_docker, in_docker
+from ...errors import Conflict, NoSuchContainer
 from ...model import WorkloadRow
-from ...names import LABEL_RESTART, UP
+from ...names import UP
 from ..takeover import in_words, is_replacing
 
 GUARD = 'the guard has not acknowledged the container yet'
@@ -82,23 +83,27 @@ class StartGate:
 
     def disable_restart(self, name, ident):
         """Set Docker's restart policy to "no": Docker would restart the container without a lease. The watcher restarts it instead."""
-        policies = {(each['HostConfig'].get('RestartPolicy') or {}).get('Name') or 'no' for each in self._workloads.inspect(ident)} - {'no'}
-        if policies:
-            self._workloads.disable_restart(ident)
-            self._log.warning('container %s is exclusive: its restart policy in Docker was changed from %s to no; ringfleet restarts it as its label '
-                              'ringfleet.restart says', name, ', '.join(sorted(policies)))
+        policies = {each['Id']: policy for each in self._workloads.inspect(ident) if (policy := in_docker(each['HostConfig']))}
+        if not policies:
+            return
+        self._workloads.restarts.keep(policies)
+        self._workloads.disable_restart(ident)
+        self._log.warning('container %s is exclusive: its restart policy in Docker was changed from %s to no; ringfleet restarts it instead',
+                          name, ', '.join(sorted(set(policies.values()))))
 
     def restore_restart(self, workload):
-        """Set Docker's restart policies to the values of the labels ``ringfleet.restart``, or to "no" if a label does not parse."""
-        self._workloads.set_restart(workload.id, {each.name: {'Name': _policy_of(each.labels), 'MaximumRetryCount': 0} for each in workload.containers})
+        """Let Docker restart the containers of a workload that was released."""
+        self._give(workload, self._workloads.restarts.in_force(self._workloads.inspect(workload.id), are_alone=True))
 
     def resume_restart(self, workload):
-        """Let Docker restart the containers without a policy as the watcher did under the lease (runner/decision.py)."""
-        without = {name_of(each) for each in self._workloads.inspect(workload.id) if ((each['HostConfig'].get('RestartPolicy') or {}).get('Name') or NO) == NO}
-        # A service of a project may be a job, which must not run in a loop.
-        default = {LABEL_RESTART: ON_FAILURE} if len(workload.containers) > 1 else {}
-        self._workloads.set_restart(workload.id, {each.name: {'Name': _policy_of({**default, **each.labels}), 'MaximumRetryCount': 0}
-                                                  for each in workload.containers if each.name in without})
+        """Let Docker restart the containers whose lease ends. With copies, those whose user gave no policy keep the one that they had under the lease."""
+        containers, restarts = self._workloads.inspect(workload.id), self._workloads.restarts
+        policies = restarts.in_force(containers) if standby_s(workload.labels) else restarts.given(containers)
+        without = {name_of(each) for each in containers if not in_docker(each['HostConfig'])}
+        self._give(workload, {name: policy for name, policy in policies.items() if name in without})
+
+    def _give(self, workload, policies):
+        self._workloads.set_restart(workload.id, {name: for_docker(policy) for name, policy in policies.items()})
 
     def disarm(self, workload):
         """Remove the guard's deadlines for a workload whose row has no lease any more. Blocked containers stay blocked."""
@@ -187,10 +192,3 @@ class StartGate:
         """Block a copy. Returns '' once the guard has found that it does not run."""
         stopped = [self._fencing.block(each) for each in self._containers(ident)]
         return '' if all(stopped) else 'the guard to confirm that the container has stopped'
-
-
-def _policy_of(labels):
-    try:
-        return restart_of(labels)
-    except LabelError:
-        return NO

@@ -43,6 +43,7 @@ class Applications:
     ``explained``: () to the names of applications and containers whose problem is reported
     elsewhere, with its reason. ``missing_reasons``: () to {application: why it is not recreated}.
     ``ran``: whether the container with an id runs, or ran when Docker or this host went away.
+    ``is_given_up``: whether it has failed, and its row has it as stopped only for that reason.
     ``hint``: what else can be done about an application, to be added to its problem.
 
     :param view: () to the cluster.snapshot.Snapshot of this host.
@@ -54,7 +55,8 @@ class Applications:
                  health_of: Callable[[str], Health | None], clock: Any, *,
                  is_docker_silent: Callable[[], bool], explained: Callable[[], set[str]],
                  missing_reasons: Callable[[], dict[str, str]], ran: Callable[[str], bool],
-                 hint: Callable[[str], str]) -> None:
+                 is_given_up: Callable[[str], bool], hint: Callable[[str], str]) -> None:
+        self._is_given_up = is_given_up
         self._is_docker_silent = is_docker_silent
         self._explained = explained
         self._missing_reasons = missing_reasons
@@ -83,15 +85,18 @@ class Applications:
         conditions: dict[str, Condition] = {}
         for workload in view.managed:
             row = view.rows.get(workload.name)
-            if row is None or row.desired_state != WANTED:
+            if row is None or view.statuses.get(workload.name) != _OURS:
                 continue
-            if view.statuses.get(workload.name) != _OURS:
+            failed = [each for each in workload.containers if self._is_given_up(each.id)]
+            containers = workload.containers if row.desired_state == WANTED else failed
+            if not containers:
                 continue
             wanted[workload.name] = {}
-            for each in workload.containers:
+            for each in containers:
                 health, before = self._health_of(each.id), self._conditions.get(each.id)
                 # The row also has the containers that Compose has given up.
-                is_given_up = each.state == CREATED and LABEL_MOVE not in each.labels
+                is_given_up = each in failed or (
+                    each.state == CREATED and LABEL_MOVE not in each.labels)
                 if each.name in row.stopped and not is_given_up or health is None:
                     continue
                 wanted[workload.name][each.name] = each.id

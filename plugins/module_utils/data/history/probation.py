@@ -26,6 +26,8 @@ class Probation:
     _checked: float | None = None
     _signalled: set[str] = field(default_factory=set)
     _ended: set[str] = field(default_factory=set)
+    # A row has them as stopped if their restart policy leaves them down.
+    _failed: set[str] = field(default_factory=set)
     _starts: tuple[str, ...] = ()
     _steady_since: float = 0.0
     _is_unproven: bool = False
@@ -57,7 +59,10 @@ class Probation:
         if starts_of(containers) != self._starts:
             self._starts, self._steady_since = starts_of(containers), now
         self._checked, steady_s = now, now - self._steady_since
-        found = {each['Id']: health_of(each) for each in containers if name_of(each) not in idle}
+        found = {each['Id']: health_of(each) for each in containers
+                 if name_of(each) not in idle or each['Id'] in self._failed}
+        self._failed = {ident for ident, each in found.items() if each.status == 'exited'
+                        if each.exit_code and ident not in self._signalled}
         # A container that ends with success beside others has done its work.
         found = {ident: each for ident, each in found.items()
                  if each.status != 'exited' or each.exit_code} or found
@@ -69,9 +74,8 @@ class Probation:
         if known == HEALTHY or not found:
             return known
         for ident, each in found.items():
-            has_failed = each.status == 'exited' and each.exit_code and ident not in self._signalled
             is_waiting = each.status in ('created', 'restarting') or each.check == STARTING
-            if has_failed or is_waiting or each.check == UNHEALTHY:
+            if ident in self._failed or is_waiting or each.check == UNHEALTHY:
                 return NEVER_HEALTHY
         if not are_up:
             return known

@@ -56,7 +56,7 @@ class StandbyApi:
             owner = rows[name].owner if name in rows else ''
             found.extend({'name': name, 'host': host, 'age_s': max(0, now - each.copied_at) // 1000, 'size': each.size,
                           'pause_ms': each.pause_ms, 'reason': _why_unusable(copies, each, now, host in witnesses),
-                          'stretched_s': each.stretched_s, 'folder': posixpath.join(root, name, str(each.slot)),
+                          'stretched_s': each.stretched_s, 'agents': list(each.agents), 'folder': posixpath.join(root, name, str(each.slot)),
                           'usable': not _why_unusable(copies, each, now, host in witnesses)}
                          for host, each in sorted(copies.hosts.items()) if owner not in ('', host))
         return {'observer': self._host, 'copies': found, 'problems': sorted({str(each) for each in self._standby.problems().values() if not each.grace_s})}

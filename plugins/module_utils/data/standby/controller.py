@@ -439,7 +439,8 @@ class StandbyCopier:
             since_ns = min(self._filled.entries().get(row.name, {}).get(slot, _EVER_NS), last.taken_at * 10 ** 6)
             if same_clock and not has_command and not self._sender.changed(copied_data(request), containers, since_ns):
                 self._record(workload, row, shipment.backup.host, last,
-                             replace(last, taken_at=began, pause_ms=0, stretched_s=0, idle=idle_at_copy(containers, row.stopped)))
+                             replace(last, taken_at=began, pause_ms=0, stretched_s=0, idle=idle_at_copy(containers, row.stopped),
+                                     saved_at=self._quiescer.saved_at(containers, data_in(request))))
                 self._offsets.put(key, offset)
                 shipment.is_open = False
 
@@ -458,6 +459,7 @@ class StandbyCopier:
         change_copies(self._store, row.name, lambda copies: replace(copies, size=expected + self._size(project), deployment=deployment))
         self._to_all(shipments, lambda each: self._copy_project(each.backup, row, project))
         with self._quiescer.commands(containers), self._quiescer.snapshots(row.name) as take_snapshots:
+            saved_at = self._quiescer.saved_at(containers, data, asks=any(each.is_asked for each in shipments))
             since_ns = self._copy_while_running(shipments, row, request, containers, expected)
             if not any(each.is_open for each in shipments):
                 return
@@ -472,7 +474,7 @@ class StandbyCopier:
                 if abs(offset_ms(self._clock) - offset) >= STEP_MS:
                     since_ns = 0
                 paused_at = self._clock.monotonic()
-                with self._quiescer.paused(workload.id) as check:
+                with self._quiescer.paused(workload.id, data) as (check, agents):
                     taken_at = self._clock.wall()
                     # It waits for the writes of all neighbours. On most disks, the flush of the last round suffices to find writes through mmap.
                     if must_flush:
@@ -511,7 +513,7 @@ class StandbyCopier:
             raise MoveRefused('another host has taken it over')
         copy = StandbyCopy(0, 0, row.instance, row.spec_hash, taken_at, size, pause_ms, verdict.identity, verdict.history, deployment=deployment,
                            generation=generation, stretched_s=stretched_s(standby_s(workload.labels), pause_ms), host_names=host_names(request, containers),
-                           idle=idle_at_copy(containers, row.stopped), position=position, streams=streams)
+                           idle=idle_at_copy(containers, row.stopped), position=position, streams=streams, saved_at=saved_at, agents=agents)
         for each in done:
             each.attempt(lambda each: self._record(workload, row, each.backup.host, each.last,
                                                    replace(copy, slot=next_slot(each.last), is_asked=each.is_asked and self.is_asked(row.name))))

@@ -16,6 +16,7 @@ from ...notation import unquoted
 from ...settings import Settings
 from ...workloads.host_files import HostFiles
 from ...workloads.workloads import Workloads
+from . import redis
 
 # Name of the record with the ids of the containers that Docker has paused.
 _RECORD = 'paused'
@@ -72,6 +73,16 @@ class Quiescer:
                 with contextlib.suppress(FilesError):
                     self._records.delete(path)
 
+    def saved_at(self, containers, data, asks=False):
+        """As redis.saved_at. :param asks: let the servers save first. The result shows whether that has worked."""
+        found = redis.saved_at(containers, data, self._records)
+        asked = [each for each in containers if asks and name_of(each) in found and each['State']['Status'] == 'running']
+        for each in asked:
+            # Its image may have no shell.
+            with contextlib.suppress(EngineError):
+                self._engine.run_command(each['Id'], redis.save_command(each), _COMMAND_S)
+        return redis.saved_at(containers, data, self._records) if asked else found
+
     def _keep_output(self, path, output):
         """Returns where to read it. It may have passwords, and errors reach the ring, the page and notifications."""
         try:
@@ -83,13 +94,16 @@ class Quiescer:
     # -- pauses -----------------------------------------------------------------------------------------------------
 
     @contextlib.contextmanager
-    def paused(self, ident):
-        """Pause the running containers of a workload while the context is open.
+    def paused(self, ident, data):
+        """Pause the running containers of a workload, and all others that mount its Data writable, while the context is open.
 
-        Yields a function that raises EngineError unless nothing of the workload has run since. :raises EngineError: it cannot be paused.
+        Yields (a function that raises EngineError unless none of them has run since, the names of the agents that go on).
+        :raises EngineError: one cannot be paused.
         """
         self._unpause()
-        containers, limit_s = self._workloads.inspect(ident), self._settings.standby_pause_s
+        own, listed, limit_s = self._workloads.inspect(ident), self._engine.containers(), self._settings.standby_pause_s
+        writers, agents = self._workloads.data.writers(data, own, [each for each in listed if each.id not in {one['Id'] for one in own}])
+        containers, known = own + writers, {each.id for each in listed}
         running = [each for each in containers if each['State']['Status'] in ('running', 'restarting')]
         controls = {each['Id']: control for each in running if (control := self._control_of(each))}
         by_docker = [each['Id'] for each in running if each['Id'] not in controls]
@@ -98,23 +112,33 @@ class Quiescer:
         def check():
             if self._pause is None:
                 raise EngineError(self._ended)
-            now = self._states()
-            if any(now.get(each) != state for each, state in states.items()) or controls and not self._freezer.has_held():
-                raise EngineError('a container was started while its data was copied')
+            now = {each.id: each for each in self._engine.containers()}
+            started = [name_of(each) for each in containers if each['Id'] not in now or now[each['Id']].state != states[each['Id']]]
+            new = [each for each in now.values() if each.id not in known and each.state != 'created']
+            started += map(name_of, self._workloads.data.writers(data, own, new)[0] if new else ())
+            if started or controls and not self._freezer.has_held():
+                raise EngineError('%s was started while its data was copied' % ('container ' + started[0] if started else 'a container'))
 
         self._records.write_record(_RECORD, {'containers': by_docker})
         try:
-            for each in by_docker:
-                self._engine.pause(each)
+            for each in running:
+                if each['Id'] in by_docker:
+                    self._pause_by_docker(each)
             self._pause = (self._clock.monotonic() + limit_s, list(states), by_docker)
             if controls:
                 self._freezer.freeze(controls, limit_s + _GUARD_S)
             if self._pause is None:
                 raise EngineError(self._ended)
-            yield check
+            yield check, agents
         finally:
             self._pause = None
             self._unpause()
+
+    def _pause_by_docker(self, container):
+        try:
+            self._engine.pause(container['Id'])
+        except EngineError as exc:
+            raise EngineError('it waits for container %s, which cannot be paused: %s' % (name_of(container), exc)) from exc
 
     def _control_of(self, container):
         """The file that freezes an inspected container, or '' if Docker has to pause it. Other runtimes keep unwritten data in their own memory."""

@@ -10,8 +10,11 @@ import subprocess
 from collections.abc import Callable, Sequence
 
 from ...data.version import declares
+from ...engine.create_request import labels_of
 from ...engine.interface import Inspected
+from ...engine.restart_policy import in_compose
 from ...errors import FilesError
+from ...names import LABEL_PROJECT
 from ...workloads.host_files import FILE, LIMIT, HostFiles
 from ...workloads.mounts import compose_files, working_dir
 from ..policy import UpdatePolicy, policy_of
@@ -52,6 +55,18 @@ class PolicyReader:
             return {}
         found = {service: (each.get('deploy') or {}).get(KEY) for service, each in services.items()}
         return {service: policy_of(each) for service, each in found.items() if each is not None}
+
+    def restarts(self, containers: Sequence[Inspected]) -> dict[str, str]:
+        """{service: its restart policy, or ''}. :raises FilesError: they cannot be read."""
+        text = '\n'.join(map(self._text, compose_files(containers)))
+        if not any(declares(text, key)
+                   for key in ('restart', 'restart_policy', 'include', 'extends')):
+            return {}
+        try:
+            config = json.loads(self._config(labels_of(containers[0])[LABEL_PROJECT], containers))
+        except ValueError as exc:
+            raise FilesError('"docker compose config" prints no JSON') from exc
+        return {name: in_compose(each) for name, each in (config.get('services') or {}).items()}
 
     def _text(self, path: str) -> str:
         real = self._files.real(path)

@@ -96,6 +96,8 @@ class Reconciler:
         known = event.labels.get(LABEL_MANAGED) or LABEL_MOVE in event.labels or is_seen or name in self._workloads.replicated
         by_hand = self._stops.is_signalled(event.id)
         self._stops.event(event, bool(known))
+        if event.action == 'destroy':
+            self._workloads.restarts.forget(event.id)
         # A workload without a label is known by its name only, and a rename event has the new name: let all of them through.
         if event.action in STATE or not (known or event.action in ('rename', 'prune')):
             return
@@ -341,7 +343,7 @@ class Reconciler:
         row = self._store.read(WorkloadRow, local.name)
         if row is None or (row.owner, row.instance, row.move) != (self._host, local.instance, '') or self._waits_for_lease(local, problems):
             return
-        if not local.exclusive and standby_s(summary.labels):
+        if not local.exclusive:
             # Before the row: after a crash in between, nothing would show that the policies are missing.
             self._gate.resume_restart(summary)
         rows[local.name] = self._adoption.set_exclusive(row, local.exclusive) or row
@@ -367,6 +369,9 @@ class Reconciler:
             self._store.put_placement(Placement(self._host, local.name, local.instance, (row.epoch if row else 0) + 1))
             row = self._adoption.adopt(local, row)
         elif status == VERSION:
+            if row.exclusive and not local.exclusive:
+                # Compose has not created the other services again.
+                self._gate.resume_restart(self._workloads.find(local.instance))
             self._store.put_placement(Placement(self._host, local.name, local.instance, row.epoch))
             row = self._adoption.new_version(local, row)
         if row is None:

@@ -207,6 +207,7 @@ class Inspector:
         hazard = 'it cannot be checked for a database'
         try:
             containers = self._workloads.inspect(workload.id)
+            self._workloads.restarts.ask_compose(containers, again=True)
             profile = self.surroundings.profile(workload, containers)
             hazard = self._hazard(workload, containers)
             found = replace(self._inspection(workload, containers, stored, began, hazard), profile=profile)

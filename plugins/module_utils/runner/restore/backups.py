@@ -21,7 +21,7 @@ from ...data.standby.controller import StandbyCopier
 from ...errors import HistoryError, StoreError
 from ...former_texts import obstacles_to_point
 from ...lib.clock import Clock
-from ...lib.texts import listed
+from ...lib.texts import age, listed
 from ...lib.workers import Hurry
 from ...model import WorkloadRow
 from ...operations.runner import OperationRunner, State
@@ -38,6 +38,8 @@ _LOOK_S = 1.0
 _GRACE_S = 20.0
 # For the ring, and for a host that neither works on the backup nor names an obstacle.
 _PATIENCE_S = 900.0
+_NOT_SAVED = ('The point lacks what container %s has written in the last %s, because it could '
+              'not be asked to save. Turn on appendonly, or save in ringfleet.standby.before.')
 Answer = dict[str, Any]
 
 
@@ -214,6 +216,10 @@ class Backups:
         point = found.shown()
         if point is None:
             raise no_point(name, '; '.join(problems) or 'its copies are gone')
+        copy = (yield from self._read(partial(copies_of, self._store, name))).newest
+        problems += [_NOT_SAVED % (container, age((asked - at) // 1000))
+                     for container, at in sorted(copy.saved_at.items() if copy else ())
+                     if at < asked]
         point.update(missing=found.missing, problems=problems)
         return Ending('\n'.join([whereabouts(name, point), *problems]), result=point)
 

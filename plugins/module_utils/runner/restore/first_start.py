@@ -25,6 +25,7 @@ from ...moves.migration.request import plan_from
 from ...names import LABEL_SERVICE
 from ...operations.steps import Progress, Steps, Wait
 from ...settings import Settings
+from ...workloads.restarts import in_force_for
 from ...workloads.workloads import Workloads
 from ..starter import Starter
 
@@ -122,6 +123,6 @@ def _restarts(container: Inspected, spec: Spec) -> bool:
         own = each['config'].get('Labels') or {}
         if own.get(LABEL_SERVICE) == service:
             if labels.is_exclusive(spec.labels):
-                return bool(labels.restart_of(own) != labels.NO)
+                return bool(in_force_for(spec.request)[each['name']] != labels.NO)
             return each['name'] in Workloads.restart_policies(spec.request)
     return False

@@ -97,6 +97,9 @@ def test_a_container_whose_end_was_not_seen_counts_as_interrupted(host, watcher)
     host.engine.halt()
     host.engine.queue.clear()
     watcher.look()
+    # Its event may still arrive.
+    assert host.state() == 'exited'
+    watcher.run(11)
     assert host.state() == 'running'
 
 

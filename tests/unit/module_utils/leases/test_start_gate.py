@@ -130,7 +130,7 @@ def test_a_copy_has_stopped_for_certain_only_if_guard_and_engine_agree_and_no_st
     assert host.start_gate.ensure_stopped(db) == ''
 
 
-@pytest.mark.parametrize(('label', 'name'), [('on-failure', 'on-failure'), ('sometimes', 'no')])
+@pytest.mark.parametrize(('label', 'name'), [('on-failure', 'on-failure'), ('sometimes', 'always')])
 def test_docker_gets_the_restart_policy_of_the_label_back(host, label, name):
     ident = host.deploy(labels={'ringfleet.restart': label}, restart={'Name': 'always'})
     host.start_gate.restore_restart(host.workloads.find(ident))
