@@ -275,6 +275,8 @@ class MovePlan(FromDict):
     lineage: str = ''
     seals: tuple = ()
     source_lives: bool = False
+    # Only Docker has failed on the source, so its newest data replaces the copy.
+    updates_copy: bool = False
     planned_at: int = 0
     replacement: dict = field(default_factory=dict)
     source_digest: str = ''

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field, replace
 
 from ..engine.failover_label import MANUAL, mode_in_force
 from ..from_dict import FromDict
+from ..lib.timestamps import time_of
 from ..model import FleetRow
 from ..names import WITNESS
 from ..store.retry import tried
@@ -58,6 +59,9 @@ class StandbyCopy(FromDict):
     made_at: int = 0
     # The Streams that continue it, one for each database.
     streams: tuple = ()
+    # Why a failover could not replay them and what that loses, and whether a person has run "ringfleet use-copy" since.
+    replay_failure: str = ''
+    may_lack_log: bool = False
 
     @classmethod
     def from_dict(cls, data):
@@ -67,6 +71,11 @@ class StandbyCopy(FromDict):
     def copied_at(self):
         """When the data was copied, in wall-clock milliseconds, even if the copy is superseded."""
         return self.made_at or self.taken_at
+
+    @property
+    def replay_loss(self):
+        """What a start would lose after a failed replay; '' if none has failed, or a person has accepted that."""
+        return '' if self.may_lack_log else self.replay_failure
 
     @property
     def good_size(self):
@@ -114,6 +123,16 @@ class StandbyCopies(FromDict):
         """Whether a person has run "ringfleet use-copy" since the last copy."""
         return self.max_age_s == ANY_AGE_S
 
+    @property
+    def replay_loss(self):
+        """That of the newest copy that has one, or ''."""
+        return next((each.replay_loss for each in sorted(self.hosts.values(), key=lambda each: -each.number) if each.replay_loss), '')
+
+    def forced(self, at):
+        """The same after "ringfleet use-copy". It accepts the loss of a log only if the person could know of it. :param at: ``forced_at``."""
+        hosts = {host: replace(each, may_lack_log=bool(each.replay_failure)) for host, each in self.hosts.items()}
+        return replace(self, hosts=hosts, max_age_s=ANY_AGE_S, forced_at=at)
+
     def overrides(self, report):
         """Whether "ringfleet use-copy" was run after this LoadReport. A pinned workload may get no new copy, which would end ``is_forced``."""
         return self.is_forced and report is not None and report.sampled_at == self.forced_at
@@ -124,7 +143,8 @@ class StandbyCopies(FromDict):
 
     def unforced(self, max_age_s):
         """The same after the failover for which a person ran "ringfleet use-copy", or after the return of the host."""
-        return replace(self, max_age_s=max_age_s, forced_at=0) if self.is_forced else self
+        hosts = {host: replace(each, may_lack_log=False) for host, each in self.hosts.items()}
+        return replace(self, hosts=hosts, max_age_s=max_age_s, forced_at=0) if self.is_forced else self
 
     def without(self, host):
         """The same without the copy on a host."""
@@ -135,8 +155,17 @@ class StandbyCopies(FromDict):
         now = self.hosts.get(host)
         return replace(self, hosts={**self.hosts, host: replace(now, is_changed=True)}) if now is not None and now.slot == copy.slot else self
 
+    def marked_unreplayable(self, host, copy, failure):
+        """The same after the replay onto a StandbyCopy on a host has failed."""
+        now = self.hosts.get(host)
+        is_same = now is not None and now.number == copy.number
+        text = '%s. Without the log, the copy lacks all that was written after %s' % (failure.rstrip('.'), time_of(copy.copied_at))
+        return replace(self, hosts={**self.hosts, host: replace(now, replay_failure=text, may_lack_log=False)}) if is_same else self
+
     def flaw(self, copy):
         """Why a StandbyCopy of any age needs "ringfleet use-copy", or ''."""
+        if copy.replay_loss:
+            return copy.replay_loss
         if self.is_forced:
             return ''
         if copy.is_changed:
@@ -179,6 +208,8 @@ class StandbyCopies(FromDict):
             return ''
         if not self.hosts:
             return '; '.join(data)
+        if self.replay_loss:
+            return 'its replay has failed. %s (to try again, and otherwise start the plain copy: ringfleet use-copy)' % self.replay_loss
         newest = self.newest
         if newest.is_superseded and not self.is_forced:
             return 'its data was restored or replaced, and has not been copied since (to start the former data: ringfleet use-copy)'

@@ -20,6 +20,8 @@ from ..cluster.membership import Membership
 from ..cluster.versions import HostVersions
 from ..errors import RingfleetError
 from ..lib.clock import Clock
+from ..lib.problems import kinds
+from ..lib.problems.problem import Problem
 from ..model import RUNNING, WorkloadRow
 from ..moves.giving_away import GivingAway
 from ..names import UP
@@ -57,15 +59,20 @@ class LostData:
         self._placing = placing
         # {workload: monotonic second since which its data is gone}
         self._since: dict[str, float] = {}
+        self._problems: list[Problem] = []
+
+    def problems(self) -> list[Problem]:
+        """The failovers that wait for a person, because their replay has failed."""
+        return list(self._problems)
 
     def run(self) -> None:
         """Request the failovers that are due. Raises as the store does."""
-        now, found = self._clock.monotonic(), {}
+        now, found, problems = self._clock.monotonic(), {}, []
         view = self._last_pass.view
         up = {workload.id for workload in view.managed if workload.state in UP}
         down = [row for row in view.rows.values() if self._is_down(row, up)]
         if not down or not self._is_armed():
-            self._since = {}
+            self._since, self._problems = {}, []
             return
         self._placing.begin()
         ending, delay_s = self._ending(view), max(self._settings.standby_delay_s, _LEAST_S)
@@ -83,9 +90,16 @@ class LostData:
             is_due = now - since >= delay_s and self._clock.boottime() >= _BOOT_S
             if not is_due or not self._placing.copies(row).hosts:
                 continue
-            if self._placing.standing(row) is None:
+            copies = self._placing.copies(row)
+            if copies.replay_loss and not copies.usable(self._members.hosts(),
+                                                        self._placing.report(row)):
+                problems.append(Problem(
+                    kinds.WRONG_DATA, 'application %s waits. %s' % (row.name, copies.replay_loss),
+                    'To try again, and otherwise start the plain copy, run on %s: ringfleet '
+                    'use-copy %s' % (self._host, row.name), row.name, subject='log'))
+            elif self._placing.standing(row) is None:
                 self._placing.ask(row, '%s on %s' % (lost, self._host), 'lost data')
-        self._since = found
+        self._since, self._problems = found, problems
 
     def _is_armed(self) -> bool:
         """Whether workloads may leave. In maintenance, a person may be working on the disks."""

@@ -1433,7 +1433,7 @@ class Watcher:
             lambda: self.standby.problems().values(), self.standby.unprotected,
             self.disks.problems, self.rehearsal.creations.problems, self.replicas.problems,
             self.dead_docker.problems, self.power.problems, self.renewed.problems,
-            self.virtual_address.problems,
+            self.virtual_address.problems, self.lost_data.problems,
             self.standings.problems, self.streamer.problems,
             self.recorder.problems, self.doubts.problems, self.restorer.problems,
             self.drills.problems, self.keeper.problems, self.offsite.problems, self.trials.problems,

@@ -12,7 +12,7 @@ from ...cluster.last_pass import LastPass
 from ...cluster.lookups import Lookups
 from ...cluster.maintenance_api import remedy_if_away
 from ...cluster.membership import Membership
-from ...cluster.standby_copies import ANY_AGE_S, all_copies, change_copies, copies_of
+from ...cluster.standby_copies import all_copies, change_copies, copies_of
 from ...engine.interface import Engine
 from ...errors import EngineUnavailable, MoveRefused
 from ...lib.clock import Clock
@@ -88,10 +88,12 @@ class StandbyApi:
         report = next((each for each in self._store.loads(row.owner) if each.name == name), None)
         # An invalid label pins an application, and also hides it from the guard.
         last, may_run = report.sampled_at if report else row.moved_at, not row.exclusive or report and report.pinned
-        answer = {'name': name, 'host': row.owner, **({'warning': _MAY_RUN % (name, row.owner)} if is_lost and may_run else {})}
+        warnings = [_MAY_RUN % (name, row.owner)] if is_lost and may_run else []
+        warnings += ['%s. It starts like that if the replay fails again.' % copies.replay_loss] if copies.replay_loss else []
+        answer = {'name': name, 'host': row.owner, **({'warning': ' '.join(warnings)} if warnings else {})}
         if check:
-            return dict(answer, needed=not copies.is_forced or is_lost and copies.is_manual(row) and copies.forced_at != last)
-        change_copies(self._store, name, lambda found: replace(found, max_age_s=ANY_AGE_S, forced_at=last))
+            return dict(answer, needed=bool(copies.replay_loss) or not copies.is_forced or is_lost and copies.is_manual(row) and copies.forced_at != last)
+        change_copies(self._store, name, lambda found: found.forced(last))
         tried(lambda: self._wake(name, row.owner))
         return answer
 

@@ -207,6 +207,7 @@ class Planner:
         if copy is not None:
             request = replace(request, reasons=request.reasons + ('its data is that of %s' % time_of(copy.copied_at),))
         plan = replace(failover_plan(spec, row, used, copy, id=move.id, planned_at=self._clock.wall(), source_lives=lives), **sent)
+        plan = replace(plan, updates_copy=bool(lives and copy and copy.streams and self._giving_away.can_send_data(row)))
         return self._claim(move, request, row, plan, need_of(used, name, request.source), began)
 
     def _decide(self, move, request, need, snapshot):

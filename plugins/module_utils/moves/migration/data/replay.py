@@ -9,7 +9,7 @@ from collections.abc import Callable
 from logging import Logger
 from typing import Any
 
-from ....cluster.standby_copies import StandbyCopy, copies_of
+from ....cluster.standby_copies import StandbyCopy, change_copies, copies_of
 from ....cluster.streams import Stream
 from ....data.entries import Replay
 from ....data.wal.patience import Patience
@@ -42,8 +42,10 @@ class FailoverData:
 
     def fill(self, plan: MovePlan, request: dict[str, Any], instance: str,
              copy: StandbyCopy) -> Replay | None:
-        """Give new containers the copy on this host, with its logs if possible. Can be repeated
-        after a crash. None if the copy has no streams. Raises as ArrivingData.restore.
+        """Give new containers the copy on this host, with its logs. Can be repeated after a crash.
+        None if the copy has no streams. Raises as ArrivingData.restore.
+
+        :raises ReplayFailed: the plain copy may lose commits, and no person has accepted that.
         """
         self._restore(plan, request, instance)
         if not copy.streams:
@@ -55,12 +57,17 @@ class FailoverData:
             lambda data: data.on_host(containers))
         others = [host for host, each in copies_of(self._store, plan.name).hosts.items()
                   if host != plan.target and copy.streams[0].id in [one.id for one in each.streams]]
-        patience, failure = Patience(others, self._clock, self._sleep), ''
+        patience, failure, has_log = Patience(others, self._clock, self._sleep), '', False
         # The log on this host may be damaged, and that of the other backup host whole.
         for without in [(plan.source,), *([(plan.source, plan.target)] if others else [])]:
             self.replaying.put(plan.id, True)
+            times: list[int] | None = None
             try:
                 times = [self._replay(duplicate, each, without, patience) for each in copy.streams]
+                if not all(times):
+                    # The other databases of the application must not be ahead of this one.
+                    raise ReplayFailed('No host had a log of %s that continues the copy'
+                                       % copy.streams[times.index(0)].container)
                 paths = [duplicate.place(each) for each in data_in(request)]
                 self._workloads.data.flush()
             except (StoreError, EngineUnavailable):
@@ -69,6 +76,7 @@ class FailoverData:
             except RingfleetError as exc:
                 self._log.warning('application %s: %s', plan.name, exc)
                 failure = failure or exc.message[:200]
+                has_log |= times is None or any(times)
                 self._restore(plan, request, instance)
                 continue
             finally:
@@ -77,6 +85,10 @@ class FailoverData:
                 self._arriving.note_filled(plan.id, path)
             has_files = any(each.has_other_data for each in copy.streams)
             return Replay(copy.taken_at, min(times), has_files, '', tuple(sorted(patience.silent)))
+        if (has_log or patience.silent) and not (copy.may_lack_log or plan.updates_copy):
+            change_copies(self._store, plan.name,
+                          lambda copies: copies.marked_unreplayable(plan.target, copy, failure))
+            raise ReplayFailed(failure)
         return Replay(copy.taken_at, failure=failure, silent=tuple(sorted(patience.silent)))
 
     def _restore(self, plan: MovePlan, request: dict[str, Any], instance: str) -> None:
@@ -92,8 +104,4 @@ class FailoverData:
                 if isinstance(step := next(steps), Wait):
                     self._sleep(step.seconds)
         except StopIteration as end:
-            if not end.value:
-                # The other databases of the application must not be ahead of this one.
-                raise ReplayFailed('No host had a log of %s that continues the copy'
-                                   % stream.container) from None
             return int(end.value)
