@@ -51,13 +51,19 @@ class Stream(FromDict):
 @dataclass(frozen=True)
 class Span(FromDict):
     """A part of a stream without a gap on one host, from the start of a segment to the end of a
-    page. No commit that was acknowledged before ``complete_at`` comes after its end."""
+    page. No commit that was acknowledged before ``complete_at`` comes after its end.
+
+    From ``timed_from`` to ``timed_until``, the clock of the database's host agreed with that of
+    this host. ``timed_until`` is None if it still did at the end, and 0 if it never did.
+    """
 
     host: str = ''
     stream: str = ''
     first: int = 0
     end: int = 0
     complete_at: int = 0
+    timed_from: int = 0
+    timed_until: int | None = None
 
     @property
     def reach(self) -> tuple[int, int]:
@@ -77,3 +83,21 @@ def continuation(stream: Stream, spans: Iterable[Span]) -> list[Span]:
         chain.append(max(longer, key=lambda each: each.reach))
         reach = chain[-1].reach
     return chain if reach > (stream.position, stream.at) else []
+
+
+def confirmed_times(stream: Stream, spans: Iterable[Span]) -> tuple[int, int]:
+    """The first and the last time at which another clock has confirmed that of a stream, or zeros.
+    It was right in between too, because a clock that is set back ends its stream."""
+    own = [each for each in spans if each.stream == stream.id and each.timed_until != 0]
+    return (min((each.timed_from for each in own), default=0),
+            max((each.timed_until or each.complete_at for each in own), default=0))
+
+
+def covered_from(span: Span, others: Iterable[Span]) -> int:
+    """From which position on other spans have all of a span; its end if they lack its last page."""
+    own = [each for each in others if each.stream == span.stream]
+    first = min([span.end, *(each.first for each in own if each.reach >= span.reach)])
+    while first < span.end and (
+            earlier := [each.first for each in own if each.first < first < each.end]):
+        first = min(earlier)
+    return first

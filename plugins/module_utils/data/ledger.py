@@ -176,8 +176,8 @@ class Ledger:
                 self.holdings.put(name, replace(holding, forks={}, replays={}))
 
     def advance(self, name: str) -> int:
-        """Begin the generation of a copy that was just taken. Returns its number, or 0 if the
-        data is not the right one any more.
+        """Begin the generation of a copy that was just taken, or of a log that has grown. Returns
+        its number, or 0 if the data is not the right one any more.
         """
         with self._lock(name):
             entry, holding = tried(partial(self._tell, name, True)), self.holdings.of(name)

@@ -7,7 +7,7 @@ what a failover or a move has left behind.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 
 from ..cluster.last_pass import LastPass
 from ..cluster.workload_status import LEFTOVER
@@ -28,11 +28,15 @@ _STILL_USED = ('application %s runs on %s, but another container here still moun
 class Upkeep:
     """Asks the ring only about applications for which something has changed.
 
-    :param flushed_before: StandbyCopier.flushed_before.
+    :param flushed_before: StandbyCopier.flushed_before. :param shipped: Streamer.shipped.
     """
 
     def __init__(self, host: str, ledger: Ledger, local: LocalData, last_pass: LastPass,
-                 flushed_before: Callable[[str, int], int]) -> None:
+                 flushed_before: Callable[[str, int], int],
+                 shipped: Callable[[], dict[str, object]]) -> None:
+        self._shipped = shipped
+        # What ``shipped`` returned for each application before its last generation.
+        self._counted: dict[str, object] = {}
         self._flushed_before = flushed_before
         self._host = host
         self._ledger = ledger
@@ -73,6 +77,21 @@ class Upkeep:
             else:
                 self._settled[name] = now
         self._problems = problems
+        self._count_logs({name: row for name, row in rows.items() if name in here})
+
+    def _count_logs(self, rows: Mapping[str, WorkloadRow]) -> None:
+        """Begin a generation for streamed commits. Otherwise a host that is rolled back to a
+        snapshot since the last copy would look current. A stream may have grown before its end.
+
+        :param rows: of the applications with containers here.
+        """
+        shipped = self._shipped()
+        for name in sorted({*shipped, *self._counted}):
+            row = rows.get(name, WorkloadRow(name))
+            if shipped.get(name) != self._counted.get(name) and not row.move:
+                if row.owner == self._host:
+                    self._ledger.advance(name)
+                self._counted[name] = shipped.get(name)
 
     def _parts_of(self, name: str, holding: Holding) -> tuple[str, ...]:
         """The parts that are still here. Looks closely only if a path is gone, or if data was put

@@ -94,6 +94,7 @@ from ..data.standby.pause_gate import PauseGate
 from ..data.standby.quiesce import Quiescer
 from ..data.standby.received import ReceivedCopies
 from ..data.upkeep import Upkeep
+from ..data.wal.handover import LogHandover
 from ..data.wal.logs import FleetLogs
 from ..data.wal.replay.replayer import Replayer
 from ..data.wal.retention import LogRetention
@@ -546,7 +547,8 @@ class Watcher:
             self.host, self.store, Observer(self.records, self.workloads.data, self.clock),
             self.members, self.host_versions.has_older, self.new_id, self.new_lock)
         self.upkeep = Upkeep(self.host, self.ledger, self.workloads.data, self.last_pass,
-                             lambda name, at: self.standby.flushed_before(name, at))
+                             lambda name, at: self.standby.flushed_before(name, at),
+                             self.streamer.shipped)
         self.sender = Sender(self.transfer, self.workloads.data, self.store, self.clock)
         self.operations = OperationRunner(
             lock=self.new_lock(), transfers=self.sender.transfers.all, clock=self.clock,
@@ -613,6 +615,9 @@ class Watcher:
             self.stored_logs, lacking=lambda: self.settings.disk_reserve - self.free_disk(),
             is_served=self._is_served, clock=self.clock, host=self.host, log=self.log,
             space=self.space, store=self.store)
+        self.log_handover = LogHandover(
+            self.wal_logs, self.log_retention, clock=self.clock, host=self.host, log=self.log,
+            members=self.members, owner_of=self._owner_of, store=self.store, transfer=self.transfer)
         self.holds = Holds(
             is_wanted=lambda ident: self.keeper.is_wanted(ident), new_lock=self.new_lock,
             spare=self.space.spare, engine=self.engine, host=self.host, key=self.key, log=self.log,
@@ -1253,7 +1258,7 @@ class Watcher:
         if settings.docker_url:
             aside(1.0, 'streams', only(self.streamer.run))
             aside(1.0, 'arrived logs', self.stored_logs.flush)
-            aside(60.0, 'stored logs', only(self.log_retention.run))
+            aside(60.0, 'stored logs', only(self._keep_logs))
         every(lambda: self.standby.period_s, 'standby copies', only(self.standby.run))
         every(300.0, 'old standby copies', only(self.standby.clean), self._copying)
         aside(5.0, 'empty starts', self.empty_starts.run)
@@ -1364,7 +1369,8 @@ class Watcher:
         register(
             ExitApi(
                 clock=self.clock, detector=self.detector, drains=self.drains, events=self.events,
-                lookups=self.lookups, lost_with=self.replenisher.lost_with, members=self.members,
+                lookups=self.lookups, members=self.members,
+                lost_with=(self.replenisher.lost_with, self.log_handover.lost_with),
                 pending_workloads=self.pending_workloads, settings=self.settings, store=self.store))
         register(
             RebalanceApi(
@@ -1412,7 +1418,8 @@ class Watcher:
         for part in (
                 self.adopt_release, self.peer_pull, self.deletion, self.preparation,
                 self.project_files, self.participant, self.shelf, self.fetcher, self.history,
-                self.arrivals, self.notify_api, self.migrations, self.replenisher, self.offsite):
+                self.arrivals, self.notify_api, self.migrations, self.replenisher, self.offsite,
+                self.log_handover):
             self.peer_api.register(part)
         self.peer_api.add(
             UNCOPIED, lambda name: self.lookups.changed_files(self.lookups.row_of(name)),
@@ -1433,7 +1440,7 @@ class Watcher:
             lambda: self.standby.problems().values(), self.standby.unprotected,
             self.disks.problems, self.rehearsal.creations.problems, self.replicas.problems,
             self.dead_docker.problems, self.power.problems, self.renewed.problems,
-            self.virtual_address.problems, self.lost_data.problems,
+            self.virtual_address.problems, self.lost_data.problems, self.log_handover.problems,
             self.standings.problems, self.streamer.problems,
             self.recorder.problems, self.doubts.problems, self.restorer.problems,
             self.drills.problems, self.keeper.problems, self.offsite.problems, self.trials.problems,
@@ -1604,6 +1611,10 @@ class Watcher:
     def _owner_of(self, name: str) -> str:
         row = self._view().rows.get(name)
         return row.owner if row else ''
+
+    def _keep_logs(self) -> None:
+        self.log_retention.run()
+        self.log_handover.run()
 
     def _is_served(self, name: str) -> bool:
         """Whether an application is settled on another host, and that host is up."""

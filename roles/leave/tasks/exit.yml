@@ -47,7 +47,7 @@
   retries: 121
   delay: 15
 
-- name: Stop if the host would take restore points with it
+- name: Stop if the host would take restore points or logs with it
   ansible.builtin.fail:
     msg: >-
       {{ fleet_targets[0] }} still has {{ leave_final_check.waits_for }}. Its ring node was not removed. Other hosts copy them;

@@ -9,6 +9,7 @@ import contextlib
 import posixpath
 from collections.abc import Iterator
 from dataclasses import dataclass
+from itertools import chain
 from logging import Logger
 from typing import Any, Callable
 
@@ -24,7 +25,7 @@ from ..transfer.ssh import SshTransfer
 from .disk import Disk
 from .layout import whole_until
 from .patience import Patience
-from .stored import StoredLogs
+from .stored import Note, StoredLogs
 
 _Ask = Callable[[dict[str, Any]], Message]
 # Each host takes a thread and a process, and systemd limits those.
@@ -91,8 +92,8 @@ class FleetLogs:
         :raises RingfleetError: no host could deliver it.
         """
         spans = self.spans(name, without, patience)
-        while chain := continuation(stream, spans):
-            longest, start, must_reach = chain[-1], stream.needed_from, 0
+        while joined := continuation(stream, spans):
+            longest, start, must_reach = joined[-1], stream.needed_from, 0
             try:
                 with contextlib.ExitStack() as opened:
                     asks = {host: opened.enter_context(self._asking(host, patience))
@@ -120,14 +121,28 @@ class FleetLogs:
         path, position, must_reach = posixpath.join(folder, stream.segment_name(start)), start, 0
         self._files.delete(path)
         self._disk.write(path, stream.segment_size - 1, b'\0')
-        while True:
-            note, data = ask({'verb': 'read', 'name': name, 'stream': stream.id, 'start': start,
-                              'position': position})
+        note = Note()
+        for note, data in _chunks(ask, name, stream.id, start):
             self._disk.write(path, position - start, data)
             must_reach = max(must_reach, whole_until(data, position))
             position += len(data)
-            if position >= note['end']:
-                return Fetched(position, note['complete_at'], must_reach)
+        return Fetched(position, note.complete_at, must_reach)
+
+    def inherit(self, name: str, span: Span, top: int, room: int) -> None:
+        """Copy a span of another host to this one, backwards from the position ``top``.
+
+        :param room: bytes that it may take. :raises RingfleetError: only a part has arrived.
+        """
+        with self._asking(span.host, None) as ask:
+            found = ask({'verb': 'starts', 'name': name, 'stream': span.stream})[0]['starts']
+            starts = [each for each in found if span.first <= each <= min(top, span.end - 1)]
+            for start in reversed(starts):
+                if room <= 0:
+                    raise FilesError('this host has no room for it')
+                chunks = _chunks(ask, name, span.stream, start)
+                note, data = next(chunks)
+                room -= self._stored.inherit(name, starts[-1], note,
+                                             chain([data], (each for _note, each in chunks)))
 
     @contextlib.contextmanager
     def _asking(self, host: str, patience: Patience | None) -> Iterator[_Ask]:
@@ -138,6 +153,16 @@ class FleetLogs:
             with contextlib.closing(self._transfer.channel(row)) as channel:
                 yield channel.ask if patience is None else (
                     lambda request: patience.ask(host, lambda: channel.ask(request)))
+
+
+def _chunks(ask: _Ask, name: str, stream: str, start: int) -> Iterator[tuple[Note, bytes]]:
+    """The pages of a segment, each time with its note."""
+    position, end = start, start + 1
+    while position < end:
+        note, data = ask({'verb': 'read', 'name': name, 'stream': stream, 'start': start,
+                          'position': position})
+        yield Note.from_dict(note), data
+        position, end = position + len(data), note['end']
 
 
 def _best_for(stream: Stream, start: int, spans: list[Span], longest: Span) -> Span:

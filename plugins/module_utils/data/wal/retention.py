@@ -8,9 +8,11 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Callable
 from dataclasses import dataclass
+from itertools import groupby
 from logging import Logger
 
 from ...cluster.standby_copies import StandbyCopies, copies_of
+from ...cluster.streams import Span
 from ...lib.clock import Clock
 from ...store.interface import Store
 from ..history.space import Space
@@ -93,11 +95,35 @@ class LogRetention:
                          for path, note in self._stored.segments(name).items()]
         if not segments:
             return
-        # Half of what the disk has for logs stays free for those that arrive next.
-        room = min(self._space.limit() - self._space.used(),
-                   (sum(each.size for each in segments) + self._space.spare()) // 2)
-        doomed = to_delete(segments, self._clock.wall(), room, self._lacking())
+        doomed = to_delete(segments, self._clock.wall(), self._room(segments), self._lacking())
         if any(each.is_needed for each in doomed):
             self._log.warning('the disk is full: deleting logs that continue standby copies')
         for each in doomed:
             self._stored.delete(each.path, each.note)
+
+    def promised(self) -> dict[str, list[Span]]:
+        """By application, what this host keeps for restores, and not only for a failover."""
+        segments = self._unneeded()
+        doomed = set(to_delete(segments, self._clock.wall(), self._room(segments), 0))
+        kept = [each for each in segments if each.note.end and each not in doomed]
+        found: dict[str, list[Span]] = {}
+        for folder, group in groupby(kept, lambda each: posixpath.dirname(each.path)):
+            notes = [each.note for each in group]
+            found.setdefault(posixpath.dirname(folder), []).append(
+                notes[-1].span_from(notes[0].start, self._host))
+        return found
+
+    def room_left(self) -> int:
+        """The bytes by which the logs may grow before their start is deleted."""
+        segments = self._unneeded()
+        return self._room(segments) - sum(each.size for each in segments)
+
+    def _unneeded(self) -> list[Segment]:
+        return [Segment(path, note, False, False, self._stored.size(path))
+                for name in self._stored.names()
+                for path, note in self._stored.segments(name).items()]
+
+    def _room(self, segments: list[Segment]) -> int:
+        # Half of what the disk has for logs stays free for those that arrive next.
+        return min(self._space.limit() - self._space.used(),
+                   (sum(each.size for each in segments) + self._space.spare()) // 2)

@@ -37,6 +37,8 @@ class Source:
     flaw: str = ''
     # By backup host.
     progress: dict[str, Progress] = field(default_factory=dict)
+    # When pages were last read that a backup host has got.
+    shipped_at: int = 0
 
 
 @dataclass
@@ -108,6 +110,8 @@ class Shipper:
         progress.note, progress.cursor, progress.read_at = note, chunk.following, now
         progress.complete_at, progress.error = note.complete_at, ''
         progress.last_page = chunk.data[-PAGE:]
+        if data:
+            source.shipped_at = now
         return not chunk.is_last
 
     def _resume(self, source: Source, progress: Progress) -> Note:

@@ -13,7 +13,7 @@ from __future__ import annotations
 import json
 import posixpath
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Any
@@ -33,6 +33,8 @@ from .tail import CHUNK
 
 # A note fits into one sector, which a disk writes whole.
 _NOTE, _PAGES_AT = 512, 4096
+# Clocks that differ by more disagree. It includes the time that a write is under way.
+_SKEW_MS = 5000
 _SPAN, _SEGMENT = re.compile(r'[0-9a-f-]{1,64}\.[0-9A-F]{16}'), re.compile(r'[0-9A-F]{16}')
 
 
@@ -51,6 +53,24 @@ class Note(FromDict):
     read_at: int = 0
     stored_at: int = 0
     keep_s: int = 0
+    # As in a Span.
+    timed_from: int = 0
+    timed_until: int | None = None
+    # Whether it was copied from a host that leaves the fleet. Such a span never grows at its end.
+    is_inherited: bool = False
+
+    def span_from(self, first: int, host: str) -> Span:
+        """The Span that ends with this note."""
+        return Span(host, self.stream, first, self.end, self.complete_at, self.timed_from,
+                    self.timed_until)
+
+    def stored(self, last: Note, now: int) -> Note:
+        """The same on a host that gets it after ``last``, when its own clock shows ``now``."""
+        until = last.complete_at if last.timed_until is None else last.timed_until
+        if abs(now - self.read_at) > _SKEW_MS:
+            return replace(self, stored_at=now, timed_from=last.timed_from, timed_until=until)
+        return replace(self, stored_at=now, timed_from=last.timed_from if until else self.read_at,
+                       timed_until=None)
 
     @property
     def span(self) -> str:
@@ -92,8 +112,7 @@ class StoredLogs:
 
     def spans(self, name: str) -> list[Span]:
         """What this host has of all streams of an application."""
-        return [Span(self._host, note.stream, first, note.end, note.complete_at)
-                for first, note in self._spans(name)]
+        return [note.span_from(first, self._host) for first, note in self._spans(name)]
 
     def answer(self, source: str, request: dict[str, Any], data: bytes) -> Message:
         """Serve a request that the host ``source`` has sent on a Channel."""
@@ -101,8 +120,13 @@ class StoredLogs:
         if verb == 'spans':
             return {'spans': [each.to_dict() for each in self.spans(name)]}, b''
         if verb == 'last':
-            notes = [note for _first, note in self._spans(name, request['stream'])]
+            notes = [note for _first, note in self._spans(name, request['stream'])
+                     if not note.is_inherited]
             return max(notes, key=lambda each: each.read_at, default=Note()).to_dict(), b''
+        if verb == 'starts':
+            return {'starts': sorted({int(each, 16)
+                                      for folder in self._folders(name, request['stream'])
+                                      for each in self._segments_in(folder)})}, b''
         if verb == 'read':
             return self._read(name, request['stream'], request['start'], request['position'])
         if verb != 'append':
@@ -135,6 +159,22 @@ class StoredLogs:
             while (path := posixpath.dirname(path)) and not self._disk.names(root, path):
                 self._files.delete(posixpath.join(root, path))
 
+    def inherit(self, name: str, top: int, note: Note, chunks: Iterable[bytes]) -> int:
+        """Store a segment of another host, and return its size. Begin with the segment at ``top``
+        and go backwards, so that the span has no gap at any moment. Meanwhile, delete none.
+        """
+        # No span that is streamed has this origin.
+        note = replace(note, origin=top + 1, is_inherited=True)
+        path, offset = _path_of(name, note), _PAGES_AT
+        file = posixpath.join(self.root, path)
+        for data in chunks:
+            self._disk.write(file, offset, data.rstrip(b'\0'))
+            offset += len(data)
+        self._sync(path)
+        self._write_note(file, note)
+        self._disk.sync(file)
+        return self.size(path)
+
     def flush(self) -> None:
         """Make durable what has arrived. For one thread."""
         if not self._pending:
@@ -151,28 +191,32 @@ class StoredLogs:
             raise
 
     def _flush(self, path: str, note: Note, is_dirty: bool) -> None:
-        file = folder = posixpath.join(self.root, path)
+        file = posixpath.join(self.root, path)
         if is_dirty:
-            self._disk.sync(file)
-            is_new = not self._written_note(path).end
-            while is_new and folder.startswith(self.root):
-                folder = posixpath.dirname(folder)
-                self._disk.sync(folder)
+            self._sync(path)
         with self._lock:
             if path not in self._pending:
                 return
-            self._disk.write(file, 0, json.dumps(note.to_dict()).encode().ljust(_NOTE))
+            self._write_note(file, note)
             if self._pending[path] == note:
                 del self._pending[path]
         if is_dirty:
             self._disk.sync(file)
 
+    def _sync(self, path: str) -> None:
+        file = folder = posixpath.join(self.root, path)
+        self._disk.sync(file)
+        is_new = not self._written_note(path).end
+        while is_new and folder.startswith(self.root):
+            folder = posixpath.dirname(folder)
+            self._disk.sync(folder)
+
+    def _write_note(self, file: str, note: Note) -> None:
+        self._disk.write(file, 0, json.dumps(note.to_dict()).encode().ljust(_NOTE))
+
     def _append(self, name: str, note: Note, after: int, data: bytes) -> int:
-        if not _SPAN.fullmatch(note.span):
-            raise ProtocolError('%r is not the id of a stream' % note.stream)
-        folder = '%s/%s' % (name, note.span)
-        path = '%s/%016X' % (folder, note.start)
-        file = posixpath.join(self.root, path)
+        path = _path_of(name, note)
+        folder, file = posixpath.dirname(path), posixpath.join(self.root, path)
         if not self._files.exists(file) and self._spare() <= 0:
             raise FilesError('the disk of %s has no room beside its standby copies' % self._host)
         with self._lock:
@@ -182,7 +226,7 @@ class StoredLogs:
             if data:
                 self._disk.write(file, _PAGES_AT + last.following - note.start, data)
                 self._dirty.add(path)
-            note = replace(note, stored_at=self._clock.wall())
+            note = note.stored(last, self._clock.wall())
             self._pending[path] = note
             self._known[folder] = first, note
         return first
@@ -190,8 +234,10 @@ class StoredLogs:
     def _read(self, name: str, stream: str, start: int, position: int) -> Message:
         paths = ['%s/%016X' % (folder, start) for folder in self._folders(name, stream)]
         with self._lock:
-            for path in reversed(paths):
-                if start <= position < (note := self._note(path)).end:
+            # Spans may overlap, and the last segment of each is incomplete.
+            for note, path in sorted(((self._note(each), each) for each in paths), reverse=True,
+                                     key=lambda each: (each[0].end, each[0].complete_at)):
+                if start <= position < note.end:
                     size = min(CHUNK, note.end - position)
                     data = self._disk.read(self.root, path, _PAGES_AT + position - start, size)
                     return note.to_dict(), data.ljust(size, b'\0')
@@ -207,6 +253,9 @@ class StoredLogs:
         if folder in self._known:
             return self._known[folder]
         names = self._segments_in(folder)
+        # A segment that is being inherited has no note yet.
+        if names and not self._note('%s/%s' % (folder, names[0])).end:
+            del names[0]
         notes = (self._note('%s/%s' % (folder, each)) for each in reversed(names))
         return next(((int(names[0], 16), each) for each in notes if each.end), None)
 
@@ -226,3 +275,9 @@ class StoredLogs:
         except ValueError:
             # The first write into this file has not ended.
             return Note()
+
+
+def _path_of(name: str, note: Note) -> str:
+    if not _SPAN.fullmatch(note.span):
+        raise ProtocolError('%r is not the id of a stream' % note.stream)
+    return '%s/%s/%016X' % (name, note.span, note.start)

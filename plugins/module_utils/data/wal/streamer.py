@@ -100,7 +100,7 @@ class Streamer:
         for _route, shipper in list(self._shippers.values()):
             shipper.channel.interrupt()
 
-    # -- for standby copies -----------------------------------------------------------------------
+    # -- for standby copies and the ledger --------------------------------------------------------
 
     def at_pause(self, name: str) -> tuple[Stream, ...]:
         """StandbyCopy.streams for an application that is paused now."""
@@ -123,6 +123,11 @@ class Streamer:
         """Whether the logs arrive on a host, but do not continue its copy."""
         arrives = self._lag_ms(name, host) < _BEHIND_MS
         return arrives and self._copies.get(name) is not None and not self._continues(name, host)
+
+    def shipped(self) -> dict[str, object]:
+        """By application, a value that changes when a backup host gets more of its log."""
+        return {name: [each.shipped_at for each in found.sources]
+                for name, found in self._found.all().items() if found.sources}
 
     # -- for people -------------------------------------------------------------------------------
 

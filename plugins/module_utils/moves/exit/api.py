@@ -7,7 +7,7 @@ In between, the playbook ringfleet.core.exit removes its node from the ring.
 """
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 
 from ...cluster.detector.detector import FailureDetector
@@ -32,16 +32,16 @@ from ..needs import Pending
 
 
 class ExitApi:
-    """The methods of one watcher. :param lost_with: as Replenisher.lost_with."""
+    """The methods of one watcher. :param lost_with: Replenisher.lost_with and LogHandover.lost_with."""
 
     def __init__(self, *, clock: Clock, detector: FailureDetector, drains: Drains, events: ClusterEvents, lookups: Lookups, members: Membership,
-                 lost_with: Callable[[str, bool], str], pending_workloads: Pending, settings: Settings, store: Store):
+                 lost_with: Sequence[Callable[[str, bool], str]], pending_workloads: Pending, settings: Settings, store: Store):
         self._clock = clock
         self._detector = detector
         self._drains = drains
         self._events = events
         self._lookups = lookups
-        self._lost_with = lost_with
+        self._losses = lost_with
         self._members = members
         self._pending_workloads = pending_workloads
         self._settings = settings
@@ -93,6 +93,9 @@ class ExitApi:
         self._events.send(LEFT_EVENT, detail='%s, by %s' % (host, by))
         self._members.refresh()
         return dict(answer, state=LEFT, changed=True)
+
+    def _lost_with(self, host, must_answer):
+        return ' and '.join(filter(None, (each(host, must_answer) for each in self._losses)))
 
     def _abandon(self, name, host):
         """Remove the owner of a workload of a dead host. The host on which it is started next adopts it."""

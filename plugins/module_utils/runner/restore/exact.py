@@ -13,7 +13,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import tzinfo
 
-from ...cluster.streams import Span, continuation
+from ...cluster.streams import Span, confirmed_times, continuation
 from ...data.history.branches import past_of
 from ...data.history.points import Point, streams_of
 from ...errors import HistoryError
@@ -25,8 +25,8 @@ from ...rpc.history import COPY
 from .choice import Choice, for_restore, is_latest
 
 
-def _bases(points: Sequence[Point], spans: Sequence[Span]) -> Iterator[tuple[int, int, Point]]:
-    """The first and the last time that all databases of a point can reach."""
+def _continued(points: Sequence[Point], spans: Sequence[Span]) -> Iterator[tuple[int, int, Point]]:
+    """The first and the last time that all databases of a point can reach, by their own clock."""
     for point in points:
         streams = streams_of(point)
         chains = [continuation(each, spans) for each in streams]
@@ -35,6 +35,20 @@ def _bases(points: Sequence[Point], spans: Sequence[Span]) -> Iterator[tuple[int
                 each[-1].complete_at for each in chains)
             if first <= last:
                 yield first, last, point
+
+
+def _bases(points: Sequence[Point], spans: Sequence[Span]) -> list[tuple[int, int, Point]]:
+    """The same, without the times that may be from a wrong clock."""
+    timed = []
+    for first, last, point in _continued(points, spans):
+        starts, ends = zip(*(confirmed_times(each, spans) for each in streams_of(point)))
+        first, last = max(first, *starts), min(last, *ends)
+        if first <= last:
+            timed.append((first, last, point, [each.id for each in streams_of(point)]))
+    # All clocks may have been ahead. But a run of a server has ended before its next one begins.
+    return [(first, min([last, *(begins for begins, _last, _point, others in timed[number + 1:]
+                                 if others != idents and begins > first)]), point)
+            for number, (first, last, point, idents) in enumerate(timed)]
 
 
 def ranges(points: Sequence[Point], spans: Sequence[Span]) -> list[tuple[int, int]]:
@@ -77,13 +91,13 @@ def choose(name: str, points: Sequence[Point], spans: Sequence[Span], to: str, n
     if point_id_in(to) or to.strip().lower() == COPY:
         raise HistoryError('An exact restore needs a time, not a point',
                            'Write for example "14:03:27", or "latest" for the end of the log.')
-    bases = list(_bases(points, spans))
-    if not bases:
+    continued = list(_continued(points, spans))
+    if not continued:
         raise HistoryError('Application %s has no restore point that a stored log continues' % name,
                            'A PostgreSQL needs the label %s, without %s=off; "ringfleet status" '
                            'shows what else is missing. Without --exact, a point is restored.'
                            % (LABEL_WAL, LABEL_HISTORY))
-    moment = bases[-1][1] if is_latest(to) else moment_of(to, now, zone)
+    moment = continued[-1][1] if is_latest(to) else moment_of(to, now, zone)
     newest = next(each for each in reversed(points) if each.has_data)
     for rival, called in ((copy, COPY), (newest, newest.id)):
         if rival and is_latest(to) and _data_at(rival) > moment:
@@ -91,6 +105,12 @@ def choose(name: str, points: Sequence[Point], spans: Sequence[Span], to: str, n
                 'The log of %s ends at %s, but its data of %s is newer' % (
                     name, time_of(moment), time_of(rival.taken_at)),
                 'Write --to %s without --exact, or --to "%s".' % (called, time_of(moment)))
+    if is_latest(to):
+        return continued[-1][2], moment
+    if not (bases := _bases(points, spans)):
+        raise HistoryError(
+            'The times in the log of %s are in doubt: the clock of its host differed from those '
+            'of its backup hosts' % name, 'Write --to latest, or leave out --exact.')
     for first, last, point in reversed(bases):
         # The last second of a range is incomplete, but "history" shows it.
         if first <= moment and moment // 1000 <= last // 1000:
