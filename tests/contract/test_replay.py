@@ -8,6 +8,7 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import re
 import shutil
 import threading
 import time
@@ -17,6 +18,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.streams import Stream
+from ansible_collections.ringfleet.core.plugins.module_utils.data.wal.database import REPAIRS
 from ansible_collections.ringfleet.core.plugins.module_utils.data.wal.logs import Fetched
 from ansible_collections.ringfleet.core.plugins.module_utils.data.wal.replay import replayer, script
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.docker import DockerEngine
@@ -30,6 +32,13 @@ from lab.shell import run, succeeds, wait_for
 pytestmark = [pytest.mark.lab, pytest.mark.skipif(os.geteuid() != 0, reason="Only root can copy the files of a database")]
 SEGMENT, PAGE, PARTS = 1 << 20, 8192, ("data", "wal", "space")
 OPTIONS = ("fsync=off", "wal_keep_size=1GB", "max_prepared_transactions=5", "track_commit_timestamp=on", "wal_level=logical", "autovacuum=off")
+# An extension with the name and the catalog entries of a real one, and a hash index as its own.
+EXTENSION = """
+folder=$(pg_config --sharedir)/extension
+echo "default_version = '{version}'" > $folder/{name}.control
+echo 'create access method {name} type index handler hashhandler; create operator class {name} default for type int using {name} as
+      operator 1 =, function 1 hashint4(int);' > $folder/{name}--{version}.sql
+"""
 ROWS = "select string_agg(name, ' ' order by n) from rows"
 
 
@@ -76,13 +85,17 @@ def _database(request, tmp_path_factory):
     with made.running("original"):
         run("docker", "exec", made.name, "chown", "postgres", "/space")
         made.sql("create tablespace space location '/space'", "create table rows (n serial primary key, name text) tablespace space",
-                 "select pg_create_logical_replication_slot('slot', 'pgoutput')")
+                 "select pg_create_logical_replication_slot('slot', 'pgoutput')", "select pg_create_physical_replication_slot('standby')")
         made.copy("stopped", "stop")
     with made.running("original"):
         made.copy("frozen", "pause")
         run("docker", "unpause", made.name)
         made.step("filled", "create table big as select generate_series(1, 40000) n", "checkpoint", "create database other", "vacuum full rows",
                   "begin", "insert into big values (0)", "prepare transaction 'open'", "select pg_switch_wal()")
+        for name in ("vectors", "pg_search"):
+            run("docker", "exec", made.name, "sh", "-ec", EXTENSION.format(name=name, version="0.1.0"))
+        made.sql('create database "odd name"', r'\connect "odd name"', "create extension vectors", "create extension pg_search", "create table items (n int)",
+                 "create index by_vector on items using vectors (n)", "create index by_text on items using pg_search (n)")
         made.step("dropped", "drop database other")
         made.step("last", "select pg_logical_emit_message(false, 'long', repeat('x', 100000))")
     yield made
@@ -108,7 +121,7 @@ class Attempt:
         self.damage(Path(folder))
         return Fetched(self.end, self.database.times["last"] + 60_000, self.must_reach)
 
-    def replay(self, until=0):
+    def replay(self, until=0, **options):
         database, engine = self.database, DockerEngine("unix:///var/run/docker.sock")
         engine.about = lambda: {"root": str(database.folder)}
         image = json.loads(run("docker", "inspect", database.image))[0]
@@ -118,11 +131,14 @@ class Attempt:
                                        lambda data: str(self.folder / Path(data.path).name))
         made = replayer.Replayer(engine=engine, lock=threading.Lock(), new_id=lambda: database.name, records=HostFiles(str(database.folder)), wal_logs=self)
         try:
-            for step in made.replay(duplicate, self.stream, until):
+            for step in made.replay(duplicate, self.stream, until, **options):
                 time.sleep(getattr(step, "seconds", 0))
         finally:
             assert not [each for each in engine.helpers() if database.name in each.name]
             assert not list(database.folder.glob("ringfleet/replays/*"))
+
+    def repairs(self):
+        return (self.folder / "data/db" / REPAIRS).read_text()
 
     def rows(self):
         with self.database.running("duplicate"):
@@ -216,20 +232,72 @@ def test_the_configuration_is_neither_used_nor_changed_and_the_user_needs_no_nam
     before = {each.name for each in attempt.folder.glob("data/db/*")}
     attempt.replay()
     assert [each.read_text() for each in attempt.folder.glob("data/db/postgresql*.conf")] == [text, text]
-    assert {each.name for each in attempt.folder.glob("data/db/*")} == before - {"postmaster.pid"}
+    assert {each.name for each in attempt.folder.glob("data/db/*")} == before - {"postmaster.pid"} | {REPAIRS}
     assert [each.name for each in attempt.folder.glob("wal/archive_status/*.ready")] == ["00000002.history.ready"]
     assert not (attempt.folder / "data/ran").exists()
     assert {(each.lstat().st_uid, each.lstat().st_gid) for each in attempt.folder.rglob("*")} == {(4711, 4712)}
 
 
 def test_the_shell_and_the_tools_of_busybox_suffice_as_on_alpine(database, monkeypatch):
-    tools = "for each in awk cat chmod chown dd grep head mv rm sed sleep stat tail touch truncate; do ln -s /bin/busybox /usr/local/bin/$each; done"
+    tools = "for each in awk cat chmod chown dd grep head mv rm sed sleep stat tail touch tr truncate wc; do ln -s /bin/busybox /usr/local/bin/$each; done"
     gosu = "#!/bin/sh\nids=$1; shift; exec setpriv --reuid ${ids%:*} --regid ${ids#*:} --clear-groups $*"
     tools += f"; echo '{gosu}' > /usr/local/bin/gosu; chmod +x /usr/local/bin/gosu"
     monkeypatch.setattr(script, "SCRIPT", f"{tools}\ncat > /script << 'SCRIPT'\n{script.SCRIPT}\nSCRIPT\nexec busybox ash /script")
     attempt = Attempt(database)
     attempt.replay(database.times["dropped"])
-    assert attempt.rows().endswith("dropped")
+    assert attempt.rows().endswith("dropped") and "slot slot was deleted" in attempt.repairs() and "standby" not in attempt.repairs()
+
+
+def test_the_new_timeline_has_the_number_that_is_asked_for_and_an_archive_takes_its_files(database):
+    archive = database.folder / "archive"
+    shutil.copytree(database.folder / "original/wal", archive)
+    for step, timeline in (("filled", 2), ("frozen", 5)):
+        attempt = Attempt(database)
+        attempt.replay(database.times[step], timeline=timeline)
+        assert [each.name for each in attempt.folder.glob("wal/*.history")] == [f"{timeline:08X}.history"]
+        archive = archive.rename(attempt.folder / "data/archive")
+        run("chown", "-R", f"--reference={attempt.folder}/data/db", str(archive))
+        with (attempt.folder / "data/db/postgresql.auto.conf").open("a") as file:
+            file.write("archive_mode = on\narchive_command = 'test ! -e /data/archive/%f && cp %p /data/archive/%f'\n")
+        with database.running("duplicate"):
+            last = database.sql("insert into rows (name) values ('new')", "select pg_walfile_name(pg_switch_wal())")
+            wait_for("the archive", (archive / last).exists, 30)
+            assert last.startswith(f"{timeline:08X}") and database.sql("select failed_count from pg_stat_archiver") == "0"
+        archive = archive.rename(database.folder / "archive")
+
+
+@pytest.mark.parametrize(("step", "slots", "text"), [("", "slot standby", "slot slot is as old as the copy"), ("last", "standby", "slot slot was deleted")])
+def test_logical_slots_are_named_and_an_exact_restore_deletes_them(database, step, slots, text):
+    attempt = Attempt(database)
+    attempt.replay(database.times.get(step, 0))
+    assert text in attempt.repairs() and len(attempt.repairs().splitlines()) == 1
+    with database.running("duplicate"):
+        assert database.sql("select slot_name from pg_replication_slots order by 1").split() == slots.split()
+
+
+@pytest.mark.parametrize(("name", "version", "indexes"), [("vectors", "0.4.0", ["by_vector"]), ("pg_search", "0.23.5", ["by_text"]), ("pg_search", "0.24.0", [])])
+def test_indexes_that_the_log_does_not_cover_are_named(database, monkeypatch, name, version, indexes):
+    monkeypatch.setattr(script, "SCRIPT", EXTENSION.format(name=name, version=version) + script.SCRIPT)
+    attempt = Attempt(database)
+    attempt.replay()
+    assert re.findall(r'REINDEX INDEX public\.(\w+) in the database "odd name"', attempt.repairs()) == indexes
+    assert attempt.rows().endswith("last")
+
+
+def test_times_that_go_backwards_in_the_log_are_refused(database, monkeypatch):
+    """The clock was ahead for the first commit after the copy, while no watcher ran."""
+    monkeypatch.setattr(script, "SCRIPT", script.SCRIPT.replace('match($0, /[0-9]+-', '(seen++ || sub(/COMMIT 2/, "COMMIT 3") + 1) && match($0, /[0-9]+-'))
+    with pytest.raises(ReplayFailed, match="clock"):
+        Attempt(database).replay(database.times["dropped"])
+
+
+def test_a_server_with_the_process_name_of_a_wrapper_makes_progress(database, monkeypatch):
+    """Nix renames the program, as in the image of Supabase. This one writes for a while before it starts the server."""
+    wrapper = """printf '#!/bin/sh\nfor each in 1 2 3 4 5 6 7 8 9 10; do sleep 1; echo; done; exec postgres "$@"' > /usr/local/bin/.postgres-wrapped
+                 chmod +x /usr/local/bin/.postgres-wrapped"""
+    monkeypatch.setattr(replayer, "_STALLED_S", 6)
+    monkeypatch.setattr(script, "SCRIPT", wrapper + script.SCRIPT.replace("postgres --single", ".postgres-wrapped --single"))
+    Attempt(database).replay()
 
 
 def test_a_server_that_hangs_is_given_up(database, monkeypatch):

@@ -93,7 +93,7 @@ class Reader:
 def servers(tmp_path):
     """Bare hosts that have the images of the page."""
     (requirements,) = re.findall(r"^RUN pip install (.*)", PAGE, re.MULTILINE)
-    stand_ins = {"python": python.ensure(*shlex.split(requirements)), "postgres": postgres.ensure(), "caddy": proxies.ensure("caddy")}
+    stand_ins = {"python": python.ensure(*shlex.split(requirements)), "postgres": postgres.ensure(layout=18), "caddy": proxies.ensure("caddy")}
 
     def prepare(host):
         # Docker's packages recommend AppArmor, whose profiles would reach the kernel of this machine.

@@ -24,19 +24,19 @@ def volume(major: int = DEBIAN) -> str:
     return "/var/lib/postgresql" if major >= 18 else "/var/lib/postgresql/data"
 
 
-def ensure(major: int = DEBIAN) -> str:
-    """Return the name of the image with a major version, and build it if it is missing."""
-    name, base = f"rflab-postgres:{major}", databases.ensure()
+def ensure(major: int = DEBIAN, layout: int = 0) -> str:
+    """Return the name of the image with a major version, and build it if it is missing. :param layout: another version whose folders it has."""
+    name, base = f"rflab-postgres:{major}" + (f"-as-{layout}" if layout else ""), databases.ensure()
     built = f"{name}-{digest(*(each.read_bytes() for each in (*_FILES, Path(__file__))))}"
     with lock(f"postgres-{major}"):
         if not succeeds("docker", "image", "inspect", built):
             with tempfile.TemporaryDirectory() as folder:
-                _build(built, base, major, Path(folder))
+                _build(built, base, major, layout or major, Path(folder))
         run("docker", "tag", built, name)
     return name
 
 
-def _build(name: str, base: str, major: int, folder: Path) -> None:
+def _build(name: str, base: str, major: int, layout: int, folder: Path) -> None:
     for each in _FILES:
         shutil.copy(each, folder)
     if major == DEBIAN:
@@ -46,6 +46,6 @@ def _build(name: str, base: str, major: int, folder: Path) -> None:
             "--override-channels", "-c", "conda-forge", f"postgresql={major}")
     else:
         raise LabError(f"Debian has no PostgreSQL {major}. Install micromamba, which gets it from conda-forge")
-    arguments = {"BASE": base, "MAJOR": major, "VOLUME": volume(major), "PGDATA": volume(major) + (f"/{major}/docker" if major >= 18 else "")}
+    arguments = {"BASE": base, "MAJOR": major, "VOLUME": volume(layout), "PGDATA": volume(layout) + (f"/{layout}/docker" if layout >= 18 else "")}
     run("docker", "build", "-q", "-t", name, *(f"--build-arg={key}={value}" for key, value in arguments.items()), str(folder),
         env=dict(os.environ, DOCKER_BUILDKIT="0"))

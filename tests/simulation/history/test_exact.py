@@ -73,6 +73,35 @@ def test_a_failed_replay_fails_a_trial_and_leaves_the_application_alone(fleet, m
     assert (database(fleet["h1"]).rows(), fleet.row("db").instance) == (["good", "bad"], before)
 
 
+def test_no_two_replays_that_go_into_service_have_the_same_timeline(fleet, monkeypatch):
+    run, timelines = fake_replay.replay, []
+
+    def replay(files, box):
+        timelines.extend(each for each in box["Config"]["Env"] if each.startswith("NEW_TIMELINE="))
+        return run(files, box)
+
+    monkeypatch.setattr(fake_replay, "replay", replay)
+    good = commit(fleet, "good")
+    for words in (["--try"], *[["--to", good, "--exact", "--yes"]] * 2):
+        ringfleet(fleet["h3"], "restore", "db", *words)
+    fleet.run(60)
+    power_off(fleet["h1"])
+    fleet.run_until(lambda: len(timelines) == 4, 400)
+    assert [each.partition("=")[2] for each in timelines] == ["0", "2", "3", "4"]
+
+
+def test_what_a_replay_leaves_to_repair_is_a_problem_until_a_person_removes_the_file(fleet):
+    files, folder = fleet["h1"].host_files, database(fleet["h1"]).folder
+    files.write(folder + "/pg_vectors/indexes/1", "index")
+    ringfleet(fleet["h3"], "backup", "db")
+    fleet.run(2)
+    ringfleet(fleet["h3"], "restore", "db", "--to", commit(fleet, "row"), "--exact", "--yes")
+    fleet.run_until(lambda: "Run REINDEX INDEX public.v" in str(problems(fleet)), 60)
+    assert f"docker exec db rm {PGDATA}/ringfleet-repairs.txt" in str(problems(fleet))
+    files.delete(folder + "/ringfleet-repairs.txt")
+    fleet.run_until(lambda: "REINDEX" not in str(problems(fleet)), 60)
+
+
 def deploy(host, wal="true", image="db:1"):
     host.engine.add_image(image_of(image))
     ident = host.engine.run("db", image, {**LABELS, "ringfleet.standby.wal": wal}, Binds=["pg:" + PGDATA])

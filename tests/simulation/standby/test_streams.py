@@ -14,7 +14,7 @@ from simulator.fake_transfer import FakeChannel
 from simulator.fixtures.exclusive import power_off
 from simulator.fixtures.project import up
 from simulator.fixtures.standby import fail_over
-from simulator.fixtures.streaming import LABELS, database, fleet_with, new_fleet, protected_on
+from simulator.fixtures.streaming import LABELS, PGDATA, database, fleet_with, new_fleet, protected_on
 from simulator.fleet import Fleet
 
 MANY = ['row %d' % each for each in range(3 * ROWS_IN_A_SEGMENT + 1)]
@@ -259,7 +259,7 @@ def remap_users(host):
     ({WAL: 'yes please'}, id, 'Use true or ahead-of-files'),
     ({WAL + '.keep': 'long'}, id, 'is not a duration'),
     ({'ringfleet.standby': 'false'}, id, 'Add the label ringfleet.standby=15m'),
-    ({}, variables(), 'on the PostgreSQL service only'),
+    ({}, variables(), 'set PGDATA to its data directory'),
     ({}, variables('PGDATA=/elsewhere'), 'do not contain its folder /elsewhere'),
     ({}, remap_users, 'userns_mode: host'),
     ({}, write('PG_VERSION', ''), 'no PostgreSQL database'),
@@ -289,6 +289,21 @@ def test_other_data_must_be_accepted():
     fleet.run_until(lambda: 'files at /uploads in db. To accept that' in str(fleet['h3'].call('fleet.status')), 30)
     fleet = fleet_with('uploads:/uploads', **{WAL: 'ahead-of-files'})
     assert copy_on(fleet['h2']).streams[0].has_other_data and fleet['h1'].watcher.streamer.ahead_of_files() == ('db',)
+
+
+@pytest.mark.parametrize('path', ['/var/lib/postgresql', '/docker-entrypoint-initdb.d'])
+def test_an_anonymous_volume_of_the_database_is_no_other_data_until_it_has_files(path):
+    fleet = new_fleet()
+    engine, files = fleet['h1'].engine, fleet['h1'].host_files
+    engine.remove_running('db')
+    engine.run('db', 'db:1', LABELS, Binds=['pg:' + PGDATA], Mounts=[{'Type': 'volume', 'Target': path}])
+    variables('PGDATA=' + PGDATA)(fleet['h1'])
+    (folder,) = [each['Source'] for each in engine.inspect('db')['Mounts'] if each['Destination'] == path]
+    files.write(folder + '/.psql_history', 'select 1')
+    until_protected(fleet)
+    assert not copy_on(fleet['h2']).streams[0].has_other_data
+    files.write(folder + '/uploads/picture', 'new')
+    fleet.run_until(lambda: 'files at %s in db' % path in problems(fleet), 30)
 
 
 @pytest.mark.parametrize('options, root', [({}, '/var/lib/docker/volumes/both/_data'), ({'type': 'none', 'o': 'bind', 'device': '/srv/both'}, '/srv/both')])

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import posixpath
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ...cluster.streams import Stream
 from ...engine.create_request import name_of
@@ -19,6 +19,9 @@ from .disk import Disk
 from .layout import CONTROL, IN_PRODUCTION, MAJORS, MINIMAL, PAGE, Control
 
 _PID = 'postmaster.pid'
+_FEW = 20
+# In the data directory: one line for each thing that a replay has left for a person to repair.
+REPAIRS = 'ringfleet-repairs.txt'
 
 
 class NotYet(StateRefused):
@@ -52,6 +55,14 @@ class Folder:
         """As Disk.names."""
         return self.disk.names(self.root, self.path)
 
+    def has_content(self, depth: int = 4) -> bool:
+        """False if it has only mount points, and hidden files such as .psql_history."""
+        names = self.names()
+        if not depth or len(names) > _FEW:
+            return bool(names)
+        return any(not name.startswith('.') and self.read(name, 0, 1) or replace(
+            self, path=posixpath.join(self.path, name)).has_content(depth - 1) for name in names)
+
 
 @dataclass(frozen=True)
 class Run:
@@ -82,6 +93,12 @@ def run_in(data: Folder) -> Run:
     return Run('%d %r' % (inode, lines[:3]) if inode else '', started_ns)
 
 
+def repairs_in(data: Folder) -> str:
+    """The start of the file REPAIRS as one line. The container may have written anything there."""
+    text = data.read(REPAIRS, 0, 1000).decode('utf-8', 'replace')
+    return ''.join(filter(str.isprintable, ' '.join(text.split())))
+
+
 def control_in(data: Folder) -> Control:
     """The control file; all zeros if there is none."""
     found = data.read('global/pg_control', 0, CONTROL.size)
@@ -96,7 +113,9 @@ def folders_of(disk: Disk, container: Inspected, mounts: list[Mount]) -> dict[st
     variables = dict(each.partition('=')[::2] for each in container['Config'].get('Env') or ())
     if not variables.get('PGDATA', '').startswith('/'):
         raise StateRefused('it lacks the variable PGDATA of the official PostgreSQL image',
-                           'Put the label %s on the PostgreSQL service only.' % LABEL_WAL)
+                           'If it is a PostgreSQL, set PGDATA to its data directory, such as '
+                           "Bitnami's /bitnami/postgresql/data. Otherwise remove its label %s."
+                           % LABEL_WAL)
     path = posixpath.normpath(variables['PGDATA'])
     data = _folder(disk, mounts, path)
     link = disk.link(data.root, posixpath.join(data.path, 'pg_wal'))

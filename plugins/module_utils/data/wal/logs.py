@@ -31,7 +31,7 @@ _Ask = Callable[[dict[str, Any]], Message]
 # Each host takes a thread and a process, and systemd limits those.
 _AT_ONCE = 12
 # A commit gets its time before it is written.
-_MARGIN_MS = 60_000
+MARGIN_MS = 60_000
 _LEAST_FREE = 128 << 20
 
 
@@ -103,7 +103,7 @@ class FleetLogs:
                         part = self._segment(asks[span.host], name, stream, start, folder)
                         must_reach = max(must_reach, part.must_reach)
                         start += stream.segment_size
-                        is_enough = until and part.complete_at > max(until, stream.at) + _MARGIN_MS
+                        is_enough = until and part.complete_at > max(until, stream.at) + MARGIN_MS
                         if start >= longest.end or is_enough:
                             return Fetched(part.end, max(part.complete_at, stream.at), must_reach)
             except RingfleetError as exc:

@@ -13,7 +13,7 @@ from ...errors import RingfleetError
 from ...lib.clock import Clock
 from ..transfer.channel import Channel
 from . import tail
-from .database import Database, run_in
+from .database import Database, Folder, run_in
 from .layout import PAGE
 from .stored import Note
 
@@ -39,6 +39,8 @@ class Source:
     progress: dict[str, Progress] = field(default_factory=dict)
     # When pages were last read that a backup host has got.
     shipped_at: int = 0
+    # The volumes that do not count as other data while they are empty.
+    empty: tuple[Folder, ...] = ()
 
 
 @dataclass

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import posixpath
 import re
 from collections.abc import Callable
 from dataclasses import dataclass, replace
@@ -25,11 +26,20 @@ from ...lib.problems.problem import Problem
 from ...model import WorkloadRow
 from ...names import LABEL_STANDBY, LABEL_WAL
 from ...store.interface import Store
-from ...workloads.data import data_in
+from ...workloads.data import VOLUME, data_in
 from ...workloads.host_files import HostFiles
 from ...workloads.mounts import real_path
 from ...workloads.workload import Workload
-from .database import Database, NotYet, database_in, folders_of, mount_with, mounts_of, run_in
+from .database import (
+    Database,
+    Folder,
+    NotYet,
+    database_in,
+    folders_of,
+    mount_with,
+    mounts_of,
+    run_in,
+)
 from .disk import Disk
 from .shipper import Source
 
@@ -122,15 +132,24 @@ class Sources:
                                'Give the service "userns_mode: host".')
         logged = {(name_of(each), mount_with(mounts[name_of(each)], path))
                   for each, folders in wanted for path in folders}
+        # Images of PostgreSQL declare volumes that stay empty, such as the parent of its data.
+        anonymous = {(each.container, posixpath.normpath(each.path)) for each in data_in(request)
+                     if each.kind == VOLUME and not each.volume}
+        empty = {(name, mount): folder for name in {name_of(each) for each, _folders in wanted}
+                 for mount in mounts[name]
+                 if (name, mount.point) in anonymous and (name, mount) not in logged
+                 if not (folder := Folder(self._disk, mount.root, '')).has_content()}
         other = sorted('%s in %s' % (mount.point, name) for name, own in mounts.items()
-                       for mount in own if mount.is_copied and (name, mount) not in logged)
+                       for mount in own if mount.is_copied and (name, mount) not in logged
+                       if (name, mount) not in empty)
         accepts = [wal_label.accepts_older_files(labels_of(each)) for each, _folders in wanted]
         if other and not all(accepts):
             raise StateRefused('after a failover, its rows would be newer than the files at %s'
                                % ', '.join(other),
                                'To accept that, set %s=%s.' % (LABEL_WAL, wal_label.AHEAD_OF_FILES))
-        return tuple(self._source(workload, each, database_in(each, folders), bool(other), former)
-                     for each, folders in wanted)
+        found = [self._source(workload, each, database_in(each, folders), bool(other), former)
+                 for each, folders in wanted]
+        return tuple(replace(each, empty=tuple(empty.values())) for each in found)
 
     def _source(self, workload: Workload, container: Inspected, database: Database,
                 has_other_data: bool, former: tuple[Source, ...]) -> Source:
@@ -151,5 +170,5 @@ class Sources:
 
 
 def _continue(sources: tuple[Source, ...]) -> bool:
-    return bool(sources) and all(
+    return bool(sources) and not any(each.has_content() for each in sources[0].empty) and all(
         not each.flaw and run_in(each.database.data) == each.database.run for each in sources)

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import posixpath
+import shlex
 from collections.abc import Callable
 from dataclasses import replace
 from logging import Logger
@@ -22,7 +24,7 @@ from ...lib.problems.problem import Problem
 from ...model import HostRow
 from ...store.interface import Store
 from ..transfer.ssh import SshTransfer
-from .database import run_in
+from .database import REPAIRS, Database, repairs_in, run_in
 from .shipper import Progress, Shipper, Source
 from .sources import Found, Sources
 from .tail import end_of_log
@@ -48,6 +50,8 @@ class Streamer:
         self._transfer = transfer
         # By application: Found, StandbyCopies, and the monotonic second to read those again.
         self._found, self._copies, self._reread = Notes(), Notes(), Notes()
+        # By application: the Problems that replays have left.
+        self._repairs = Notes()
         self._lanes: list[HostRow | None] = [None] * LANES
         self._shippers: dict[int, tuple[object, Shipper]] = {}
         self._is_ending = False
@@ -57,7 +61,7 @@ class Streamer:
         view, failure = self._last_pass.view, None
         wanted = {each.name: each for each in view.managed
                   if any(wal_label.is_wanted(box.labels) for box in each.containers)}
-        for notes in (self._found, self._copies, self._reread):
+        for notes in (self._found, self._copies, self._reread, self._repairs):
             notes.retain(wanted)
         for name, workload in wanted.items():
             row, before = view.rows.get(name), self._found.get(name, Found())
@@ -67,6 +71,8 @@ class Streamer:
                     self._found.put(name, self._sources.find(workload, row, before))
                 elif not before.sources:
                     self._found.drop(name)
+                if self._of(name):
+                    self._repairs.put(name, [_repair(name, one.database) for one in self._of(name)])
                 if self._of(name) and self._clock.monotonic() >= self._reread.get(name, 0):
                     self._reread.put(name, self._clock.monotonic() + _REREAD_S)
                     self._copies.put(name, copies_of(self._store, name))
@@ -144,11 +150,12 @@ class Streamer:
                      if any(each.database.stream.has_other_data for each in self._of(name)))
 
     def problems(self) -> list[Problem]:
-        """Why a failover would lose more than a moment."""
+        """Why a failover would lose more than a moment, and what replays have left to repair."""
         known = self._found.all()
         found = [each.problem for each in known.values()]
         found += [self._problem(name, row.host) for name, each in known.items() if each.sources
                   for row in self._lanes if row]
+        found += [each for repairs in self._repairs.all().values() for each in repairs]
         return [each for each in found if each]
 
     def _problem(self, name: str, host: str) -> Problem | None:
@@ -177,3 +184,14 @@ class Streamer:
                   for each in self._of(name)]
         return bool(states) and all(progress.complete_at and 0 < progress.first <= start
                                     for progress, start in states)
+
+
+def _repair(name: str, database: Database) -> Problem | None:
+    stream, text = database.stream, repairs_in(database.data)
+    if not text:
+        return None
+    path = shlex.quote(posixpath.join(stream.data_directory, REPAIRS))
+    return Problem(kinds.REPAIR_NEEDED,
+                   'the database %s needs a repair after a replay. %s' % (stream.container, text),
+                   'After that, delete this list: docker exec %s rm %s' % (stream.container, path),
+                   name, subject=stream.container)

@@ -23,6 +23,7 @@ from ...data.history.timelines import Timelines
 from ...data.history.version_reader import VersionReader
 from ...data.standby.received import name_of
 from ...data.wal.replay.replayer import Duplicate, Replayer
+from ...data.wal.replay.timeline import next_timeline, note_timeline
 from ...engine import images
 from ...engine.interface import Engine
 from ...errors import HistoryError, OperationRefused, RingfleetError
@@ -138,14 +139,23 @@ class Restorer:
             found.spec.images, history, posixpath.join(posixpath.dirname(folder), 'image'))
         return found
 
-    def replay(self, point: Point, spec: Spec, folder: str, until: int = 0) -> Steps[int]:
-        """Replay the logs of a fetched point. Arguments, result and errors: as Replayer.replay."""
+    def replay(self, point: Point, spec: Spec, folder: str, until: int = 0,
+               history: History | None = None) -> Steps[int]:
+        """Replay the logs of a fetched point. Arguments, result and errors: as Replayer.replay.
+
+        :param history: only if the result replaces the application, and so needs a new timeline.
+        """
         duplicate, times = Duplicate(point.name, spec.request, spec.images,
                                      lambda data: posixpath.join(folder, name_of(data))), []
         if until and not point.streams:
             raise HistoryError('No log continues point %s of %s' % (point.id, point.name))
         for stream in streams_of(point):
-            times.append((yield from self._replayer.replay(duplicate, stream, until)))
+            timeline = 0 if history is None else next_timeline(
+                self._store, stream, [each for one in history.points for each in streams_of(one)])
+            times.append((yield from self._replayer.replay(duplicate, stream, until,
+                                                           timeline=timeline)))
+            if timeline:
+                note_timeline(self._store, stream, timeline)
         return min(times, default=0)
 
     def in_place(self, ident: str, name: str, point_id: str, version_id: str,
@@ -161,7 +171,7 @@ class Restorer:
             version, _history = yield from self.find(name, version_id)
         found = yield from self.fetch(point, history, self.point_folder(ident))
         if until:
-            yield from self.replay(point, found.spec, self.point_folder(ident), until)
+            yield from self.replay(point, found.spec, self.point_folder(ident), until, history)
         restored = replace(point, spec_hash=found.spec.digest, digest=version.digest)
         if self._replicas.has_replicas(name):
             yield Progress('replacing its replicas one after the other')

@@ -23,7 +23,7 @@ from ....operations.steps import Progress, Steps, Wait
 from ....workloads.data import Data, data_in
 from ....workloads.host_files import HostFiles
 from ....workloads.relocated import relocated_mounts
-from ..logs import Fetched, FleetLogs
+from ..logs import FleetLogs
 from ..patience import Patience
 from . import script
 
@@ -60,11 +60,13 @@ class Replayer:
         self._open = Notes()
 
     def replay(self, duplicate: Duplicate, stream: Stream, until: int = 0,
-               without: tuple[str, ...] = (), patience: Patience | None = None) -> Steps[int]:
+               without: tuple[str, ...] = (), patience: Patience | None = None,
+               timeline: int = 0) -> Steps[int]:
         """Leave a cleanly stopped database, which the caller must flush to its disk. Returns the
         wall-clock millisecond of its state; 0 if no log continues it, and nothing was changed.
 
         :param until: stop at this time. :param without: hosts not to ask for the log.
+        :param timeline: the lowest number for the timeline that it begins.
         :raises ReplayFailed: the duplicate is useless now, as after any other error.
         """
         if 0 < until < stream.at:
@@ -80,7 +82,8 @@ class Replayer:
             if fetched is None:
                 return 0
             yield Progress('replaying the log of %s' % stream.container, True)
-            request = self._request(name, duplicate, stream, fetched, until)
+            request = self._request(name, duplicate, stream,
+                                    script.variables(stream, fetched, until, timeline))
             self._engine.start(self._engine.create(request, '', {'Name': 'no'}))
             yield from self._wait(name, stream)
             if failure := script.failure_in(self._output(name, 20), fetched, until):
@@ -92,8 +95,8 @@ class Replayer:
             with contextlib.suppress(EngineUnavailable):
                 self._remove(name)
 
-    def _request(self, name: str, duplicate: Duplicate, stream: Stream, fetched: Fetched,
-                 until: int) -> dict[str, Any]:
+    def _request(self, name: str, duplicate: Duplicate, stream: Stream,
+                 variables: list[str]) -> dict[str, Any]:
         """The replay container gets only the database's image and data."""
         container = next((each for each in duplicate.request['containers']
                           if each['name'] == stream.container), None)
@@ -119,7 +122,7 @@ class Replayer:
         return {'name': name, 'config': {
             'Image': image['Id'], 'User': '0:0', 'Entrypoint': ['sh', '-c'], 'Cmd': [script.SCRIPT],
             'Env': [*(each for each in config.get('Env') or () if each.startswith('PATH=')),
-                    *script.variables(stream, fetched, until)],
+                    *variables],
             'Healthcheck': {'Test': ['NONE']}, 'StopSignal': 'SIGKILL',
             # An image that Compose has built names its project.
             'Labels': {**dict.fromkeys((image.get('Config') or {}).get('Labels') or (), ''),

@@ -12,7 +12,8 @@ from collections.abc import Sequence
 
 from ....cluster.streams import Stream
 from ....lib.timestamps import time_of
-from ..logs import Fetched
+from ..database import REPAIRS
+from ..logs import MARGIN_MS, Fetched
 
 # Where the container has the fetched log. It consumes the files.
 LOG = '/ringfleet-log'
@@ -26,9 +27,12 @@ number() { echo $(((0x${1%/*} << 32) + 0x${1#*/})); }
 segment() { printf %08X%08X%08X "$TIMELINE" $(($1 >> 32)) $((($1 & 0xFFFFFFFF) / SEGMENT)); }
 control() { sed -n "s/^$1: *//p" /tmp/control; }
 dump() { pg_waldump -p "$LOG" -t "$TIMELINE" -e "$(lsn "$END")" "$@" 2> /dev/null; }
+single() { $as postgres --single -c config_file=/tmp/replay.conf "$@" > /tmp/output 2>&1; }
+repair() { grep -qsxF "$*" "$REPAIRS" || echo "$*" >> "$REPAIRS"; chown "$owner" "$REPAIRS"; }
 
+# Nix renames a program to ".postgres-wrapped".
 while sleep 2; do
-    echo progress $(for each in $(grep -lxE 'postgres|pg_waldump|dd' /proc/[0-9]*/comm); do
+    echo progress $(for each in $(grep -lE 'postgres|pg_waldump|^dd$' /proc/[0-9]*/comm); do
         head -n 2 "${each%comm}io" || :
     done)
 done 2> /dev/null &
@@ -55,11 +59,16 @@ if [ -n "$UNTIL" ]; then
     # Skip the records that the copy has. Their times may be from a clock that was ahead.
     own=$(pg_waldump -r Transaction "pg_wal/$(segment "$FIRST")" 2> /dev/null | grep -c ^rmgr) || :
     # The last transaction up to that time, if a later one follows.
-    last=$(dump -s "$(lsn "$FIRST")" -r Transaction | awk -v limit="$UNTIL" -v own="$own" '
+    last=$(dump -s "$(lsn "$FIRST")" -r Transaction |
+           awk -v limit="$UNTIL" -v far="$FAR" -v own="$own" '
         !/^rmgr/ || own-- > 0 { next }
         /desc: (COMMIT|ABORT)/ && match($0, /[0-9]+-[0-9]+-[0-9]+ [0-9:.]+/) {
-            if (substr($0, RSTART, RLENGTH) > limit) { print last ? last : "none"; exit }
-            match($0, /lsn: [^,]+/); last = substr($0, RSTART + 5, RLENGTH - 5) }')
+            at = substr($0, RSTART, RLENGTH)
+            if (at > limit) { later = 1; if (at > far) next; exit }
+            if (later) { last = "backwards"; exit }
+            match($0, /lsn: [^,]+/); last = substr($0, RSTART + 5, RLENGTH - 5) }
+        END { if (later) print last ? last : "none" }')
+    [ "$last" != backwards ] || fail 'its times go backwards, so the clock of its host was wrong'
     if [ "$last" = none ]; then cut=$FIRST
     elif [ -n "$last" ]; then
         cut=$(number "$(dump -s "$last" -n 2 | sed -n '2s/.*, lsn: \([^,]*\), prev .*/\1/p')")
@@ -103,13 +112,53 @@ END
 [ ! -e postgresql.auto.conf ] || mv postgresql.auto.conf ringfleet.auto.conf
 rm -f postmaster.pid
 $as touch recovery.signal
+# PostgreSQL takes the first timeline without a history file.
+taken= at=$((TIMELINE + 1))
+while [ "$at" -lt "$NEW_TIMELINE" ]; do
+    name=$(printf pg_wal/%08X.history "$at") at=$((at + 1))
+    [ -e "$name" ] || { $as touch "$name"; taken="$taken $name"; }
+done
+# pgvecto.rs does not log its indexes, and ParadeDB does so only since 0.24.
+unlogged="select name from pg_available_extensions where name = 'vectors' \
+    or name = 'pg_search' and default_version ~ '^0[.](1?[0-9]|2[0-3])[.]'"
+echo "copy (select datname from pg_database where datallowconn and exists ($unlogged)) \
+    to '/tmp/databases'" > /tmp/query
 # The control file shows the result. The exit status also depends on the database template0.
-$as postgres --single -c config_file=/tmp/replay.conf template0 < /dev/null > /tmp/output 2>&1 || :
-[ ! -e ringfleet.auto.conf ] || mv ringfleet.auto.conf postgresql.auto.conf
+single template0 < /tmp/query || :
+if grep -q 'resource manager with ID 137 not registered' /tmp/output; then
+    single -c shared_preload_libraries=pg_search template0 < /tmp/query || :
+fi
+rm -f $taken
 pg_controldata > /tmp/control
 if [ -e recovery.signal ] || [ "$(control 'Database cluster state')" != 'shut down' ]; then
     fail "$(grep -m 1 -E '^(FATAL|PANIC)' /tmp/output || tail -n 1 /tmp/output)"
 fi
+transaction=$(sed -n 's/.*last completed transaction was at log time \([^+]*\).*/\1/p' /tmp/output)
+
+echo "copy (select format('The log does not cover an index. Run REINDEX INDEX %s.%I in the \
+database %I.', relnamespace::regnamespace, relname, current_database()) from pg_class \
+    join pg_depend on classid = 'pg_am'::regclass and objid = relam and deptype = 'e' \
+    join pg_extension e on e.oid = refobjid where relkind = 'i' and extname in ($unlogged)) \
+    to '/tmp/indexes'" > /tmp/query
+if [ -e /tmp/databases ]; then
+    while IFS= read -r name; do
+        rm -f /tmp/indexes
+        if single -- "$name" < /tmp/query && [ -e /tmp/indexes ]; then
+            while read -r each; do repair "$each"; done < /tmp/indexes
+        else repair "The log may not cover all indexes. Run REINDEX in the database $name."; fi
+    done < /tmp/databases
+else repair 'The indexes could not be checked. Run REINDEX on those of pgvecto.rs and ParadeDB.'; fi
+[ ! -e ringfleet.auto.conf ] || mv ringfleet.auto.conf postgresql.auto.conf
+
+for each in pg_replslot/*/state; do
+    # Only a logical slot names a database, at byte 80.
+    [ -e "$each" ] || continue
+    [ "$(dd if="$each" bs=4 skip=20 count=1 status=none | tr -d '\000' | wc -c)" != 0 ] || continue
+    slot=${each%/state} state='is as old as the copy, and may fail or skip rows. Drop it.'
+    # Its client is ahead of the restored database, and would skip new rows without an error.
+    if [ -n "$UNTIL" ]; then rm -r "$slot"; state='was deleted.'; fi
+    repair "The logical slot ${slot#*/} $state Create it again, and let its client start over."
+done
 
 # The user's archive may have these with other content, and would refuse them forever.
 for each in pg_wal/archive_status/*.ready; do rm -f "$each"; done
@@ -119,19 +168,20 @@ done
 history=$(printf pg_wal/%08X.history "$(control "Latest checkpoint's TimeLineID")")
 $as touch "pg_wal/archive_status/${history#*/}.ready"
 [ "$cut" = "$END" ] || echo "cut $cut"
-sed -n 's/.*last completed transaction was at log time \([^+]*\).*/transaction \1/p' /tmp/output
+[ -z "$transaction" ] || echo "transaction $transaction"
 echo "reached $(number "$(awk 'NF { at = $2 } END { print at }' "$history")")"
 '''
 # The longest header of a page. It may lie between the end of a record and the start of the next.
 _HEADER = 40
 
 
-def variables(stream: Stream, fetched: Fetched, until: int) -> list[str]:
-    """Those of SCRIPT. :param until: a wall-clock millisecond, or 0 for the whole log."""
+def variables(stream: Stream, fetched: Fetched, until: int, timeline: int) -> list[str]:
+    """Those of SCRIPT. ``until`` and ``timeline``: as for Replayer.replay."""
     return ['%s=%s' % each for each in {
         'PGDATA': stream.data_directory, 'LOG': LOG, 'SYSTEM_ID': stream.system_id,
         'TIMELINE': stream.timeline, 'SEGMENT': stream.segment_size, 'FIRST': stream.needed_from,
         'END': stream.segment_start(fetched.end - 1) + stream.segment_size,
+        'NEW_TIMELINE': timeline, 'REPAIRS': REPAIRS, 'FAR': log_time(until + MARGIN_MS),
         'UNTIL': log_time(until) if until else ''}.items()]
 
 

@@ -14,6 +14,7 @@ from ....cluster.streams import Stream
 from ....data.entries import Replay
 from ....data.wal.patience import Patience
 from ....data.wal.replay.replayer import Duplicate, Replayer
+from ....data.wal.replay.timeline import next_timeline, note_timeline
 from ....engine.images import ImageIdentity
 from ....errors import EngineUnavailable, ReplayFailed, RingfleetError, StoreError
 from ....lib.clock import Clock
@@ -98,10 +99,16 @@ class FailoverData:
 
     def _replay(self, duplicate: Duplicate, stream: Stream, without: tuple[str, ...],
                 patience: Patience) -> int:
-        steps = self._replayer.replay(duplicate, stream, without=without, patience=patience)
+        copies = copies_of(self._store, duplicate.name).hosts.values()
+        timeline = next_timeline(self._store, stream,
+                                 [each for copy in copies for each in copy.streams])
+        steps = self._replayer.replay(duplicate, stream, without=without, patience=patience,
+                                      timeline=timeline)
         try:
             while True:
                 if isinstance(step := next(steps), Wait):
                     self._sleep(step.seconds)
         except StopIteration as end:
+            if end.value:
+                note_timeline(self._store, stream, timeline)
             return int(end.value)
