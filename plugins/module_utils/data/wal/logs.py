@@ -121,12 +121,12 @@ class FleetLogs:
         path, position, must_reach = posixpath.join(folder, stream.segment_name(start)), start, 0
         self._files.delete(path)
         self._disk.write(path, stream.segment_size - 1, b'\0')
-        note = Note()
+        complete_at = 0
         for note, data in _chunks(ask, name, stream.id, start):
             self._disk.write(path, position - start, data)
             must_reach = max(must_reach, whole_until(data, position))
-            position += len(data)
-        return Fetched(position, note.complete_at, must_reach)
+            position, complete_at = position + len(data), note.complete_at
+        return Fetched(position, complete_at, must_reach)
 
     def inherit(self, name: str, span: Span, top: int, room: int) -> None:
         """Copy a span of another host to this one, backwards from the position ``top``.
