@@ -13,7 +13,7 @@ from ...errors import RingfleetError
 from ...lib.clock import Clock
 from ..transfer.channel import Channel
 from . import tail
-from .database import Database, run_in
+from .database import Database, Folder, run_in
 from .layout import PAGE
 from .stored import Note
 
@@ -37,6 +37,10 @@ class Source:
     flaw: str = ''
     # By backup host.
     progress: dict[str, Progress] = field(default_factory=dict)
+    # When pages were last read that a backup host has got.
+    shipped_at: int = 0
+    # The volumes that do not count as other data while they are empty.
+    empty: tuple[Folder, ...] = ()
 
 
 @dataclass
@@ -108,6 +112,8 @@ class Shipper:
         progress.note, progress.cursor, progress.read_at = note, chunk.following, now
         progress.complete_at, progress.error = note.complete_at, ''
         progress.last_page = chunk.data[-PAGE:]
+        if data:
+            source.shipped_at = now
         return not chunk.is_last
 
     def _resume(self, source: Source, progress: Progress) -> Note:
