@@ -12,8 +12,8 @@ author: The ringfleet.core authors (@ringfleet)
 description:
   - Restores each application that has restore points and that no host of the fleet has, on a host
     that can run it. It replaces no application.
-  - The task fails at its end if an application is V(failed) or V(unhealthy). It warns of one
-    that is V(in doubt).
+  - The task fails at its end if an application is V(failed), V(unhealthy) or V(in doubt), which
+    means that it runs without its former data.
   - Run the task on one member only.
 options:
   names:
@@ -82,7 +82,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.errors import HistoryError
 from ..module_utils.rpc.client import Client, argument_spec, run
-from ..module_utils.rpc.recovery import BAD, IN_DOUBT, RESTORED, UNHEALTHY, Recovery, survey
+from ..module_utils.rpc.recovery import BAD, RESTORED, UNHEALTHY, Recovery, survey
 
 
 def recover(module: AnsibleModule, client: Client) -> dict[str, Any]:
@@ -99,9 +99,6 @@ def recover(module: AnsibleModule, client: Client) -> dict[str, Any]:
     result = {'changed': any(each.outcome in (RESTORED, UNHEALTHY) for each in results),
               'applications': [asdict(each) for each in results],
               'lines': [*map(str, results), *unknown]}
-    for each in results:
-        if each.outcome == IN_DOUBT:
-            module.warn(str(each))
     bad = [str(each) for each in results if each.outcome in BAD]
     if found.get('is_offsite_unread'):
         bad += ['No host has read the repository outside, so applications may be missing or lack '

@@ -17,9 +17,8 @@ from .history import Answer
 from .operation_record import PLACEMENT, Operation
 
 RESTORED, PRESENT, LEFT_OUT = 'restored', 'present', 'left out'
-# A person must choose its data. "ringfleet status" reports it until then.
-IN_DOUBT = 'in doubt'
-UNHEALTHY, FAILED = BAD = 'unhealthy', 'failed'
+# IN_DOUBT: it may run without its data, until a person has chosen that.
+IN_DOUBT, UNHEALTHY, FAILED = BAD = 'in doubt', 'unhealthy', 'failed'
 # Docker waits up to a minute before it restarts a container that has failed.
 _SETTLE_S = 180.0
 _RECORDED_S, _LISTED_S = 60.0, 3600.0

@@ -148,13 +148,13 @@ def test_a_damaged_point_is_a_problem_and_holds_up_no_other():
 
 
 def test_evicted_points_return_only_when_there_is_room():
-    fleet = fleet_with_history()
+    fleet = fleet_with_history(fleet=new_fleet(history_percent=10))
     for _number in range(3):
         backup(fleet)
     fleet.run(30)
     host = fleet["h2"]
     host.restic.copy = Mock(wraps=host.restic.copy)
-    host.host_files.disk = Room(1, 100 << 30, round(host.watcher.space.used() * 0.7 * 5))
+    host.host_files.disk = Room(1, 100 << 30, round(host.watcher.space.used() * 0.7 * 10))
     fleet.run(600)
     assert (host.restic.copy.call_count, any("too few hosts: this host has no room" in each for each in problems(fleet))) == (0, True)
     host.host_files.disk = Room(1, 100 << 30, 200 << 30)

@@ -199,11 +199,50 @@ def test_without_restic_status_says_what_is_missing_and_copies_go_on():
     assert (len(points(fleet)), problems(fleet)) == (1, [])
 
 
-def test_a_full_repository_gives_up_its_oldest_points_but_never_the_last():
+@pytest.mark.parametrize("is_asked_for", [False, True])
+def test_data_that_was_unchanged_for_weeks_keeps_its_point(is_asked_for):
     fleet = fleet_with_history()
+    write(fleet["h1"], "all documents")
+    if is_asked_for:
+        backup(fleet)
+    fleet.run(70)
+    for _week in range(3):
+        # A step of the clocks alone would cause a new copy.
+        fleet.time.pass_(7 * 86400)
+        fleet.run(150)
+    write(fleet["h1"], "destroyed")
+    fleet.run(100)
+    fleet.time.pass_(3600)
+    fleet.run(150)
+    assert "all documents" in {files.get("volume shop_db/rows") for _tags, files in stored(fleet["h2"]).snapshots.values()}
+
+
+@pytest.mark.parametrize("shortage", ["", "for a moment", "less than a quarter is free", "no room for a restore"])
+def test_points_outgrow_the_default_share_while_the_disk_has_room(shortage):
+    fleet = fleet_with_history()
+    host, made = fleet["h2"], [backup(fleet)["id"] for _number in range(3)]
+    used = host.watcher.space.used()
+    roomy = host.host_files.disk = Room(1, used, used * 3)
+    if shortage == "no room for a restore":
+        host.disk -= host.watcher.space.spare()
+    elif shortage:
+        host.host_files.disk = Room(1, used // 2, used * 3)
+    fleet.run(100)
+    if shortage == "for a moment":
+        host.host_files.disk = roomy
+    fleet.run(600)
+    is_kept = shortage in ("", "for a moment")
+    assert (len([each for each in points(fleet) if "h2" in each["places"]]) > len(made)) == is_kept
+    assert any("removed early" in each for each in problems(fleet)) != is_kept
+    if is_kept:
+        assert ("h2" in backup(fleet)["places"], problems(fleet)) == (True, [])
+
+
+def test_a_full_repository_gives_up_its_oldest_points_but_never_the_last():
+    fleet = fleet_with_history(fleet=new_fleet(history_percent=10))
     made = [backup(fleet)["id"] for _number in range(3)]
     size = fleet["h2"].watcher.space.used()
-    fleet["h2"].host_files.disk = Room(1, 100 << 30, round(size * 0.7 * 5))
+    fleet["h2"].host_files.disk = Room(1, 100 << 30, round(size * 0.7 * 10))
     fleet.run(30)
     assert [each["id"] for each in points(fleet) if "h2" in each["places"]] == made[:0:-1]
     assert any("removed early" in each for each in problems(fleet))
@@ -218,11 +257,11 @@ def test_a_full_repository_gives_up_its_oldest_points_but_never_the_last():
 
 @pytest.mark.parametrize("cause", ["a brief shortage", "a shortage that points cannot end", "a prune that fails"])
 def test_no_point_is_removed_in_vain(cause):
-    fleet = fleet_with_history()
+    fleet = fleet_with_history(fleet=new_fleet(history_percent=10))
     host, made = fleet["h2"], [backup(fleet)["id"] for _number in range(2)]
     if cause == "a prune that fails":
         host.restic.prune = Mock(side_effect=HistoryError("restic prune failed"))
-        host.host_files.disk = Room(1, 100 << 30, (host.watcher.space.used() - 1) * 5)
+        host.host_files.disk = Room(1, 100 << 30, (host.watcher.space.used() - 1) * 10)
     else:
         host.disk = 9 if cause == "a brief shortage" else -(1 << 20)
     fleet.run(100 if cause == "a brief shortage" else 700)

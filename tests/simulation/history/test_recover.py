@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 from unittest.mock import Mock
 
 import pytest
@@ -14,7 +15,7 @@ from ansible_collections.ringfleet.core.plugins.modules import recover
 from simulator.fake_images import image_of
 from simulator.fixtures import ledger, replicas
 from simulator.fixtures.command_line import connect
-from simulator.fixtures.history import OUTSIDE, deploy, fleet_with_history, new_fleet, read, write
+from simulator.fixtures.history import OUTSIDE, deploy, fleet_with_history, new_fleet, read, restore, stored, write
 from simulator.fixtures.project import ALWAYS, states
 from simulator.fleet import Fleet
 
@@ -39,10 +40,9 @@ def after_a_fire(monkeypatch, lost):
 def recovered(*names, check=False):
     module = Mock(check_mode=check, params={"names": names, "to": "latest"})
     found = {each["name"]: recovery.Result(**each) for each in recover.recover(module, client.ModuleClient())["applications"]}
-    assert module.fail_json.called == any(each.outcome in ("failed", "unhealthy") for each in found.values())
+    assert module.fail_json.called == any(each.outcome in ("failed", "unhealthy", "in doubt") for each in found.values())
     for call in module.fail_json.call_args_list:
         assert all(str(each) in call.kwargs["msg"] for each in found.values())
-    assert [call.args[0] for call in module.warn.call_args_list] == [str(each) for each in found.values() if each.outcome == "in doubt"]
     return found
 
 
@@ -104,8 +104,8 @@ def test_the_data_is_downloaded_once(monkeypatch):
     assert [call.args[0] for call in fetcher.bring.call_args_list].count(point) == 1
 
 
-@pytest.mark.parametrize("is_adopted", [True, False])
-def test_an_application_that_was_just_deployed_empty_is_named(monkeypatch, is_adopted):
+@pytest.mark.parametrize("is_adopted, names", [(True, []), (False, []), (True, ["shop"])])
+def test_it_fails_until_the_data_of_an_application_that_was_deployed_empty_is_chosen(monkeypatch, is_adopted, names):
     lost = fleet_with_history(fleet=new_fleet(offsite=True))
     lost.run(60)
     fleet = after_a_fire(monkeypatch, lost)
@@ -113,9 +113,10 @@ def test_an_application_that_was_just_deployed_empty_is_named(monkeypatch, is_ad
     deploy(fleet["h1"])
     if is_adopted:
         fleet.run_until(lambda: fleet.row("shop") and fleet.row("shop").owner)
-    found = recovered()["shop"]
+    found = recovered(*names)["shop"]
     assert (found.outcome, "accept-data" in found.reason, read(fleet["h1"])) == ("in doubt", True, "empty"), found
-    assert "--to" in found.reason
+    restore(fleet, to=re.search(r"--to (\w+)", found.reason)[1])
+    assert (recovered(*names)["shop"].outcome, read(fleet["h1"])) == ("present", "first")
 
 
 def test_it_returns_on_its_last_host_with_its_last_version(monkeypatch):
@@ -153,3 +154,9 @@ def test_a_key_returns_into_a_folder_that_was_cloned_without_it(monkeypatch):
     files = after_a_fire(monkeypatch, lost)["h1"].host_files
     files.edit(conf, "right")
     assert (recovered()["shop"].outcome, files.content.get(key)) == ("restored", "right")
+
+
+def test_the_script_of_a_point_knows_that_its_data_is_new():
+    fleet = fleet_with_history()
+    ((tags, files),) = [each for each in stored(fleet["h2"]).snapshots.values() if each[0].get("with") == "data"]
+    assert f"\nno_former_data shop {tags['branch']}\n" in files["application/start.sh"]

@@ -276,17 +276,23 @@ class Keeper:
         lasts, and if giving up points can end it.
         """
         used, lacking, now = self._space.used(), -self._space.spare(), self._clock.monotonic()
-        self._short_since = None if lacking <= 0 else self._short_since or now
-        counts = lacking < used and now - (self._short_since or now) >= _SHORTAGE_S
-        return max(used - self._space.limit(), lacking if counts else 0)
+        over = used - self._space.limit()
+        # The default limit follows the free room, which a build or a restore takes for a while.
+        is_short = lacking > 0 or over > 0 and not self._space.is_fixed
+        self._short_since = (self._short_since or now) if is_short else None
+        if now - (self._short_since or now) < _SHORTAGE_S:
+            return over if self._space.is_fixed else 0
+        return max(over, lacking if lacking < used else 0)
 
     # -- points -----------------------------------------------------------------------------------
 
     def _look_at_copies(self) -> None:
         """Hold the standby copies that are to become points."""
-        known = all_copies(self._store) if self._received.names() else {}
-        self._space.copies = known
+        is_needed = self._received.names() or self._space.used() > self._space.share()
+        known = all_copies(self._store) if is_needed else {}
         here = {name: copies for name, copies in known.items() if self._host in copies.hosts}
+        own = {each.name for each in self._last_pass.view.managed}
+        self._space.copies = {name: known[name] for name in known if name in here or name in own}
         for name, copies in here.items():
             copy, stored = copies.hosts[self._host], self.repository.points(name)
             self._holds.notice(name, copies)
@@ -343,7 +349,7 @@ class Keeper:
 
         def backup(tags: dict[str, str]) -> None:
             if spec is not None:
-                manifest.write(self._files, parent, spec, idle)
+                manifest.write(self._files, parent, spec, idle, point)
             else:
                 self._files.write_private(posixpath.join(parent, manifest.FOLDER, 'removed'), '')
             self._restic.backup(self._access.local(), folder, [*names, '../' + manifest.FOLDER],

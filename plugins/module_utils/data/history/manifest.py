@@ -72,7 +72,8 @@ def packed_paths(files: HostFiles, spec: Spec) -> list[str]:
     return sorted({*spec.request['paths'], *(files.roots(archive) if archive else ())})
 
 
-def write(files: HostFiles, folder: str, spec: Spec, idle: Sequence[str]) -> None:
+def write(files: HostFiles, folder: str, spec: Spec, idle: Sequence[str],
+          point: Point | None = None) -> None:
     """Create FOLDER in a folder. It has secrets, so only root can read it. Raises FilesError."""
     inside = posixpath.join(folder, FOLDER)
     files.delete(inside)
@@ -80,7 +81,8 @@ def write(files: HostFiles, folder: str, spec: Spec, idle: Sequence[str]) -> Non
         'format': _FORMAT, 'request': spec.request, 'idle': list(idle),
         'host_names': spec.host_names,
         'images': {name: each.to_dict() for name, each in spec.images.items()}}, indent=1))
-    files.write_private(inside + '/start.sh', start_script(spec, packed_paths(files, spec), idle))
+    files.write_private(inside + '/start.sh',
+                        start_script(spec, packed_paths(files, spec), idle, point))
     if spec.request['files']:
         files.extract(base64.b64decode(spec.request['files']), files_in(folder))
 

@@ -75,18 +75,29 @@ def _of_family(points: Sequence[Point], past: Sequence[Point], now: int,
     found |= _evidence(past, now)
     if keeps_unclear:
         found |= _bases(points, now)
-    periodic = [each for each in points if each.why == PERIODIC]
+    periodic, states = [each for each in points if each.why == PERIODIC], _states(points)
     for last in _ruling(past, now):
         policy = _policy(last)
         if not policy and keeps_unclear:
-            found.update(each.id for each in periodic if order_of(each) <= order_of(last))
-        for period, count in (policy or USUAL).items():
-            newest = {_PERIOD_OF[period](each.taken_at): each.id for each in periodic}
+            found.update(each.id for each in states if order_of(each) <= order_of(last))
+        # Both, so that the data that a restore has replaced displaces no periodic point.
+        for counted, (period, count) in itertools.product((periodic, states),
+                                                          (policy or USUAL).items()):
+            newest = {_PERIOD_OF[period](each.taken_at): each.id for each in counted}
             found.update(list(newest.values())[-count:])
     if (last_good := latest(past, points[-1])) is not None:
         found.add(last_good.id)
     return found | _versions(points, [each for each in points
                                       if each.id in found and each.has_data], since)
+
+
+def _states(points: Sequence[Point]) -> list[Point]:
+    """The periodic points, and those that stand for one: data that has a point gets no other while
+    it does not change (points.is_due).
+    """
+    covered = {(each.branch, each.generation) for each in points if each.why == PERIODIC}
+    return [each for each in points if each.why == PERIODIC or each.has_data and each.generation
+            and (each.branch, each.generation) not in covered]
 
 
 def _bases(points: Sequence[Point], now: int) -> set[str]:

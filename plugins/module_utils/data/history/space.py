@@ -9,14 +9,16 @@ from collections.abc import Callable, Mapping
 
 from ...cluster.standby_copies import StandbyCopies
 from ...engine.interface import Engine
-from ...settings import Settings
+from ...settings import KEYS, Settings
 from ...workloads.host_files import MISSING, HostFiles
 from ..standby.received import folder_of, next_slot
 from .access import Access
 
 
 class Space:
-    """All figures are bytes. ``copies``: the standby copies of all applications, as last read."""
+    """All figures are bytes. ``copies``: the standby copies of the applications that run here or
+    have a copy here, as last read.
+    """
 
     def __init__(self, *, access: Access, engine: Engine, free_disk: Callable[[], int], host: str,
                  records: HostFiles, settings: Settings) -> None:
@@ -42,14 +44,30 @@ class Space:
         """The size of the repository."""
         return int(self._files.disk_usage(self._access.local().repository))
 
-    def limit(self) -> int:
-        """The share of the disk."""
+    @property
+    def is_fixed(self) -> bool:
+        """Whether a person has chosen the share. The default one gives way to the rules."""
+        return bool(self._settings.history_percent != KEYS['history_percent'].default)
+
+    def share(self) -> int:
+        """The part of the disk that the setting names."""
         disk = self._files.room(self._engine.about()['root'])
         return int(disk.total * self._settings.history_percent / 100) if disk is not None else 0
 
-    def left(self) -> int:
-        """By how much the repository may grow; negative if it must shrink."""
-        return min(self.limit() - self.used(), self.spare())
+    def limit(self) -> int:
+        """The share. By default more, while a quarter of the disk and room for a restore stay
+        free.
+        """
+        disk = self._files.room(self._engine.about()['root'])
+        if self.is_fixed or disk is None:
+            return self.share()
+        restore = max((each.size for each in self.copies.values()), default=0)
+        surplus = min(int(disk.free - disk.total // 4), self.spare() - restore)
+        return max(self.share(), self.used() + surplus)
+
+    def is_full(self) -> bool:
+        """Whether the repository must shrink before it takes a point."""
+        return self.spare() < 0 or self.is_fixed and self.used() > self.share()
 
     def for_copies(self) -> int:
         """The room for points from other repositories. The rest stays for new points, so that a

@@ -26,7 +26,7 @@ from ...workloads.host_names import with_host_name
 from ...workloads.start_order import conditions
 from ..standby.received import name_of
 from ..version import mounted_by
-from .points import image_key
+from .points import FRESH, Point, image_key
 
 # The words of commands.
 Commands = Iterator[Sequence[str]]
@@ -36,7 +36,7 @@ _BEGIN = r"""#!/bin/sh
 # RESTIC_REPOSITORY and RESTIC_PASSWORD. It replaces nothing.
 set -eu
 cd "$(dirname "$0")/.."
-answer=$(mktemp) left='Nothing was changed.'
+option=${1:-} answer=$(mktemp) left='Nothing was changed.'
 trap '[ $? = 0 ] || echo "The application is not back. $left" >&2; rm -f "$answer"' EXIT
 fail() { printf '%s\n' "$*" >&2; exit 1; }
 has() { [ -e "$1" ] || [ -L "$1" ]; }
@@ -54,6 +54,24 @@ no_volume() {
     knows volume "$1" || return 0
     [ "$(show volume "$1" '{{.Driver}}{{range .Options}} {{.}}{{end}}')" = local ] &&
         is_empty "$(show volume "$1" '{{.Mountpoint}}')" || fail "Volume $1 exists already."
+}
+# The "latest" of restic goes by the clock. Ids of branches sort by their beginning.
+no_former_data() {
+    [ "$option" != --accept-data ] || return 0
+    restic snapshots --no-lock --json --tag "name=$1,with=data${FLEET:+,fleet=$FLEET}" >"$answer" ||
+        fail 'The other points cannot be listed. To start without that check, add --accept-data.'
+    former=$(LC_ALL=C awk -v RS='"tags":' -v own="$2" '
+        function value(key) {
+            if (!match($0, "\"" key "=[^\"]*")) return ""
+            return substr($0, RSTART + length(key) + 2, RLENGTH - length(key) - 2)
+        }
+        NR > 1 && value("branch") < own "" && value("taken_at") + 0 >= at {
+            at = value("taken_at") + 0; id = value("id")
+        }
+        END { print id }' "$answer")
+    [ -z "$former" ] || fail "$1 had begun with new data before this point, which may be empty." \
+        "For its former data, delete $PWD and restore again with ,id=$former added to the tags." \
+        'To start with the new data, run this script with --accept-data.'
 }
 needs_part() { has "$1" || fail "This point lacks $2. Choose one with the tag with=data."; }
 needs_path() { has "$1" || fail "This host lacks $1."; }
@@ -128,21 +146,30 @@ await_health() {
 }
 created() { left='Its containers and its data are in place.'; }
 
+case $#$option in 0 | 1--accept-data) ;; *) fail 'The only option is --accept-data.' ;; esac
 [ "$(id -u)" = 0 ] || fail 'Run this as root.'
 docker version > /dev/null
 """
 
 
-def start_script(spec: Spec, paths: Sequence[str], idle: Collection[str] = ()) -> str:
+def start_script(spec: Spec, paths: Sequence[str], idle: Collection[str] = (),
+                 point: Point | None = None) -> str:
     """The text of the script.
 
     :param paths: those of the configuration. :param idle: the containers that were stopped.
+    :param point: that which will have the script.
     """
     mounted = (('no_other_files', 'application/files' + path, path)
                for path in paths if is_below(path, mounted_by(spec)))
-    commands = (*_checks(spec.request), *mounted, *_creation(spec, paths),
+    commands = (*_doubts(point), *_checks(spec.request), *mounted, *_creation(spec, paths),
                 *_start(spec.request, idle))
     return _BEGIN + ''.join(shlex.join(each) + '\n' for each in commands)
+
+
+def _doubts(point: Point | None) -> Commands:
+    """As branches.branch_of, but by the repository at the time of the recovery."""
+    if point is not None and point.has_data and point.origin == FRESH:
+        yield 'no_former_data', point.name, quote(point.branch, safe='+')
 
 
 def _checks(request: dict[str, Any]) -> Commands:

@@ -19,7 +19,7 @@ from .repository import Repository
 from .restic import Restic
 from .space import Space
 
-MORE_ROOM = 'Free some room on its disk, or raise the setting history_percent'
+MORE_ROOM = 'Free some room on its disk, or set history_percent to more than the points take now'
 
 
 class Writer:
@@ -70,10 +70,10 @@ class Writer:
         """Call ``add`` with the tags for a new snapshot. :param size: bytes that it may add."""
         with self._gate:
             spare = self._space.spare() - sum(self._running.all().values())
-            if size > min(self._space.limit(), spare) or self._space.left() < 0:
+            used, limit = self._space.used(), self._space.limit()
+            if size > min(limit, spare) or self._space.is_full():
                 raise HistoryError('the repository is full: it has %s, and may have %s' % (
-                    size_text(self._space.used()),
-                    size_text(max(0, self._space.used() + self._space.left()))), MORE_ROOM + '.')
+                    size_text(used), size_text(max(0, min(limit, used + spare)))), MORE_ROOM + '.')
             if not self.exists():
                 self._restic.init(self._access.local())
             attempt = self._new_id()

@@ -16,6 +16,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.data.history.points
     CONTINUED,
     FRESH,
     HEALTHY,
+    LAST_COPY,
     MANUAL,
     NEVER_HEALTHY,
     PERIODIC,
@@ -49,6 +50,15 @@ def test_by_default_a_day_a_week_and_a_month_stay():
 def test_points_before_a_change_stay_for_14_days_whatever_the_clock_says(now, days):
     points = [point(0), point(13 * DAY, BEFORE_DEPLOYMENT), point(15 * DAY, MANUAL)]
     assert [(NOW - each.taken_at) // DAY for each in points if each.id in retention.wanted(points, now)] == days
+
+
+@pytest.mark.parametrize("why", [MANUAL, BEFORE_DEPLOYMENT, LAST_COPY])
+def test_the_only_point_of_some_data_stays_as_long_as_an_hourly_one_would(why):
+    only, later = replace(point(21 * DAY, why), generation=2), [replace(point(days * DAY), generation=100 - days) for days in range(60)]
+    assert retention.expired([only, *later[:2]], (), NOW) == set()
+    assert only.id in retention.expired([only, replace(point(21 * DAY), generation=2), *later[:2]], (), NOW)
+    oldest = replace(point(99 * DAY, why), generation=1)
+    assert oldest.id in retention.expired([oldest, *later], (), NOW)
 
 
 def test_the_former_version_stays_however_old_it_is():
