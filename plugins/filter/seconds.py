@@ -34,14 +34,14 @@ _value:
 from collections.abc import Callable
 
 from ansible.errors import AnsibleFilterError
-from ansible_collections.ringfleet.core.plugins.module_utils.notation import in_seconds
+from ansible_collections.ringfleet.core.plugins.module_utils.notation import in_seconds, no_duration
 
 
 def seconds(value: object) -> int:
     """See DOCUMENTATION."""
     text = str(in_seconds(value)).strip()
     if not text.isdecimal():
-        raise AnsibleFilterError(f"{value!r} is not a duration: write 90, 90s, 10m or 2h")
+        raise AnsibleFilterError(no_duration(str(value)))
     return int(text)
 
 

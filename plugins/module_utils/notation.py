@@ -16,6 +16,7 @@ _UNITS = {
     'w': 604800, 'week': 604800, 'weeks': 604800,
 }
 _PART = re.compile(r'(\d{1,5})\s*([a-z]+)\s*')
+_CAPITAL_M = re.compile(r'(\d{1,5})\s*M')
 
 
 def point_id_in(text: str) -> str:
@@ -53,12 +54,23 @@ def unit_s(name: str) -> int | None:
     return _UNITS.get(name.lower())
 
 
-def duration_s(text: str) -> int | None:
+def ambiguity(text: str) -> str:
+    """The spellings to use instead of a duration such as ``1M``; '' for any other text."""
+    found = _CAPITAL_M.fullmatch(unquoted(text))
+    return '"M" could mean minutes or months: write %dmin or %dd' % (
+        int(found[1]), 30 * int(found[1])) if found else ''
+
+
+def duration_s(text: str, capital_m: str = '') -> int | None:
     """The seconds of a duration such as ``15m``, ``15 min``, ``1h30m`` or ``2w``.
 
     None for any other text, also for a number without a unit, and for units that do not become
     smaller, because one of them may be a mistake.
+
+    :param capital_m: the duration that the ambiguous ``1M`` stands for. By default none.
     """
+    if found := _CAPITAL_M.fullmatch(unquoted(text)):
+        return int(found[1]) * (duration_s(capital_m) or 0) or None
     text = unquoted(text).lower()
     parts = _PART.findall(text)
     units = [_UNITS.get(unit, 0) for _number, unit in parts]
@@ -73,6 +85,11 @@ def in_seconds(value: object) -> object:
     """The seconds of a text with a duration, such as ``15min``. Other values stay as they are."""
     found_s = duration_s(value) if isinstance(value, str) else None
     return value if found_s is None else found_s
+
+
+def no_duration(text: str) -> str:
+    """Why an option that takes seconds or a duration refuses a text."""
+    return '%r is not a duration: %s' % (text[:80], ambiguity(text) or 'write 90, 90s, 10m or 2h')
 
 
 def replica_count(text: str) -> int | None:

@@ -20,7 +20,7 @@ from . import tunnel_range
 from .errors import ConfigError
 from .keyring import Keyring
 from .names import RESERVED_FACTS, check_host_name, is_fact_name
-from .notation import duration_s, number
+from .notation import ambiguity, duration_s, number
 
 
 @dataclass(frozen=True)
@@ -153,6 +153,12 @@ def _understood(name, key, value):
 
 def _problem(name, key, value):
     """Why ``value`` is invalid for the setting ``name``, or None."""
+    if 'seconds' in key.about and isinstance(value, str) and ambiguity(value):
+        return '%s: is %s, but %s' % (name, value, ambiguity(value))
+    # Cassandra keeps nothing for longer than 20 years.
+    most = 65535 if name.endswith('_port') else 20 * 365 * 86400 if name.endswith('_s') else 1 << 60
+    if isinstance(value, (int, float)) and not abs(value) <= most:
+        return '%s: must be a number up to %d (%s)' % (name, most, key.about)
     if key.kind is float and isinstance(value, int) and not isinstance(value, bool):
         value = float(value)
     if not isinstance(value, key.kind) or isinstance(value, bool) and key.kind is not bool:
@@ -255,7 +261,7 @@ def _read(path):
     except OSError as exc:
         raise ConfigError('%s: cannot be read: %s' % (path, exc.strerror),
                           'Run the playbook ringfleet.core.join to create it.') from exc
-    except ValueError as exc:
+    except (ValueError, RecursionError) as exc:
         raise ConfigError('%s: is not valid JSON: %s' % (path, exc), 'Correct it or run the playbook ringfleet.core.join again.') from exc
 
 

@@ -24,7 +24,7 @@ options:
   to:
     description:
       - The id of a point, V(latest), or a time in the past such as V(2 hours ago).
-      - Times are in UTC, unless they end with an offset, or with V(local) for the zone of the host.
+      - Unless the host is on UTC, a time must end with V(UTC), an offset, or V(local) for its zone.
     type: str
     required: true
   exact:
@@ -73,14 +73,14 @@ EXAMPLES = r"""
 - name: Take its database back to the second before a mistake
   ringfleet.core.restore:
     name: shop
-    to: "14:03:27"
+    to: "14:03:27 UTC"
     exact: true
   run_once: true
 
 - name: Open the shop of yesterday beside it
   ringfleet.core.restore:
     name: shop
-    to: yesterday
+    to: yesterday local
     copy: shop-then
 """
 

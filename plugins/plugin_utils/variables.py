@@ -14,7 +14,7 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.module_utils.parsing.convert_bool import BOOLEANS
 
 from ..module_utils.errors import ConfigError
-from ..module_utils.notation import in_seconds
+from ..module_utils.notation import ambiguity, in_seconds
 from ..module_utils.failover.power.agent import options_of
 from .trust import TrustError, check_secret
 
@@ -31,7 +31,9 @@ def problems(given: dict[str, typing.Any], spec: dict[str, dict]) -> list[str]:
     known = {name: in_seconds(value) if name.endswith(_DURATIONS) else value for name, value in given.items() if name in spec}
     for name, value in sorted(known.items()):
         kind = spec[name].get("type", "str")
-        if not _fits(value, kind) and not (name in _WITH_COMMAS and isinstance(value, str)):
+        if name.endswith(_DURATIONS) and ambiguity(str(value)):
+            found.append(f"{name} is unclear: {ambiguity(str(value))}")
+        elif not _fits(value, kind) and not (name in _WITH_COMMAS and isinstance(value, str)):
             found.append(f"{name} must have the type {kind}, not {_kind(value)}")
     missing = sorted(name for name, option in spec.items() if option.get("required") and given.get(name) in (None, ""))
     found += [f"{name} is not set: {spec[name]['description']}" for name in missing]

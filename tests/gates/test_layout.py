@@ -70,7 +70,7 @@ PURE = (
 IMPURE = {"asyncio", "docker", "cassandra", "datetime", "io", "logging", "os", "pathlib", "random", "secrets", "selectors", "signal",
           "socket", "subprocess", "threading", "time", "urllib", "uuid"}
 # docker depends on requests.
-THIRD_PARTY = {"cassandra", "cryptography", "docker", "prometheus_client", "requests", "apprise"}
+THIRD_PARTY = {"cassandra", "cryptography", "docker", "prometheus_client", "requests", "apprise", "yaml"}
 
 
 def folder_of(path: Path, utils: Path = UTILS) -> str:

@@ -21,6 +21,7 @@ ADAPTER = "module_utils/former_texts.py"
 PARSERS = {
     "module_utils/cli/compose_words.py": ".env files",
     "module_utils/cli/deploy/changes.py": "Docker Compose",
+    "module_utils/cli/timer.py": "systemd",
     "module_utils/data/history/restic.py": "restic",
     "module_utils/data/transfer/data_server.py": "rsync's command line",
     "module_utils/data/transfer/forced_command.py": "ssh's command line",

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import json
 import os
 import shutil
 import subprocess
@@ -15,6 +14,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ..errors import ConfigError
+from ..lib.compose_output import parsed, printed
 from .compose_words import Words, compose_files, folder_of
 
 COMPOSE = ('docker', 'compose')
@@ -66,7 +66,7 @@ def project_of(words: Words) -> Project:
             # Compose finds the containers of a project by its name, without any file.
             return Project(name.lower())
         raise subprocess.CalledProcessError(done.returncode, done.args, stderr=done.stderr)
-    found = json.loads(done.stdout)
+    found = parsed(done.stdout)
     here = os.environ.get('PWD') or os.getcwd()
     here = here if os.path.realpath(here) == os.getcwd() else os.getcwd()
     return Project(
@@ -80,11 +80,15 @@ def project_of(words: Words) -> Project:
 
 def _config(words: Words, profiles: list[str]) -> subprocess.CompletedProcess[bytes]:
     chosen = ['--profile=%s' % each for each in profiles]
-    command = [*COMPOSE, *words.of_project(), *chosen, 'config', '--format=json']
-    done = subprocess.run(command, capture_output=True, check=False)
-    if '-' in words.all('--file'):
-        os.lseek(0, 0, os.SEEK_SET)
-    return done
+
+    def run(form: str) -> subprocess.CompletedProcess[bytes]:
+        command = [*COMPOSE, *words.of_project(), *chosen, 'config', form]
+        done = subprocess.run(command, capture_output=True, check=False)
+        if '-' in words.all('--file'):
+            os.lseek(0, 0, os.SEEK_SET)
+        return done
+
+    return printed(run)
 
 
 def _keep_input() -> None:

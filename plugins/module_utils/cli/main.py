@@ -17,7 +17,7 @@ import textwrap
 import time
 
 from ..errors import RingfleetError, WatcherUnavailable
-from ..notation import duration_s
+from ..notation import duration_s, no_duration
 from ..rpc.client import SOCKET, Client, deploying
 from ..version import VERSION
 from . import act, data, history, jobs, notify, operations, show, status
@@ -38,9 +38,9 @@ def seconds(text):
 
     :raises argparse.ArgumentTypeError: for any other text.
     """
-    found_s = int(text) if text.strip().isdecimal() else duration_s(text)
+    found_s = int(text) if text.strip().isdecimal() and len(text) < 10 else duration_s(text)
     if not found_s:
-        raise argparse.ArgumentTypeError('%r is not a duration: write 90, 90s, 10m or 2h' % text)
+        raise argparse.ArgumentTypeError(no_duration(text))
     return found_s
 
 
@@ -96,7 +96,8 @@ COMMANDS = {
     'history': (history.history, [_option('name', nargs='?', default='', metavar='APPLICATION')]),
     'backup': (history.backup, [_NAME]),
     'restore': (history.restore, [
-        _NAME, _YES, _DRY_RUN, _option('--to', nargs='+', default=[], metavar='WHEN', help='a point, "latest", "copy", or a time such as "2 hours ago" (UTC)'),
+        _NAME, _YES, _DRY_RUN,
+        _option('--to', nargs='+', default=[], metavar='WHEN', help='a point, "latest", "copy", or a time such as "2 hours ago" or "14:00 UTC"'),
         _option('--exact', action='store_true', help='replay the streamed log of its PostgreSQL up to that second'),
         _option('--as', dest='copy', default='', metavar='NAME', help='start it on this host beside the application, cut off from everything'),
         _option('--into', default='', metavar='FOLDER', help='only write its files into a new folder of this host'),
@@ -169,7 +170,7 @@ def _parser(first=''):
     common = argparse.ArgumentParser(add_help=False)
     # Both before and after the command. SUPPRESS keeps the second place from resetting the first one.
     for target, default in ((parser, {'output': 'text', 'watch': False, 'socket': SOCKET}), (common, {})):
-        target.add_argument('-o', '--output', choices=['text', 'wide', 'json'], default=default.get('output', argparse.SUPPRESS),
+        target.add_argument('-o', '--output', type=str.lower, choices=['text', 'wide', 'json'], default=default.get('output', argparse.SUPPRESS),
                             help='wide shows all columns and figures, json the answer of the watcher')
         target.add_argument('--json', dest='output', action='store_const', const='json', default=default.get('output', argparse.SUPPRESS),
                             help='the same as -o json')

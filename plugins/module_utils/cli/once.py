@@ -22,6 +22,7 @@ from typing import Any
 from ..errors import JobRefused, ProtocolError, RingfleetError, StoreError, WatcherUnavailable
 from ..lib.job_processes import JOB_VARIABLE, RUN_VARIABLE, JobProcess, of_run
 from ..rpc.client import Client
+from . import timer
 
 _RENEW_S, _RETRY_S, _STEP_S = 5.0, 0.5, 0.2
 # How long the request for a run is repeated, and how long one try may take.
@@ -127,11 +128,18 @@ class _RunLease:
 
 
 def _begin(client: Client, ident: str, arguments: Namespace) -> _RunLease | None:
-    asked = _now()
+    asked, calendars = _now(), timer.calendars()
+
+    def served() -> dict[str, Any]:
+        for each in client.call('job.info')['jobs'] if calendars else ():
+            if each['name'] == arguments.job and timer.is_served(calendars, each['began_at']):
+                return {'granted': False,
+                        'reason': 'it has run on %s since its timer was due' % each['host']}
+        return {}
 
     def ask() -> _RunLease | None:
         lease = _RunLease(arguments.lease)
-        answer = client.call(
+        answer = served() or client.call(
             'job.begin', name=arguments.job, ident=ident, window_s=arguments.window,
             lease_s=arguments.lease, every_s=arguments.every,
             waited_ms=int((_now() - asked) * 1000))

@@ -112,7 +112,7 @@ def version_of(spec: Spec, packed: Mapping[str, Content], foreign: Collection[st
 
 
 def declares(text: str, key: str) -> bool:
-    """Whether a Compose file may have a key. The watcher has no YAML parser."""
+    """Whether a Compose file may have a key. Its text may not be valid YAML."""
     pattern = r"""(?m)(?:^|[{,])\s*["']?%s["']?\s*:(?![\w/])""" % re.escape(key)
     return bool(re.search(pattern, text))
 

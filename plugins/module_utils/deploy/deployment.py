@@ -24,7 +24,7 @@ from ..rpc.operation_record import CANCELLED
 from .containers import ServiceContainers, running_ids
 from .handover import Handover, Starts
 from .plan import Plan
-from .policy import CONTINUE, policy_of
+from .policy import policy_of
 from .supervision.failure import ComposeEnd, Failure
 from .supervision.supervisor import Supervisor
 
@@ -165,7 +165,7 @@ class Deployment:
     def _before_compose(self) -> Steps[Failure | None]:
         """Check the twins, take the traffic, and give the command its turn."""
         failure = (yield from self._check_twins()) if self._plan.twins else None
-        if failure and self._policies[failure.service].failure_action != CONTINUE:
+        if failure and self._policies[failure.service].failure_action != protocol.CONTINUE:
             self._note(failure=replace(failure, log='').to_dict())
             return failure
         if not self._has_ended():

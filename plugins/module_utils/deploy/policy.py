@@ -12,8 +12,8 @@ from typing import Any
 
 from ..from_dict import FromDict
 from ..model import START_FIRST
+from ..rpc.deployment import PAUSE, failure_action
 
-CONTINUE, PAUSE, ROLLBACK = 'continue', 'pause', 'rollback'
 # As in Swarm.
 _MONITOR_S = 5.0
 _UNITS_S = {'h': 3600.0, 'm': 60.0, 's': 1.0, 'ms': 0.001}
@@ -21,19 +21,24 @@ _UNITS_S = {'h': 3600.0, 'm': 60.0, 's': 1.0, 'ms': 0.001}
 
 @dataclass(frozen=True)
 class UpdatePolicy(FromDict):
-    """``monitor_s``: for how long a container must keep running after it is ready."""
+    """``monitor_s``: for how long a container must keep running after it is ready.
+    ``flaw``: an unknown value and its remedy, or ''. The default applies in its place.
+    """
 
     starts_first: bool = False
     failure_action: str = PAUSE
     monitor_s: float = _MONITOR_S
+    flaw: str = ''
 
 
 def policy_of(update_config: Mapping[str, Any]) -> UpdatePolicy:
     """:param update_config: as "docker compose config --format=json" prints it."""
-    action = str(update_config.get('failure_action'))
+    action, flaw = failure_action(update_config)
+    monitor = str(update_config.get('monitor') or '')
     # Compose prints durations as Go does, such as "1m30s" and "1.5s".
-    parts = re.findall(r'(\d+(?:\.\d+)?)([^\d.]+)', str(update_config.get('monitor', '')))
+    parts = re.findall(r'(\d+(?:\.\d+)?)([^\d.]+)', monitor) if '$' not in monitor else []
     monitor_s = sum(float(number) * _UNITS_S.get(unit, 0.0) for number, unit in parts)
-    return UpdatePolicy(update_config.get('order') == START_FIRST,
-                        action if action in (CONTINUE, ROLLBACK) else PAUSE,
-                        monitor_s if parts else _MONITOR_S)
+    if monitor and not parts:
+        flaw = 'monitor is %r; write a duration such as 30s' % monitor[:40]
+    return UpdatePolicy(update_config.get('order') == START_FIRST, action,
+                        monitor_s if parts else _MONITOR_S, flaw)

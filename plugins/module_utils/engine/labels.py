@@ -9,15 +9,18 @@ import re
 from dataclasses import dataclass
 
 from ..errors import LabelError
-from ..notation import MOST_REPLICAS, duration_s, replica_count, unit_s, unquoted, word
+from ..notation import MOST_REPLICAS, ambiguity, duration_s, replica_count, unit_s, unquoted, word
 from ..model import START_FIRST, STOP_FIRST
 from ..names import (
+    LABEL_AUTO_ROLLBACK,
+    LABEL_DOCKER,
     LABEL_EXCLUSIVE,
     LABEL_HOST_NAME,
     LABEL_IGNORE,
     LABEL_IMAGE_NAME,
     LABEL_LOG_ERRORS,
     LABEL_MANAGED,
+    LABEL_MESH,
     LABEL_MODE,
     LABEL_MOVE,
     LABEL_ON_CONFLICT,
@@ -28,6 +31,8 @@ from ..names import (
     LABEL_RESTART_UNHEALTHY,
     LABEL_STANDBY,
     LABEL_STANDBY_MAX_AGE,
+    LABEL_VOLUMES,
+    LABEL_WAL_KEEP,
     USER_LABELS,
 )
 from . import history_label
@@ -49,6 +54,9 @@ _MAX_PERIODS, STRETCHED_S = 4, 60
 _LONGEST_WINDOW_S = 3600
 # The words of the label ringfleet.ignore (network/surroundings/dependencies.py).
 IGNORABLE = ('address', 'files', 'firewall', 'owner', 'starter')
+# The labels for which an unknown value means the cautious one: (the known values, those to suggest).
+_CHOICES = {LABEL_AUTO_ROLLBACK: (_TRUE + _FALSE, 'true or false'), LABEL_MESH: (_TRUE + _FALSE, 'true or false'),
+            LABEL_VOLUMES: (('empty', ''), 'empty, or remove it'), LABEL_DOCKER: (('any', ''), 'any, or remove it')}
 _PREFIX = 'ringfleet.'
 _OURS = re.compile(r'\s*ringfleet[._-]', re.IGNORECASE)
 
@@ -87,8 +95,8 @@ def parse_log_standard(text):
                          'Write RATE/UNIT PATTERN, such as "10/m ERROR|FATAL". The units are s, m and h.')
     try:
         pattern = re.compile(match.group(3).strip())
-    except re.error as exc:
-        raise LabelError('Label %s=%r has an invalid regular expression: %s' % (LABEL_LOG_ERRORS, text, exc),
+    except (re.error, OverflowError, RecursionError) as exc:
+        raise LabelError('Label %s=%r has an invalid regular expression: %s' % (LABEL_LOG_ERRORS, text[:200], exc),
                          'Use the syntax of Python\'s module "re".') from exc
     return LogStandard(text, int(match.group(1)), float(window_s), pattern)
 
@@ -136,7 +144,8 @@ def standby_max_age_s(labels):
 
 def _seconds(labels, name):
     text = unquoted(str(labels.get(name, '')))
-    found_s = duration_s(text)
+    # Minutes give more copies, and a younger one for a failover. ``unknown`` reports the doubt.
+    found_s = duration_s(text, capital_m='1min')
     if text and not found_s:
         raise LabelError('Label %s=%r is not a duration' % (name, text), 'Write a number and its unit, such as 15m, 6h or 1d.')
     return found_s or 0
@@ -194,13 +203,28 @@ def contradiction(labels):
 
 
 def unknown(name, labels):
-    """A message for each ``ringfleet.*`` label of the container ``name`` that ringfleet does not know, as a tuple."""
+    """A message for each ``ringfleet.*`` label of the container ``name`` whose name or value ringfleet does not know, as a tuple."""
     found = ['Container %s has the unknown label %s, which has no effect. %s' % (name, label, _advice(label))
              for label in sorted(labels) if _OURS.match(label) or history_label.is_misspelt(label)
              if label not in (*USER_LABELS, LABEL_MOVE, LABEL_IMAGE_NAME, LABEL_HOST_NAME)]
     return (*found, *history_label.problems(labels),
+            *('Container %s has the unclear label %s=%r. %s' % (name, label, labels[label][:80], remedy) for label, remedy in _unclear(labels)),
             *('Container %s has %r in its label %s, which has no effect. Use %s.' % (name, each, LABEL_IGNORE, ', '.join(IGNORABLE))
               for each in ignored(labels) if each not in IGNORABLE))
+
+
+def _unclear(labels):
+    """(label, remedy) for the values that nothing refuses, because that would end the management of the application or its copies."""
+    for label, (known, suggested) in _CHOICES.items():
+        if word(labels.get(label, '')) not in known:
+            yield label, 'Use %s.' % suggested
+    for label in (LABEL_STANDBY, LABEL_STANDBY_MAX_AGE, LABEL_WAL_KEEP):
+        if doubt := ambiguity(labels.get(label, '')):
+            yield label, '%s. Until then it means %s.' % (doubt, 'months' if label == LABEL_WAL_KEEP else 'minutes')
+    try:
+        _seconds(labels, LABEL_STANDBY_MAX_AGE)
+    except LabelError as exc:
+        yield LABEL_STANDBY_MAX_AGE, exc.remedy
 
 
 def ignored(labels):

@@ -33,7 +33,8 @@ def accepts_older_files(labels: Mapping[str, str]) -> bool:
 def keep_s(labels: Mapping[str, str]) -> int:
     """For how many seconds the log is kept. :raises LabelError: the value is no duration."""
     text = unquoted(labels.get(LABEL_WAL_KEEP, ''))
-    found = duration_s(text) if text else USUAL_KEEP_S
+    # The longer meaning deletes nothing that a person may want. labels.unknown reports the doubt.
+    found = duration_s(text, capital_m='31d') if text else USUAL_KEEP_S
     if not found:
         raise LabelError('Label %s=%r is not a duration' % (LABEL_WAL_KEEP, text),
                          'Write a number and its unit, such as 6h or 7d.')

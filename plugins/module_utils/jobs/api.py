@@ -32,7 +32,7 @@ from .job import (
 from .own_runs import OwnRuns
 from .rows import JobRows, key_of
 
-_SHORTEST_LEASE_S = 30
+_SHORTEST_LEASE_S, _MOST_DAYS = 30, 3650
 
 
 class JobApi:
@@ -51,12 +51,16 @@ class JobApi:
               waited_ms: int = 0) -> dict[str, Any]:
         """Ask for a run. Returns ``granted`` and, if it is not, the ``reason``.
 
+        :param every_s: 0 keeps that of the last run, because a person may run a job by hand.
         :param waited_ms: since the first try. A slow host must not miss the window.
         :raises JobRefused: the last run blocks it. :raises StoreError: repeat or abandon it.
         """
         if lease_s < _SHORTEST_LEASE_S:
             raise JobRefused('The lease of job %s is too short' % name,
                              'Give it at least %d s.' % _SHORTEST_LEASE_S)
+        if not all(0 <= each <= _MOST_DAYS * 86400 for each in (window_s, lease_s, every_s)):
+            raise JobRefused('A duration of job %s is out of range' % name,
+                             'Give it at most %dd.' % _MOST_DAYS)
         asked_at, asked = self._clock.wall() - waited_ms, self._clock.monotonic() - waited_ms / 1000
         self._check_membership()
 
@@ -74,7 +78,7 @@ class JobApi:
                 return job
             self._own.hear(name, ident)
             return Job(JobRun(ident, RUNNING, self._me.host, self._me.boot_id, lease_s, asked_at,
-                              self._clock.boottime()), last, every_s)
+                              self._clock.boottime()), last, every_s or job.every_s)
 
         run = self._rows.change(name, begun).run
         if run.id == ident:

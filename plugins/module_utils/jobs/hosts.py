@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from typing import Any
 
+from ..cluster.detector.detector import FailureDetector
+from ..cluster.detector.liveness import HEARTBEAT
 from ..cluster.host_states import MEMBERS
 from ..cluster.membership import Membership
 from ..data.transfer.ssh import SshTransfer
@@ -23,7 +25,8 @@ class RunHosts:
     """Methods that read rows raise as the store does."""
 
     def __init__(self, *, clock: Clock, me: HostRow, members: Membership, store: Store,
-                 transfer: SshTransfer) -> None:
+                 transfer: SshTransfer, detector: FailureDetector) -> None:
+        self._detector = detector
         self._transfer = transfer
         self._clock = clock
         self._me = me
@@ -50,7 +53,9 @@ class RunHosts:
         if row is None:
             return run
         down_s = None if row.state in MEMBERS else now - self._down_since.get(_mark(row), now)
-        return as_seen(run, row.boot_id, down_s)
+        judged = self._detector.judgement(row)
+        is_silent = HEARTBEAT in judged.silent
+        return as_seen(run, row.boot_id, down_s, (judged.since_s or 0.0) if is_silent else 0.0)
 
     def evidence(self, run: JobRun, asked: float) -> RunEvidence:
         """Ask the hosts of a run. :param asked: the monotonic second for which the age counts."""

@@ -24,7 +24,7 @@ from ..notation import age
 OPEN = RUNNING, UNKNOWN = 'running', 'unknown'
 SUCCEEDED, FAILED, INTERRUPTED, CLEARED = 'succeeded', 'failed', 'interrupted', 'cleared'
 # A tenth of a day also covers the end of daylight saving time.
-_LATE_SHARE, _LATE_S = 0.1, 60
+_LATE_PARTS, _LATE_S = 10, 60
 
 
 @dataclass(frozen=True)
@@ -82,17 +82,19 @@ class RunDecision(Enum):
     BLOCKED = 'blocked'
 
 
-def as_seen(run: JobRun, boot_id: str, down_s: float | None) -> JobRun:
+def as_seen(run: JobRun, boot_id: str, down_s: float | None, silent_s: float) -> JobRun:
     """A run with the state that follows from the fate of its host.
 
     :param boot_id: the present one of that host.
     :param down_s: for how long this host has seen it marked down; None if it is not.
+    :param silent_s: for how long its watcher has been silent. A paused fleet marks no host down,
+        and then only a person can tell that the run has ended.
     """
     if run.state not in OPEN:
         return run
     if boot_id != run.boot_id or (down_s is not None and down_s >= run.lease_s):
         return replace(run, state=INTERRUPTED)
-    return run if down_s is None else replace(run, state=UNKNOWN)
+    return run if down_s is None and silent_s < run.lease_s else replace(run, state=UNKNOWN)
 
 
 def hosts_with_remains(run: JobRun) -> tuple[str, ...]:
@@ -136,7 +138,7 @@ def problems_of(name: str, job: Job, now_at: int) -> Iterator[Problem]:
     elif run.state == UNKNOWN:
         yield Problem(kinds.JOB_INTERRUPTED, '%s has no known end, and blocks the next' % start,
                       'If it has ended: %s' % clear, subject=name)
-    allowed_s = job.every_s + max(_LATE_S, job.every_s * _LATE_SHARE)
+    allowed_s = job.every_s + max(_LATE_S, job.every_s // _LATE_PARTS)
     if job.every_s and now_at - job.run.began_at > allowed_s * 1000:
         if job.run.state in OPEN:
             fact, remedy = 'has not ended', 'Check whether it hangs.'

@@ -10,7 +10,7 @@ import re
 from datetime import datetime, timedelta, timezone, tzinfo
 
 from ..errors import HistoryError
-from ..notation import duration_s, point_id_in, unquoted
+from ..notation import ambiguity, duration_s, point_id_in, unquoted
 from .timestamps import time_of
 
 _MONTHS = ('january', 'february', 'march', 'april', 'may', 'june', 'july', 'august', 'september',
@@ -20,7 +20,8 @@ _TIME = re.compile(
     r'(?:^|(?<=[0-9])t|\s)(?:at )?([0-9]{1,2})(?=:|\s?[ap]m)(?::([0-9]{2}))?(?::([0-9]{2}))?'
     r'(?:[.,][0-9]+)?\s?([ap]m)?\s?(z|utc|gmt)?\s?(?:([+-][0-9]{2}):?([0-9]{2})?)?$')
 _LOCAL = re.compile(r'^local(?: time)? | ?local(?: time)?$')
-_ZONES = 'Times are in UTC unless you add "local" or an offset such as +01:00.'
+_UTC = re.compile(r'(?:utc|gmt)$')
+_ZONES = 'Add "UTC", "local" or an offset such as +01:00 to choose the time zone.'
 _REMEDY = ('Write a point of "ringfleet history", or a time such as "2 hours ago", "yesterday '
            '14:00" or "2026-12-24 18:30". ' + _ZONES)
 # A script may pass the present time of a machine whose clock is a little ahead.
@@ -33,13 +34,24 @@ def moment_of(text: str, now: int, zone: tzinfo = timezone.utc) -> int:
     :param now: wall-clock milliseconds. :param zone: that of the host, which "local" chooses.
     :raises HistoryError: it is no moment, could be two, or is in the future.
     """
-    words, is_local = _LOCAL.subn('', ' '.join(unquoted(text).lower().split()))
+    typed = ' '.join(unquoted(text).split())
+    if doubt := ambiguity(re.sub(r'(?i)^-| ago$', '', typed)):
+        raise HistoryError('%r is unclear' % text[:80], doubt + '.')
+    words, is_local = _LOCAL.subn('', typed.lower())
     ago_s = duration_s(re.sub(r'^an? ', '1 ', re.sub(r'^-| ago$', '', words)))
     if ago_s is not None and ago_s * 1000 <= now:
         return now - ago_s * 1000
     with contextlib.suppress(ValueError, OverflowError):
-        present = datetime.fromtimestamp(now // 1000, zone)
-        start, end = _span(words, present, bool(is_local))
+        present, time = datetime.fromtimestamp(now // 1000, zone), _TIME.search(words)
+        has_zone = bool(_UTC.search(words) or time and (time[5] or time[6]))
+        if is_local and has_zone:
+            raise ValueError(words)
+        start, end = _span(_UTC.sub('', words).strip(),
+                           present if is_local else present.astimezone(timezone.utc))
+        # The host shows local times, and the fleet shows UTC.
+        if not (is_local or has_zone) and _ms(end) != _ms(_span(words, present)[1]):
+            raise HistoryError('%r has no time zone, and this host is not on UTC' % typed[:80],
+                               'Write "%s local" or "%s UTC".' % (typed[:80], typed[:80]))
         if start > present.astimezone(timezone.utc) + _SKEW:
             raise HistoryError('%r is in the future: it means %s, and now it is %s' % (
                 text[:80], in_both_zones(_ms(start), zone), in_both_zones(now, zone)), _ZONES)
@@ -68,13 +80,16 @@ def _ms(moment: datetime) -> int:
     return round(moment.timestamp() * 1000)
 
 
-def _span(words: str, present: datetime, is_local: bool) -> tuple[datetime, datetime]:
-    """The start and the end of a day, minute or second. :param present: in the host's zone."""
-    time, today = _TIME.search(words), present if is_local else present.astimezone(timezone.utc)
+def _span(words: str, today: datetime) -> tuple[datetime, datetime]:
+    """The start and the end of a day, minute or second.
+
+    :param today: the present, in the zone that applies unless the words have an offset.
+    """
+    time = _TIME.search(words)
     if time is None:
         return _day(words, today), _day(words, today) + timedelta(days=1)
-    hour, minute, second, half, utc, hours, minutes = time.groups()
-    if half and not 1 <= int(hour) <= 12 or is_local and (utc or hours):
+    hour, minute, second, half, _utc, hours, minutes = time.groups()
+    if half and not 1 <= int(hour) <= 12:
         raise ValueError(words)
     if hours:
         today = today.astimezone(timezone(timedelta(hours=int(hours),
@@ -82,10 +97,7 @@ def _span(words: str, present: datetime, is_local: bool) -> tuple[datetime, date
     found = _day(words[:time.start()].strip(' ,') or 'today', today).replace(
         hour=int(hour) % 12 + 12 * (half == 'pm') if half else int(hour),
         minute=int(minute or 0), second=int(second or 0), fold=0)
-    # A time that the host's own clock has just shown must not go back a whole day.
-    has_just_passed = not (utc or hours) and _ms(found.replace(tzinfo=present.tzinfo)) <= _ms(
-        present)
-    if not time.start() and found > today and not has_just_passed:
+    if not time.start() and found > today:
         found -= timedelta(days=1)
     if found.utcoffset() != found.replace(fold=1).utcoffset():
         raise HistoryError('The local time %s is unclear, because the clocks were changed then'

@@ -11,6 +11,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple
 
+from ..notation import word
+
 # What the command has to do now: nothing, start the twins, run Compose, or end.
 WAIT, START_TWINS, RUN_COMPOSE, EXIT = 'wait', 'start-twins', 'run-compose', 'exit'
 # What it reports. The last three say how Compose has ended.
@@ -20,6 +22,8 @@ SUCCEEDED, FAILED, INTERRUPTED = ENDS = ('succeeded', 'failed', 'interrupted')
 AUTO, ALWAYS, NEVER = 'auto', 'always', 'never'
 # Conditions of depends_on.
 COMPLETED, HEALTHY = 'service_completed_successfully', 'service_healthy'
+# Values of failure_action.
+CONTINUE, PAUSE, ROLLBACK = ACTIONS = 'continue', 'pause', 'rollback'
 # On a twin: the id of its deployment, and its service.
 LABEL_DEPLOYMENT, LABEL_TWIN_OF = 'ringfleet.deployment', 'ringfleet.twin_of'
 
@@ -46,6 +50,14 @@ def services_of(sent: Mapping[str, Mapping[str, Any]]) -> dict[str, Service]:
     """The Services in a request. Ignores the keys of newer versions."""
     return {name: Service(**{key: each[key] for key in Service._fields if key in each})
             for name, each in sorted(sent.items())}
+
+
+def failure_action(update_config: Mapping[str, Any]) -> tuple[str, str]:
+    """The action that applies, and for an unknown one what to write. Compose accepts any text."""
+    text = str(update_config.get('failure_action') or PAUSE)
+    if word(text) in ACTIONS:
+        return word(text), ''
+    return PAUSE, 'failure_action is %r; write %s, %s or %s' % (text[:40], *ACTIONS)
 
 
 def reachable(edges: Mapping[str, Iterable[str]], starts: Iterable[str]) -> set[str]:

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ..notation import in_seconds
+from ..notation import ambiguity, in_seconds, no_duration
 
 _OPTIONS = ('deadline', 'duration', 'since', 'timeout')
 
@@ -28,5 +28,8 @@ def with_durations(module_class: Any) -> Any:
         def _load_params(self) -> None:
             super()._load_params()
             self.params.update(converted(self.params))
+            for name in _OPTIONS:
+                if ambiguity(text := str(self.params.get(name))):
+                    self.fail_json(msg='%s: %s' % (name, no_duration(text)))
 
     return Module

@@ -7,13 +7,19 @@ A message is one line of JSON. The watcher's socket and the table ``moves``, thr
 """
 from __future__ import annotations
 
+import itertools
 import json
+import math
+import re
 
 from ..errors import ProtocolError, from_data
 
 VERSION = 1
 # Enough for the largest answers: a sealed spec has at most 1 MiB, and a report on 50 hosts with 100 workloads each is well below the limit.
 MAX_BYTES = 16 << 20
+# Of a request. A value takes many times its bytes in memory, and code that follows the nesting needs the stack.
+MAX_VALUES, MAX_DEPTH = 500_000, 64
+_TOKEN = re.compile(r'"[^"]*"|[\[\]{},]')
 
 PARSE_ERROR = -32700
 INVALID_REQUEST = -32600
@@ -42,9 +48,37 @@ def failure(ident, error):
                        'error': {'code': code, 'message': str(error), 'data': error.to_data()}})
 
 
-def _object(text):
+def _past(limit):
+    return ProtocolError('The request is past a limit', 'It may have %s.' % limit, PARSE_ERROR)
+
+
+def _integer(text):
+    if len(text) > 21 or abs(int(text)) >> 64:
+        raise _past('numbers of 64 bits')
+    return int(text)
+
+
+def _finite(text):
+    if not math.isfinite(float(text)):
+        raise _past('only finite numbers')
+    return float(text)
+
+
+def _bounded(text):
+    """As json.loads. :raises ProtocolError: the text is past a limit."""
+    depth = values = 0
+    # Without escapes, each quote begins or ends a string. Valid JSON has at most four tokens for each value.
+    for token in itertools.islice(_TOKEN.finditer(text.replace('\\\\', '').replace('\\"', '')), 4 * MAX_VALUES + 4):
+        first = token.string[token.start()]
+        depth, values = depth + (first in '[{') - (first in ']}'), values + (first in '[{,')
+        if depth > MAX_DEPTH or values > MAX_VALUES:
+            raise _past('%d values on %d levels' % (MAX_VALUES, MAX_DEPTH))
+    return json.loads(text, parse_int=_integer, parse_float=_finite, parse_constant=_finite)
+
+
+def _object(text, loads=json.loads):
     try:
-        data = json.loads(text)
+        data = loads(text)
     except (ValueError, UnicodeDecodeError, RecursionError) as exc:
         raise ProtocolError('The message is not valid JSON: %s' % exc, 'Send one JSON object on one line.', PARSE_ERROR) from exc
     if not isinstance(data, dict) or data.get('jsonrpc') != '2.0':
@@ -58,8 +92,8 @@ def _object(text):
 def ident_of(text):
     """The id of a message that may be malformed; None if there is none to repeat in the answer."""
     try:
-        ident = json.loads(text).get('id')
-    except (ValueError, AttributeError, RecursionError):
+        ident = _bounded(text).get('id')
+    except (ValueError, AttributeError, ProtocolError):
         return None
     return ident if isinstance(ident, (str, int)) else None
 
@@ -69,7 +103,7 @@ def parse_request(text):
 
     :raises ProtocolError: with the JSON-RPC code of the problem.
     """
-    data = _object(text)
+    data = _object(text, _bounded)
     method, params = data.get('method'), data.get('params', {})
     if not isinstance(method, str) or not method:
         raise ProtocolError('The request has no method', 'Add the name of one as "method".', INVALID_REQUEST)

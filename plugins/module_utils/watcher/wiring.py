@@ -62,6 +62,7 @@ from ..cluster.ring.splits import Report
 from ..cluster.ring.view import canonical
 from ..cluster.scheduler.cooldown import DOWN
 from ..cluster.scheduler.decision_log import DecisionLog
+from ..cluster.scheduler.placement_labels import without_effect
 from ..cluster.snapshot import Snapshot
 from ..cluster.standby_copies import StandbyCopies
 from ..cluster.versions import HostVersions
@@ -1155,7 +1156,7 @@ class Watcher:
         self.own_runs = OwnRuns(rows, self.records, self.clock, self.host)
         self.run_hosts = RunHosts(
             clock=self.clock, me=self.me, members=self.members, store=self.store,
-            transfer=self.transfer)
+            transfer=self.transfer, detector=self.detector)
         self.job_api = JobApi(
             clock=self.clock, hosts=self.run_hosts, me=self.me, own=self.own_runs, rows=rows)
 
@@ -1428,6 +1429,7 @@ class Watcher:
             lambda: [] if self.engine_watch.silent_s() else self.applications.problems(),
             self.waiting_starts.problems, self.inspector.problems, self.unhealthy.problems,
             lambda: self.reconciler.problems().values(),
+            lambda: list(without_effect(self.last_pass.view.managed, self.members.hosts())),
             self.leases.problems, self.claims.problems, self.shared_networks.problems,
             self._tunnel_problems, self.upkeep.problems, self.standby.changed.problems,
             lambda: self.standby.problems().values(), self.standby.unprotected,

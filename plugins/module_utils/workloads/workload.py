@@ -8,16 +8,19 @@ import re
 from dataclasses import dataclass, field
 
 from ..engine.labels import is_true
-from ..notation import unquoted
+from ..notation import unquoted, word
 from ..names import (
     ALIAS,
+    LABEL_AVOID,
     LABEL_DOCKER,
     LABEL_EXCLUSIVE,
     LABEL_IMAGE_NAME,
     LABEL_LOG_ERRORS,
     LABEL_MANAGED,
     LABEL_MOVE,
+    LABEL_PREFER,
     LABEL_PROJECT,
+    LABEL_REQUIRE,
     LABEL_RESTART,
     LABEL_RESTART_UNHEALTHY,
     LABEL_SERVICE,
@@ -39,6 +42,8 @@ _OF_CONTAINERS = (LABEL_LOG_ERRORS, LABEL_RESTART, LABEL_RESTART_UNHEALTHY, LABE
                   LABEL_WAL, LABEL_WAL_KEEP)
 # If a container of the project has one of these labels set, it applies to all of them.
 _ANY = (LABEL_MANAGED, LABEL_EXCLUSIVE)
+# Only in these does letter case matter.
+_PATTERNS = (LABEL_REQUIRE, LABEL_PREFER, LABEL_AVOID)
 _LEFTOVER = re.compile(r'\.leftover-([0-9a-f]{12})$')
 _DOWN = ('exited', 'dead', 'removing')
 
@@ -113,8 +118,9 @@ def merged_labels(containers):
         labels.update(each)
     for label in USER_LABELS:
         values = {unquoted(each[label]): each.get(LABEL_SERVICE, name) for name, each in containers.items() if label in each}
+        meanings = values if label in _PATTERNS else set(map(word, values))
         # Different failover modes mean the default (runner/reconcile/failover_modes.py), which must not pin the workload.
-        if len(values) < 2 or label in (*_OF_CONTAINERS, LABEL_STANDBY_FAILOVER):
+        if len(meanings) < 2 or label in (*_OF_CONTAINERS, LABEL_STANDBY_FAILOVER):
             continue
         if label in _ANY:
             labels[label] = next((value for value in sorted(values) if is_true(value)), labels[label])

@@ -55,6 +55,7 @@ member_packages:
   - idna==3.20
   - prometheus_client==0.26.0
   - pycparser==3.11
+  - PyYAML==6.0.3
   - requests==2.34.2
   - urllib3==2.8.0
   - wrapt==2.5.2
@@ -62,7 +63,6 @@ member_notify_packages:
   - apprise==2.4.0
   - Markdown==3.10.3
   - oauthlib==4.0.1
-  - PyYAML==6.0.3
   - requests-oauthlib==2.0.0
 member_restic_archive: ""
 member_restic_checksum: ""

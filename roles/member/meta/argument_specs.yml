@@ -197,7 +197,6 @@ argument_specs:
           - apprise==2.4.0
           - Markdown==3.10.3
           - oauthlib==4.0.1
-          - PyYAML==6.0.3
           - requests-oauthlib==2.0.0
       member_restic_archive:
         description: The program restic, compressed with bzip2, as a path on the controller or a URL. By default that in O(member_restic_releases).
@@ -242,6 +241,7 @@ argument_specs:
           - idna==3.20
           - prometheus_client==0.26.0
           - pycparser==3.11
+          - PyYAML==6.0.3
           - requests==2.34.2
           - urllib3==2.8.0
           - wrapt==2.5.2

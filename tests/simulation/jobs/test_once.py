@@ -5,10 +5,13 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cli.completion import words
 from ansible_collections.ringfleet.core.plugins.module_utils.cli.main import ALIASES, COMMANDS
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError, InvalidName, JobRefused, NotPermitted, OutcomeUnknown, StoreError
+from ansible_collections.ringfleet.core.plugins.module_utils.jobs.rows import JobRows
 from ansible_collections.ringfleet.core.plugins.module_utils.lib import job_processes
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc.server import DEPLOYING
@@ -242,3 +245,42 @@ def test_a_run_that_its_host_has_forgotten_is_a_problem(fleet):
     fleet["h1"].boot()
     fleet.run(60)
     assert codes(fleet) == ["job-interrupted"]
+
+
+@pytest.mark.parametrize("cause", ["the host dies in a paused fleet", "the watcher stays down"])
+def test_a_run_on_a_silent_host_that_is_not_marked_down_is_a_problem(fleet, cause):
+    assert begin(fleet["h1"], "a")
+    if cause == "the watcher stays down":
+        fleet["h1"].up = False
+    else:
+        fleet["h2"].call("fleet.pause", reason="new switches")
+        power_off(fleet["h1"])
+    fleet.run(200)
+    assert (fleet["h3"].store.read(HostRow, "h1").state, codes(fleet)) == ("normal", ["job-interrupted"])
+    with pytest.raises(JobRefused, match="no known end"):
+        begin(fleet["h2"], "b")
+    fleet["h2"].call("job.clear", name="dump")
+    assert begin(fleet["h2"], "c")
+
+
+def test_a_run_by_hand_does_not_end_the_expectation(fleet):
+    for ident, every_s in (("cron", 100), ("by hand", 0)):
+        assert begin(fleet["h1"], ident, every_s=every_s)
+        end(fleet["h1"], ident)
+        assert codes(fleet) == []
+        fleet.run(200)
+        assert codes(fleet) == ["job-overdue"]
+
+
+@pytest.mark.parametrize("term", ["window_s", "lease_s", "every_s"])
+@pytest.mark.parametrize("seconds", [-1, 10 ** 12])
+def test_an_absurd_duration_is_refused(fleet, term, seconds):
+    with pytest.raises(JobRefused, match="Give it"):
+        begin(fleet["h1"], "a", **{term: seconds})
+
+
+def test_an_absurd_duration_that_is_stored_already_does_not_break_status(fleet):
+    assert begin(fleet["h1"], "a")
+    JobRows(fleet["h1"].store).change("dump", lambda job: replace(job, every_s=10 ** 400))
+    fleet.run(20)
+    assert (codes(fleet), fleet["h2"].call("job.info")["problem_details"]) == ([], [])

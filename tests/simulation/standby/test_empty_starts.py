@@ -22,7 +22,7 @@ def database(folder: str = FOLDER) -> SimulatedHost:
     host = fleet["h1"]
     host.engine.add_image(image_of("db:1"))
     host.host_files.write(folder + "/rows", "")
-    host.engine.run("db", "db:1", {"ringfleet.managed": "true", "ringfleet.volumes": "data"}, restart=ALWAYS, Binds=[folder + ":/var/lib/db"])
+    host.engine.run("db", "db:1", {"ringfleet.managed": "true"}, restart=ALWAYS, Binds=[folder + ":/var/lib/db"])
     fleet.run(5)
     host.host_files.write(folder + "/rows", "good")
     fleet.run(10)

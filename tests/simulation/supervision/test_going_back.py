@@ -168,6 +168,22 @@ def test_watchtower_cannot_bring_the_bad_image_again():
     assert list(shop.problems()) == ["deployment-failed"]
 
 
+@pytest.mark.parametrize("action, padding", [("Rollback", 0), ("rollback", 5 << 20)], ids=["a capital letter", "a large Compose file"])
+def test_the_policy_is_followed_however_it_is_written(action, padding):
+    shop = Shop({"failure_action": action})
+    shop.up("broken:2")
+    shop.host.host_files.edit(COMPOSE, "{" + " " * padding + shop.host.host_files.content[COMPOSE][1:])
+    shop.result()
+    assert shop.engine.inspect(WEB)["Image"] == shop.engine.image("web:1")["Id"]
+
+
+@pytest.mark.parametrize("update_config, spelling", [({"failure_action": "rolback"}, "continue, pause or rollback"), ({"monitor": "${UNSET}"}, "30s")])
+def test_an_unknown_value_in_a_policy_is_a_problem(update_config, spelling):
+    shop = Shop(update_config)
+    shop.up("web:2")
+    assert spelling in shop.problems()["deployment-unwatched"]
+
+
 def test_a_policy_that_cannot_be_read_is_a_problem():
     shop = Shop()
     shop.up("web:2")

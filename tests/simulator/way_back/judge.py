@@ -266,7 +266,7 @@ class Judge:
         """By the second of a point, in UTC or in the zone of the host."""
         at_s = point["taken_at"] // 1000
         self.wait(2)
-        zone, word = self._chance.choice(((UTC, ""), (_ZONE, " local")))
+        zone, word = self._chance.choice(((UTC, " UTC"), (_ZONE, " local")))
         self.restore(f"{datetime.fromtimestamp(at_s, zone):%F %T}{word}", lambda reply: self.site.rows() in self._rows_of(point), set())
 
     def restore_future(self) -> None:

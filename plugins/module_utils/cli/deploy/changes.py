@@ -5,10 +5,10 @@
 
 from __future__ import annotations
 
-import json
 import re
 from collections.abc import Collection
 
+from ...lib.compose_output import parsed, printed
 from ...names import LABEL_ONEOFF, LABEL_PROJECT, LABEL_SERVICE
 from ...rpc.deployment import reachable
 from .arguments import Arguments
@@ -34,10 +34,10 @@ def selected(docker: Docker, command: str, arguments: Arguments, whole: Config) 
     version = re.match(r'v?(\d+)\.(\d+)', docker.ask('compose', 'version', '--short').stdout)
     if version and (int(version[1]), int(version[2])) < _OLDEST:
         return None
-    done = docker.ask_compose('config', '--format=json', *arguments.services)
+    done = printed(lambda form: docker.ask_compose('config', form, *arguments.services))
     if done.returncode:
         return None
-    config = json.loads(done.stdout)
+    config = parsed(done.stdout)
     services, names = config.get('services') or {}, set(arguments.services)
     if names and command == 'restart':
         services = {**whole['services'], **services}

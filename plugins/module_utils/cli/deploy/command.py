@@ -10,6 +10,7 @@ import time
 from collections.abc import Collection
 from typing import Any
 
+from ...errors import ConfigError
 from ...names import UP
 from ...rpc import deployment as protocol
 from ...rpc.client import Client
@@ -54,6 +55,7 @@ class DeployCommand:
         """Returns the exit status. :raises RingfleetError: a watcher refuses or does not answer."""
         try:
             if self._command == 'up':
+                self._check_policies()
                 self._image_options = images.provide(self._docker, self._selected, self._arguments)
             begun = self._begin()
             if not begun:
@@ -69,6 +71,12 @@ class DeployCommand:
             session.end(protocol.INTERRUPTED if exc.is_interrupted else protocol.FAILED)
             return exc.status
         return 0 if session.end(report) and report == protocol.SUCCEEDED else 1
+
+    def _check_policies(self) -> None:
+        for name, each in self._selected['services'].items():
+            if flaw := protocol.failure_action(each.get('deploy', {}).get('update_config', {}))[1]:
+                raise ConfigError('Nothing was deployed. In the update_config of service %s, %s'
+                                  % (name, flaw))
 
     def _begin(self) -> dict[str, Any]:
         """The answer of compose.begin, after earlier deployments. {} if it has nothing to do."""
@@ -133,8 +141,14 @@ class DeployCommand:
         volumes = (json.loads(image.stdout)[0].get('Config') or {}).get('Volumes')
         if obstacle := twins.obstacle(self._whole, name, volumes or ()):
             return obstacle
-        if not self._docker.accepts(twins.project(self._whole, [name], 'check', {})):
+        twin = twins.project(self._whole, [name], 'check', {})
+        if not self._docker.accepts(twin):
             return 'Compose cannot read what "docker compose config" prints for it'
+        for variable in twins.variables_of(self._whole, name):
+            # Compose does not print the values that it has from the .env of an included file.
+            if not self._docker.accepts({**twin, 'x-required': '${%s?}' % variable}):
+                return ('a secret or config needs the variable %s, which is neither in the shell '
+                        "nor in the project's own .env" % variable)
         return ''
 
     def _is_wanted(self, name: str) -> bool:

@@ -32,7 +32,7 @@ def obstacle(whole: Config, name: str, image_volumes: Collection[str]) -> str:
     service = whole['services'][name]
     exclusive = {unquoted(each.get('labels', {}).get(LABEL_EXCLUSIVE, 'false')).lower()
                  for each in whole['services'].values()}
-    if exclusive - {'', 'false', 'no', '0', 'off'}:
+    if exclusive - {'', 'false', 'no', 'n', '0', 'off'}:
         return 'the application has the label %s' % LABEL_EXCLUSIVE
     is_writable = {path.rstrip('/'): True for path in image_volumes}
     is_writable.update({each.partition(':')[0]: False for each in service.get('tmpfs', ())})
@@ -53,6 +53,13 @@ def resources_of(whole: Config, name: str) -> dict[str, dict[str, str]]:
             'volumes': [each['source'] for each in service.get('volumes', ())
                         if each['type'] == 'volume' and each.get('source')]}
     return {kind: {key: whole[kind][key]['name'] for key in used} for kind, used in keys.items()}
+
+
+def variables_of(whole: Config, name: str) -> list[str]:
+    """The variables from which a service gets secrets or configs."""
+    return [variable for kind in ('configs', 'secrets')
+            for each in whole['services'][name].get(kind, ())
+            if (variable := whole[kind][each['source']].get('environment'))]
 
 
 def project(whole: Config, names: Collection[str], deployment: str,
@@ -80,6 +87,9 @@ def _twin(whole: Config, name: str, deployment: str, containers: dict[str, str])
         'pull_policy': 'never',
         'deploy': _without(service.get('deploy'), ('restart_policy',)),
         'environment': _without(service.get('environment'), _ROUTING),
+        # Compose leaves out a limit of 0, and then refuses what it has printed.
+        'ulimits': {key: {'soft': 0, 'hard': 0, **each} if isinstance(each, dict) else each
+                    for key, each in service.get('ulimits', {}).items()},
         'external_links': [*service.get('external_links', ()), *links],
         'labels': {**_HIDDEN, LABEL_HELPER: TWIN, LABEL_DEPLOYMENT: deployment,
                    LABEL_TWIN_FOR: whole['name'], LABEL_TWIN_OF: name},

@@ -9,8 +9,9 @@ run on the host or are moving there. PATTERN is a case-sensitive ``fnmatch`` glo
 """
 from __future__ import annotations
 
+import difflib
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 
 from ...engine.devices.names import DEVICES, device_in, in_words
@@ -104,6 +105,25 @@ def _term(label, text, written):
     if not pattern:
         raise LabelError('Label %s=%s does not parse: term "%s" has no pattern' % (label, text, written.strip()), _REMEDY)
     return Term(key, pattern, negation == '!')
+
+
+def misspelt(rules, hosts):
+    """A sentence for each term that matches no host, but nearly does. :param hosts: the facts of each one, as for ``unmet_requirements``."""
+    keys = sorted({WORKLOAD, *(key for facts in hosts for key in facts)})
+    for kind, label in _LABELS.items():
+        for term in getattr(rules, kind):
+            values = sorted(facts[term.key] for facts in hosts if term.key in facts)
+            if any(term.matching(facts, ()) for facts in hosts):
+                continue
+            if term.pattern.startswith('='):
+                # Swarm and Kubernetes write "==".
+                near = [str(replace(term, pattern=term.pattern.lstrip('= ')))]
+            elif term.key in keys:
+                near = [each for each in values if fnmatchcase(each.lower(), term.pattern.lower())]
+            else:
+                near = difflib.get_close_matches(term.key, keys, n=1, cutoff=0.75)
+            if near:
+                yield 'no host has %s=%s, which its label %s names. Did you mean %s?' % (term.key, term.pattern, label, near[0])
 
 
 def unmet_requirements(rules, facts, workloads):

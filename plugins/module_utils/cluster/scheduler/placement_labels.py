@@ -8,8 +8,10 @@ from ...engine.devices.names import DEVICES, pattern_of
 from ...engine import labels as engine_labels
 from ...engine.labels import parse, priority_of
 from ...errors import LabelError
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...model import START_FIRST, STOP_FIRST
-from .constraints import parse_rules
+from .constraints import HOST, misspelt, parse_rules
 
 
 def problems(labels):
@@ -21,6 +23,19 @@ def problems(labels):
         except LabelError as exc:
             found.append(str(exc))
     return tuple(found)
+
+
+def without_effect(workloads, hosts):
+    """A Problem for each Workload with a placement term that is probably misspelt. :param hosts: the HostRows of the fleet."""
+    facts = [{**row.facts, HOST: row.host} for row in hosts]
+    for each in workloads:
+        try:
+            text = ' '.join(misspelt(parse_rules(each.labels), facts))
+        except LabelError:
+            # ``problems`` has it.
+            continue
+        if text:
+            yield Problem(kinds.LABEL_INVALID, 'application %s: %s' % (each.name, text), application=each.name, subject='placement')
 
 
 def priority(labels):

@@ -42,7 +42,8 @@ _LAST_BYTES = 4000
 _CAUSE = re.compile('error|fatal|fail|unable|denied|ssh: ssh:', re.IGNORECASE)
 # A refusal of a REST server, of object storage or of a file system.
 _REFUSED = re.compile(r'Remove\(<snapshot/.*(\(40[135]\)|forbidden|denied|read-only|immutab|'
-                      'unauthorized|WORM|not (permitted|allowed|authorized|entitled))',
+                      'unauthorized|WORM|not (permitted|allowed|authorized|entitled)|'
+                      'locked ?by ?(the )?bucket)',
                       re.IGNORECASE)
 # With the same time, all probes share their data.
 _PROBE_TIME = '2000-01-01 00:00:00'

@@ -96,8 +96,8 @@ def _states(points: Sequence[Point]) -> list[Point]:
     it does not change (points.is_due).
     """
     covered = {(each.branch, each.generation) for each in points if each.why == PERIODIC}
-    return [each for each in points if each.why == PERIODIC or each.has_data and each.generation
-            and (each.branch, each.generation) not in covered]
+    return [each for each in points if each.why == PERIODIC or (
+        each.has_data and each.generation and (each.branch, each.generation) not in covered)]
 
 
 def _bases(points: Sequence[Point], now: int) -> set[str]:

@@ -5,13 +5,13 @@
 
 from __future__ import annotations
 
-import json
 import subprocess
 from collections.abc import Callable, Sequence
 
 from ...data.version import declares
 from ...engine.interface import Inspected
-from ...errors import FilesError
+from ...errors import ConfigError, FilesError
+from ...lib.compose_output import parsed, printed
 from ...workloads.host_files import FILE, LIMIT, HostFiles
 from ...workloads.mounts import compose_files, working_dir
 from ..policy import UpdatePolicy, policy_of
@@ -21,13 +21,18 @@ _TIMEOUT_S = 20
 
 
 def run_compose(arguments: Sequence[str]) -> str:
-    """The output of Compose. :raises FilesError: without its message, which may quote a secret."""
+    """The output of a command line of Compose that ends with "config" and its options.
+
+    :raises FilesError: without its message, which may quote a secret.
+    """
     try:
-        return subprocess.run(
-            ['docker', 'compose', *arguments], stdin=subprocess.DEVNULL, capture_output=True,
-            cwd='/', encoding='utf-8', errors='replace', timeout=_TIMEOUT_S, check=True).stdout
+        done = printed(lambda form: subprocess.run(
+            ['docker', 'compose', *arguments, form], stdin=subprocess.DEVNULL, capture_output=True,
+            cwd='/', encoding='utf-8', errors='replace', timeout=_TIMEOUT_S, check=False))
+        done.check_returncode()
     except (OSError, subprocess.SubprocessError) as exc:
         raise FilesError('"docker compose config" fails for root, or is not installed') from exc
+    return done.stdout
 
 
 class PolicyReader:
@@ -43,9 +48,9 @@ class PolicyReader:
         if not any(declares(text, key) for key in (KEY, 'include', 'extends')):
             return {}
         try:
-            services = json.loads(self._config(name, containers)).get('services') or {}
-        except ValueError as exc:
-            raise FilesError('"docker compose config" prints no JSON') from exc
+            services = parsed(self._config(name, containers)).get('services') or {}
+        except ConfigError as exc:
+            raise FilesError(exc.message) from exc
         except FilesError:
             if declares(text, KEY):
                 raise
@@ -58,14 +63,16 @@ class PolicyReader:
         if self._files.kind(real) != FILE:
             return ''
         with self._files.opened(real) as stream:
-            return str(stream.read(LIMIT).decode(errors='replace'))
+            start = stream.read(LIMIT + 1)
+        # The rest may have a policy, and only Compose can tell.
+        return KEY + ':\n' if len(start) > LIMIT else str(start.decode(errors='replace'))
 
     def _config(self, name: str, containers: Sequence[Inspected]) -> str:
         arguments = [
             '--project-name=' + name, '--project-directory=' + working_dir(containers),
             *('--file=' + each for each in compose_files(containers)),
             *('--env-file=' + each for each in compose_files(containers, 'environment_file')),
-            '--profile=*', 'config', '--format=json']
+            '--profile=*', 'config']
         try:
             return self._run(arguments)
         except FilesError:

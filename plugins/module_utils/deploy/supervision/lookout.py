@@ -22,7 +22,8 @@ from ...runner.decision import Stopper
 from ...runner.stops import Stops
 from ...workloads.start_order import jobs_of
 from ...workloads.workload import group
-from ..policy import CONTINUE, UpdatePolicy
+from ...rpc.deployment import CONTINUE
+from ..policy import UpdatePolicy
 from . import verdict
 from .baseline import Baseline, fingerprints_of, service_of
 from .failure import SUPERSEDED, Failure

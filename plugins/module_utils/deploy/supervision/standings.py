@@ -215,7 +215,8 @@ class Standings:
                 text = 'the deployment of %s has failed: %s' % (name, report)
                 found.append(Problem(kinds.DEPLOYMENT_FAILED, text, application=name))
             if each.unread:
-                text = 'the deployment of %s was not watched, because %s' % (name, each.unread)
+                text = 'the deployment of %s was not watched as asked, because %s' % (
+                    name, each.unread)
                 found.append(Problem(kinds.DEPLOYMENT_UNWATCHED, text, application=name))
         return found
 

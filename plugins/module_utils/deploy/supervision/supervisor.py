@@ -32,11 +32,11 @@ from ...model import WorkloadRow
 from ...names import LABEL_AUTO_ROLLBACK, LABEL_MOVE, LABEL_STANDBY
 from ...operations.runner import OperationRunner
 from ...operations.steps import Ending, Progress, Steps, Wait
+from ...rpc import deployment as actions
 from ...rpc.operation_record import CANCELLED, DEPLOYMENT, DONE, FAILED, RESTORE, ROLLBACK
 from ...runner.restore.journal import Journal
 from ...runner.restore.present import Present
 from ...store.interface import Store
-from .. import policy as actions
 from ..policy import UpdatePolicy
 from . import texts
 from .baseline import Baseline, fingerprints_of, service_of
@@ -257,7 +257,8 @@ class Supervisor:
             if service_of(each) in policies:
                 watched.setdefault(service_of(each), []).append(each['Id'])
         self._standings.expect(name, {each: policies[each].to_dict() for each in watched})
-        self._close(deployed, unread='')
+        flaw = max((policies[each].flaw for each in watched), default='')
+        self._close(deployed, unread=flaw and texts.UNREADABLE % flaw)
         if watched:
             allow_copies = partial(self._pause_gate.allow_during, deployed.id)
             try:

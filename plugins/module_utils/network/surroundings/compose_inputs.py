@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Finds the other files that a Compose file makes Compose read. Pure.
 
-Hosts have no parser for YAML, and Compose records none of these files in its labels.
+Compose records none of these files in its labels.
 """
 
 from __future__ import annotations

@@ -6,9 +6,11 @@
 from __future__ import annotations
 
 import os
+import shutil
 import signal
 import subprocess
 import sys
+import time
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cli import main
@@ -18,7 +20,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.rpc import envelope
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc.server import Server
 
 GRANTED = {"granted": True, "reason": ""}
-CODE = f"from {main.__package__} import main, once; once._RENEW_S, once._BEGIN_S = 0.05, %d; raise SystemExit(main.main())"
+CODE = f"from {main.__package__} import main, once, timer; once._RENEW_S, once._BEGIN_S, timer._CGROUP = 0.05, %d, %r; raise SystemExit(main.main())"
 
 
 class Watcher:
@@ -26,6 +28,7 @@ class Watcher:
 
     def __init__(self, path):
         self.path, self.calls = path, {}
+        self.cgroup, self.programs = "/dev/null", "/usr/bin:/bin"
         self.answers = {"job.begin": [GRANTED]}
 
     def answer(self, text, _on_bug):
@@ -36,8 +39,8 @@ class Watcher:
         return envelope.failure(ident, found) if isinstance(found, Exception) else envelope.result(ident, found)
 
     def start(self, *words, patience_s=300):
-        return subprocess.Popen([sys.executable, "-Bc", CODE % patience_s, "--socket", self.path, "once", "dump", *words], text=True,
-                                cwd=main.__file__.partition("ansible_collections")[0], env={**os.environ, "PATH": "/usr/bin:/bin"},
+        return subprocess.Popen([sys.executable, "-Bc", CODE % (patience_s, self.cgroup), "--socket", self.path, "once", "dump", *words], text=True,
+                                cwd=main.__file__.partition("ansible_collections")[0], env={**os.environ, "PATH": self.programs},
                                 stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
 
     def end(self):
@@ -113,3 +116,23 @@ def test_a_job_that_outlives_the_command_is_found(watcher):
     assert process.wait() == -signal.SIGKILL and watcher.processes()
     result(process)
     assert not watcher.processes() and "job.end" not in watcher.calls
+
+
+@pytest.mark.parametrize("hours_ago, timer, output", [
+    (1, "SubState=running", ""), (25, "SubState=running", "ran\n"), (-25, "SubState=running", "ran\n"),
+    pytest.param(1, "SubState=waiting", "ran\n", id="started by hand"),
+    pytest.param(1, "SubState=running\nTimersMonotonic={ OnBootUSec=5min ; next_elapse=0 }", "ran\n", id="not only by the calendar")])
+@pytest.mark.skipif(not shutil.which("systemd-analyze"), reason="needs systemd's calendar")
+def test_a_timer_does_not_make_up_for_a_time_that_another_host_has_served(watcher, tmp_path, hours_ago, timer, output):
+    """The daily time was two hours ago, when this host was off. systemd-analyze is the real one."""
+    calendar = time.strftime("*-*-* %H:%M:00 UTC", time.gmtime(time.time() - 7200))
+    (tmp_path / "dump.service").write_text("TriggeredBy=dump.timer\nNRestarts=0\n")
+    (tmp_path / "dump.timer").write_text(f"TimersCalendar={{ OnCalendar={calendar} ; next_elapse=n/a }}\n"
+                                         f"TimersCalendar={{ OnCalendar=2020-01-01 00:00:00 ; next_elapse=n/a }}\n{timer}\n")
+    (tmp_path / "systemctl").write_text(f'#!/bin/sh\nfor unit; do :; done; cat "{tmp_path}/$unit"\n')
+    (tmp_path / "systemctl").chmod(0o755)
+    (tmp_path / "cgroup").write_text("0::/system.slice/dump.service\n")
+    watcher.cgroup, watcher.programs = f"{tmp_path}/cgroup", f"{tmp_path}:/usr/bin:/bin"
+    watcher.answers["job.info"] = [{"jobs": [{"name": "dump", "host": "h2", "began_at": int(time.time() - hours_ago * 3600) * 1000}]}]
+    assert result(watcher.start("--", "echo", "ran")) == (output, "", 0)
+    assert ("job.begin" in watcher.calls) == bool(output)

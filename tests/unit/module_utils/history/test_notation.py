@@ -47,17 +47,36 @@ def test_what_is_no_clear_moment_is_refused(text):
 
 
 @pytest.mark.parametrize("text, moment", [
-    ("9:00", "2026-12-30 09:00"), ("11:00 local", "2026-12-30 10:00"), ("12:00 Local Time", "2026-12-29 11:00"), ("11:00 UTC", "2026-12-29 11:00"),
+    ("9:00 utc", "2026-12-30 09:00"), ("11:00 local", "2026-12-30 10:00"), ("12:00 Local Time", "2026-12-29 11:00"), ("11:00 UTC", "2026-12-29 11:00"),
     ("2026-07-01 12:00 local", "2026-07-01 10:00"), ("2026-10-25 local", "2026-10-25 22:59"), ("2026-10-25 01:59 local", "2026-10-24 23:59"),
-    ("today", "2026-12-30 23:59"), ("today 10:15", "2026-12-30 10:15")])
-def test_only_local_chooses_the_zone_of_the_host(text, moment):
+    ("today UTC", "2026-12-30 23:59"), ("today 10:15Z", "2026-12-30 10:15")])
+def test_a_time_names_its_zone(text, moment):
     assert moment_of(text, NOW, BERLIN) == at(f"{moment}:59.999")
 
 
-@pytest.mark.parametrize("text", ["2026-12-30 11:10:00", "11:10", "today 11:20 local", "2026-12-31", "2026-12-30 10:00 -01:00"])
+@pytest.mark.parametrize("text", ["2026-12-30 11:10:00 UTC", "today 11:20 local", "2026-12-31 UTC", "2026-12-30 10:00 -01:00"])
 def test_a_time_in_the_future_is_refused(text):
-    with pytest.raises(HistoryError, match='in the future.*10:15:30 UTC.*11:15:30 CET.*add "local"'):
+    with pytest.raises(HistoryError, match='in the future.*10:15:30 UTC.*11:15:30 CET'):
         moment_of(text, NOW, BERLIN)
+
+
+@pytest.mark.parametrize("text", ["9:00", "11:10", "yesterday", "2026-12-24 18:30", "2026-12-30 11:10:00"])
+def test_a_time_without_a_zone_is_refused_on_a_host_that_is_not_on_utc(text):
+    with pytest.raises(HistoryError, match=f'"{text} local" or "{text} UTC"'):
+        moment_of(text, NOW, BERLIN)
+
+
+def test_a_zone_matters_only_where_it_changes_the_moment():
+    london = ZoneInfo("Europe/London")
+    assert (moment_of("9:00:00", NOW, london), moment_of("2 hours ago", NOW, BERLIN)) == (at("2026-12-30 09:00:00.999"), at("2026-12-30 08:15:30"))
+    with pytest.raises(HistoryError, match="no time zone"):
+        moment_of("2026-07-01 12:00", NOW, london)
+
+
+@pytest.mark.parametrize("text", ["1M ago", "-1M", "1 M Ago"])
+def test_a_capital_m_may_be_a_month(text):
+    with pytest.raises(HistoryError, match="1min.*30d"):
+        moment_of(text, NOW)
 
 
 @pytest.mark.parametrize("day", ["2026-03-29", "2026-10-25"])
@@ -67,8 +86,8 @@ def test_a_local_time_that_was_skipped_or_repeated_is_refused(day):
 
 
 def test_a_time_is_shown_in_both_zones():
-    assert [meaning_of(text, NOW, BERLIN) for text in ("9:00:00", "latest", "", "123d")] == [
-        '"9:00:00" means up to 2026-12-30 09:00:00 UTC (2026-12-30 10:00:00 CET on this host).', "", "", ""]
+    assert [meaning_of(text, NOW, BERLIN) for text in ("9:00:00Z", "latest", "", "123d")] == [
+        '"9:00:00Z" means up to 2026-12-30 09:00:00 UTC (2026-12-30 10:00:00 CET on this host).', "", "", ""]
 
 
 @pytest.mark.parametrize("path, name", [("/usr/share/zoneinfo/Europe/Berlin", "CEST"), ("/dev/null", "UTC"), ("/missing", "UTC")])
