@@ -1,19 +1,20 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Asks Compose for the update policies of a project. They are in no label."""
+"""Asks Compose for the update and restart policies of a project. They are in no label."""
 
 from __future__ import annotations
 
-import json
 import subprocess
 from collections.abc import Callable, Sequence
+from typing import Any
 
 from ...data.version import declares
 from ...engine.create_request import labels_of
 from ...engine.interface import Inspected
 from ...engine.restart_policy import in_compose
-from ...errors import FilesError
+from ...errors import ConfigError, FilesError
+from ...lib.compose_output import parsed, printed
 from ...names import LABEL_PROJECT
 from ...workloads.host_files import FILE, LIMIT, HostFiles
 from ...workloads.mounts import compose_files, working_dir
@@ -24,13 +25,18 @@ _TIMEOUT_S = 20
 
 
 def run_compose(arguments: Sequence[str]) -> str:
-    """The output of Compose. :raises FilesError: without its message, which may quote a secret."""
+    """The output of a command line of Compose that ends with "config" and its options.
+
+    :raises FilesError: without its message, which may quote a secret.
+    """
     try:
-        return subprocess.run(
-            ['docker', 'compose', *arguments], stdin=subprocess.DEVNULL, capture_output=True,
-            cwd='/', encoding='utf-8', errors='replace', timeout=_TIMEOUT_S, check=True).stdout
+        done = printed(lambda form: subprocess.run(
+            ['docker', 'compose', *arguments, form], stdin=subprocess.DEVNULL, capture_output=True,
+            cwd='/', encoding='utf-8', errors='replace', timeout=_TIMEOUT_S, check=False))
+        done.check_returncode()
     except (OSError, subprocess.SubprocessError) as exc:
         raise FilesError('"docker compose config" fails for root, or is not installed') from exc
+    return done.stdout
 
 
 class PolicyReader:
@@ -42,15 +48,10 @@ class PolicyReader:
 
     def of(self, name: str, containers: Sequence[Inspected]) -> dict[str, UpdatePolicy]:
         """{service: its policy}. :raises FilesError: there are some that cannot be read."""
-        text = '\n'.join(map(self._text, compose_files(containers)))
-        if not any(declares(text, key) for key in (KEY, 'include', 'extends')):
-            return {}
         try:
-            services = json.loads(self._config(name, containers)).get('services') or {}
-        except ValueError as exc:
-            raise FilesError('"docker compose config" prints no JSON') from exc
+            services = self._services(name, containers, KEY)
         except FilesError:
-            if declares(text, KEY):
+            if self._may_have(containers, KEY):
                 raise
             return {}
         found = {service: (each.get('deploy') or {}).get(KEY) for service, each in services.items()}
@@ -58,29 +59,37 @@ class PolicyReader:
 
     def restarts(self, containers: Sequence[Inspected]) -> dict[str, str]:
         """{service: its restart policy, or ''}. :raises FilesError: they cannot be read."""
-        text = '\n'.join(map(self._text, compose_files(containers)))
-        if not any(declares(text, key)
-                   for key in ('restart', 'restart_policy', 'include', 'extends')):
+        services = self._services(labels_of(containers[0])[LABEL_PROJECT], containers,
+                                  'restart', 'restart_policy')
+        return {name: in_compose(each) for name, each in services.items()}
+
+    def _services(self, name: str, containers: Sequence[Inspected], *keys: str) -> dict[str, Any]:
+        """Empty if no service can have one of the keys: Compose is slow."""
+        if not self._may_have(containers, *keys, 'include', 'extends'):
             return {}
         try:
-            config = json.loads(self._config(labels_of(containers[0])[LABEL_PROJECT], containers))
-        except ValueError as exc:
-            raise FilesError('"docker compose config" prints no JSON') from exc
-        return {name: in_compose(each) for name, each in (config.get('services') or {}).items()}
+            return parsed(self._config(name, containers)).get('services') or {}
+        except ConfigError as exc:
+            raise FilesError(exc.message) from exc
 
-    def _text(self, path: str) -> str:
-        real = self._files.real(path)
-        if self._files.kind(real) != FILE:
-            return ''
-        with self._files.opened(real) as stream:
-            return str(stream.read(LIMIT).decode(errors='replace'))
+    def _may_have(self, containers: Sequence[Inspected], *keys: str) -> bool:
+        for path in map(self._files.real, compose_files(containers)):
+            if self._files.kind(path) != FILE:
+                continue
+            with self._files.opened(path) as stream:
+                start = stream.read(LIMIT + 1)
+            # Only Compose can tell what the rest of a large file has.
+            text = start.decode(errors='replace')
+            if len(start) > LIMIT or any(declares(text, key) for key in keys):
+                return True
+        return False
 
     def _config(self, name: str, containers: Sequence[Inspected]) -> str:
         arguments = [
             '--project-name=' + name, '--project-directory=' + working_dir(containers),
             *('--file=' + each for each in compose_files(containers)),
             *('--env-file=' + each for each in compose_files(containers, 'environment_file')),
-            '--profile=*', 'config', '--format=json']
+            '--profile=*', 'config']
         try:
             return self._run(arguments)
         except FilesError:
