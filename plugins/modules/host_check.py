@@ -158,6 +158,11 @@ interface:
   returned: success
   type: str
   sample: eth0
+virtual_interface:
+  description: The network interface whose subnet contains O(virtual_ip), empty if there is none.
+  returned: success
+  type: str
+  sample: eth1
 hostname:
   description: The name that the host gives itself.
   returned: success
@@ -206,7 +211,8 @@ from ..module_utils.host_state.host import HostError
 from ..module_utils.host_state.preflight import gather, problems, warnings
 from ..module_utils.rpc.client import Client
 
-RETURNED = ('busybox', 'restic', 'joined', 'node_running', 'seeds', 'hostname', 'system', 'architecture', 'python', 'java', 'ssh_unit')
+RETURNED = ('busybox', 'restic', 'joined', 'node_running', 'seeds', 'hostname', 'system', 'architecture', 'python', 'java', 'ssh_unit',
+            'virtual_interface')
 
 
 def check(wanted, warn):

@@ -5,10 +5,12 @@
 from __future__ import annotations
 
 import glob
+import ipaddress
 import os
 import platform
 import re
 import shutil
+import signal
 import socket
 import subprocess
 import sys
@@ -27,6 +29,8 @@ SYSTEMD = 247
 # Docker 20.10.
 DOCKER_API = (1, 41)
 PROGRAMS = ('ip', 'ssh', 'ssh-keygen', 'sshd', 'tar', 'rsync', 'nft', 'conntrack', 'iptables', 'ss')
+# The guard and all commands need these. Some builds of Python lack them, whatever their version.
+FUNCTIONS = ((os, 'pidfd_open'), (os, 'memfd_create'), (signal, 'pidfd_send_signal'))
 CONNECT_TIMEOUT_S = 3.0
 # Connections to check at the same time. Each one to a host that is down takes the whole timeout.
 PARALLEL = 32
@@ -53,6 +57,9 @@ def gather(wanted, root='/', watcher=None):
         'architecture': platform.machine(),
         # The interpreter itself and not a virtual environment of Ansible, which may disappear.
         'python': {'executable': os.path.realpath(getattr(sys, '_base_executable', sys.executable)), 'series': '%d.%d' % sys.version_info[:2]},
+        'python_lacks': ['%s.%s' % (module.__name__, name) for module, name in FUNCTIONS if not hasattr(module, name)],
+        'lacks_wireguard': bool(wanted['tunnel_encryption_port']) and not _has_wireguard(path),
+        'virtual_interface': interface_for(wanted['virtual_ip'], wanted['address'], _output('ip', '-o', 'address') or ''),
         'java': _java(path('usr/lib/jvm/*/bin/java')),
         'systemd': _numbers(r'^systemd (\d+)', _output('systemctl', '--version')) if os.path.isdir('/run/systemd/system') else None,
         'busybox': shutil.which('busybox') is not None,
@@ -90,6 +97,22 @@ def addresses():
     return {address: interface for interface, address in re.findall(r'^\d+: (\S+) +inet6? ([0-9a-f.:]+)/', _output('ip', '-o', 'address') or '', re.M)}
 
 
+def interface_for(virtual_ip, own, listing):
+    """The interface whose subnet contains the virtual address, or ''. Pure.
+
+    :param own: the address of this host, whose interface wins a tie. :param listing: the output of "ip -o address".
+    """
+    try:
+        virtual = ipaddress.ip_interface(virtual_ip).ip
+    except ValueError:
+        # There is none, or the watcher's check of its settings refuses it.
+        return ''
+    found = [(name, ipaddress.ip_interface(text)) for name, text in re.findall(r'^\d+: (\S+) +inet6? ([0-9a-f.:]+/\d+)', listing, re.M)]
+    # The virtual address itself may be on the wrong interface.
+    fitting = [(each.network.prefixlen, str(each.ip) == own, name) for name, each in found if virtual in each.network and each.ip != virtual]
+    return max(fitting)[2] if fitting else ''
+
+
 def problems(facts, wanted):
     """Everything that keeps the host from being a member, each as one text with its remedy. Pure.
 
@@ -123,6 +146,9 @@ def _system_problems(facts, wanted):
         yield 'the architecture %s is not supported. Use %s' % (facts['architecture'], ' or '.join(ARCHITECTURES))
     if not PYTHON[0] <= tuple(map(int, facts['python']['series'].split('.'))) <= PYTHON[1]:
         yield 'Python %s is not supported. Set ansible_python_interpreter to a Python from %s to %s' % (facts['python']['series'], *map(_dotted, PYTHON))
+    elif facts['python_lacks']:
+        yield ('this build of Python lacks %s, so the guard could not stop a container. Set ansible_python_interpreter to the Python of the system, '
+               'such as /usr/bin/python3' % ', '.join(facts['python_lacks']))
     if facts['systemd'] is None:
         yield 'the host does not run systemd'
     elif facts['systemd'][0] < SYSTEMD:
@@ -184,6 +210,9 @@ def _network_problems(facts, wanted):
         for route in tunnel_range.overlapping(wanted['tunnel_range'], facts['routes'])[:1]:
             yield ('the host has a route to %s, which overlaps the range %s of the tunnel. Choose another one for all hosts (ringfleet_tunnel_range)'
                    % (route, wanted['tunnel_range']))
+    if facts['lacks_wireguard']:
+        yield ('the host cannot encrypt the tunnel: its kernel has no WireGuard. Install the kernel module wireguard, or the package wireguard-go, which '
+               'needs /dev/net/tun. To send the traffic between hosts in plain text, set ringfleet_tunnel_encryption_port to 0 for all hosts')
     if facts['tunnel_encryption_port_in_use']:
         yield ('another program uses port %d/udp. Choose another one for the encryption of the tunnel (ringfleet_tunnel_encryption_port)'
                % wanted['tunnel_encryption_port'])
@@ -287,6 +316,13 @@ def _connect(address, port):
     except OSError as exc:
         return 'timed out' if isinstance(exc, socket.timeout) else exc.strerror or str(exc)
     return ''
+
+
+def _has_wireguard(path):
+    """Whether the watcher can create its device. The trial is in a network namespace that ends with the command."""
+    if os.path.exists(path('sys/module/wireguard')) or shutil.which('wireguard-go') and os.path.exists(path('dev/net/tun')):
+        return True
+    return _output('unshare', '--net', 'ip', 'link', 'add', 'ringfleet-wg', 'type', 'wireguard') is not None
 
 
 def _has_other_user(port, tunnel):

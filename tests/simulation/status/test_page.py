@@ -27,12 +27,13 @@ def fleet():
     return made
 
 
-def get(host, path, **environ):
+def get(host, path, has_token=True, **environ):
     """(status, headers, body) of a request to the page of a host."""
     seen = []
     watcher = host.watcher
     call = application(watcher.page, watcher.metrics.application())
     name, _question, text = path.partition('?')
+    text += '&token=%s' % watcher.page.token if has_token else ''
     request = {'PATH_INFO': name, 'QUERY_STRING': text, 'REQUEST_METHOD': 'GET', 'REMOTE_ADDR': '127.0.0.1', 'HTTP_HOST': 'localhost:9044', **environ}
     body = b''.join(call(request, lambda status, headers: seen.extend((status, dict(headers)))))
     return seen[0], seen[1], body.decode('utf-8')
@@ -90,14 +91,13 @@ def test_texts_of_users_cannot_end_the_script():
     assert text.count('</script>') == 2
 
 
-@pytest.mark.parametrize('environ, may_read', [
-    ({}, True), ({'REMOTE_ADDR': '::1', 'HTTP_HOST': '[::1]:9044'}, True), ({'REMOTE_ADDR': '10.0.0.9'}, False),
-    # A web site whose name leads to 127.0.0.1.
-    ({'HTTP_HOST': 'example.com:9044'}, False), ({'HTTP_HOST': ''}, False)])
-def test_only_this_host_may_read_the_page_without_a_token(fleet, environ, may_read):
+@pytest.mark.parametrize('environ', [{}, {'REMOTE_ADDR': '::1', 'HTTP_HOST': '[::1]:9044'}, {'REMOTE_ADDR': '10.0.0.9'}])
+def test_the_page_asks_everybody_for_its_token(fleet, environ):
     for path in ('/', '/fleet.json', '/load.json?name=web'):
-        assert (get(fleet['h2'], path, **environ)[0] == '200 OK') == may_read
-    assert get(fleet['h2'], '/metrics', **environ)[0] == '200 OK'
+        status, _headers, text = get(fleet['h2'], path, False, **environ)
+        assert (status, '10.0.0.1' in text) == ('403 Forbidden', False)
+        assert get(fleet['h2'], path, **environ)[0] == '200 OK'
+    assert get(fleet['h2'], '/metrics', False, **environ)[0] == '200 OK'
 
 
 def test_the_token_of_one_host_opens_the_page_on_all(fleet):
@@ -106,9 +106,9 @@ def test_the_token_of_one_host_opens_the_page_on_all(fleet):
     url = fleet['h1'].call('page.url')
     assert (url['local'], url['url'].partition('?')[0]) == (False, 'http://10.0.0.1:9044/')
     question = url['url'].partition('?')[2]
-    assert get(fleet['h2'], '/fleet.json?' + question, REMOTE_ADDR='10.0.0.9', HTTP_HOST='10.0.0.2:9044')[0] == '200 OK'
-    assert get(fleet['h2'], '/fleet.json?token=0', REMOTE_ADDR='10.0.0.9')[0] == '403 Forbidden'
-    assert fleet['h2'].call('page.url') == {'url': 'http://127.0.0.1:9044/', 'local': True}
+    assert get(fleet['h2'], '/fleet.json?' + question, False, REMOTE_ADDR='10.0.0.9', HTTP_HOST='10.0.0.2:9044')[0] == '200 OK'
+    assert get(fleet['h2'], '/fleet.json?token=0', False, REMOTE_ADDR='10.0.0.9')[0] == '403 Forbidden'
+    assert fleet['h2'].call('page.url') == {'url': 'http://127.0.0.1:9044/?' + question, 'local': True}
 
 
 def test_the_page_and_its_status_share_their_answers(fleet, monkeypatch):

@@ -90,7 +90,7 @@ class Page:
 
     @property
     def token(self):
-        """The token that a reader on another host needs. It is the same on all hosts."""
+        """The token that every reader needs. It is the same on all hosts."""
         return hmac.new(self._key, b'page', hashlib.sha256).hexdigest()[:32]
 
     def json(self):
@@ -138,5 +138,4 @@ class Page:
         address, port = self._settings.metrics_address, self._settings.metrics_port
         local = is_loopback(address)
         host = self._settings.address if address in ('0.0.0.0', '::') else address
-        query_text = '' if local else '?token=%s' % self.token
-        return {'url': 'http://%s:%d/%s' % ('[%s]' % host if ':' in host else host, port, query_text) if port else '', 'local': local}
+        return {'url': 'http://%s:%d/?token=%s' % ('[%s]' % host if ':' in host else host, port, self.token) if port else '', 'local': local}

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Serves the page and the metrics over HTTP. On loopback by default; on other addresses, the page needs a token."""
+"""Serves the page and the metrics over HTTP. On loopback by default. The page needs a token."""
 from __future__ import annotations
 
 import gzip
@@ -9,7 +9,7 @@ import hmac
 import ipaddress
 import socket
 import threading
-from urllib.parse import parse_qs, urlsplit
+from urllib.parse import parse_qs
 from wsgiref.simple_server import WSGIRequestHandler, WSGIServer, make_server
 
 from ...errors import ConfigError, RingfleetError
@@ -73,20 +73,8 @@ def _parameter(environ, name):
 
 
 def _may_read(page, environ):
-    """Whether the client is on this host, or has the token."""
-    given = _parameter(environ, 'token')
-    if hmac.compare_digest(given.encode('utf-8'), page.token.encode('utf-8')):
-        return True
-    # A web site can let its own name lead to 127.0.0.1, and would then read the page through a browser on this host.
-    return is_loopback(environ.get('REMOTE_ADDR', '')) and is_loopback(_requested_host(environ))
-
-
-def _requested_host(environ):
-    """The host in the address that the client opened, without the port."""
-    try:
-        return urlsplit('//%s' % environ.get('HTTP_HOST', '')).hostname or ''
-    except ValueError:
-        return ''
+    """Whether the client has the token. Every account of this host, and some containers, can connect from loopback."""
+    return hmac.compare_digest(_parameter(environ, 'token').encode('utf-8'), page.token.encode('utf-8'))
 
 
 def is_loopback(host):

@@ -26,7 +26,7 @@ SUITABLE = {
     "routes": ["128.0.0.0/1", "10.0.0.0/24", "198.20.0.1"],
     "ports_in_use": [], "tunnel_port_in_use": False, "tunnel_encryption_port_in_use": False, "unreachable": [],
     "joined": False, "authority": "", "ssh_rules": [], "applications": "",
-    "ssh_silent_at": 0, "ssh_ports": ["22"], "ssh_lacks_include": False, "limits_memory": True,
+    "ssh_silent_at": 0, "ssh_ports": ["22"], "ssh_lacks_include": False, "limits_memory": True, "python_lacks": [], "lacks_wireguard": False,
 }
 JOINED = {"joined": True, "authority": "CERT"}
 
@@ -185,3 +185,39 @@ def test_a_witness_needs_no_docker_but_a_member_with_applications_cannot_become_
 def test_the_place_and_version_of_a_host_do_not_matter_before_it_joined() -> None:
     other = {"datacenter": "dc9", "rack": "r7", "tokens": "1"}
     assert preflight.problems({**SUITABLE, "place": other, "version": (99, 0, 0)}, WANTED) == []
+
+
+@pytest.mark.parametrize("function", ["os.pidfd_open", "os.memfd_create", "signal.pidfd_send_signal"])
+def test_a_python_that_would_disable_the_guard_is_refused(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch, function: str) -> None:
+    monkeypatch.delattr(function)
+    facts = preflight.gather({**WANTED, "address": "127.0.0.1", "peers": {}, "own_ports": []}, str(tmp_path))
+    (problem,) = preflight.problems({**SUITABLE, "python_lacks": facts["python_lacks"]}, WANTED)
+    assert f"this build of Python lacks {function}," in problem
+
+
+@pytest.mark.parametrize(("programs", "has_tun", "port", "is_refused"), [
+    ({"unshare": "false"}, True, 9046, True), ({"unshare": "false"}, True, 0, False), ({"unshare": "true"}, False, 9046, False),
+    ({"unshare": "false", "wireguard-go": "true"}, True, 9046, False), ({"unshare": "false", "wireguard-go": "true"}, False, 9046, True)])
+def test_a_host_that_cannot_encrypt_is_refused_unless_encryption_is_off(
+        tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch, programs: dict, has_tun: bool, port: int, is_refused: bool) -> None:
+    for name, program in programs.items():
+        (tmp_path / name).symlink_to(f"/bin/{program}")
+    (tmp_path / "dev/net" / ("tun" if has_tun else "other")).mkdir(parents=True)
+    monkeypatch.setenv("PATH", str(tmp_path))
+    facts = preflight.gather({**WANTED, "address": "127.0.0.1", "peers": {}, "own_ports": [], "tunnel_encryption_port": port}, str(tmp_path))
+    found = preflight.problems({**SUITABLE, "lacks_wireguard": facts["lacks_wireguard"]}, WANTED)
+    assert ["wireguard-go" in each and "ringfleet_tunnel_encryption_port" in each for each in found] == [True] * is_refused
+
+
+ADDRESSES = """2: eth0    inet 203.0.113.5/24 brd 203.0.113.255 scope global eth0
+2: eth0    inet6 2001:db8::5/64 scope global
+3: eth1    inet 10.0.0.1/24 scope global eth1
+3: eth1    inet 203.0.113.7/32 scope global eth1
+4: eth2    inet 10.0.0.2/24 scope global eth2
+"""
+
+
+@pytest.mark.parametrize(("virtual_ip", "interface"), [
+    ("203.0.113.7", "eth0"), ("203.0.113.7/24", "eth0"), ("2001:db8::7", "eth0"), ("10.0.0.7", "eth1"), ("198.51.100.7", ""), ("", "")])
+def test_the_virtual_address_belongs_on_the_interface_of_its_subnet(virtual_ip: str, interface: str) -> None:
+    assert preflight.interface_for(virtual_ip, "10.0.0.1", ADDRESSES) == interface
