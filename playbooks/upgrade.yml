@@ -46,6 +46,19 @@
         - not fleet_answer.unreachable | default(false)
         - not hostvars[fleet_speaker].maintenance_together
 
+    - name: Check that no client is cut off
+      ansible.builtin.include_role:
+        name: ringfleet.core.maintenance
+        tasks_from: clients
+      when:
+        - inventory_hostname in fleet_members
+        - fleet_answer.hosts is defined
+        - not hostvars[fleet_speaker].maintenance_together
+        # A watcher that needs the tunnel shows this field for all hosts.
+        - upgrade_seen | selectattr('load', 'defined') | selectattr('load') | rejectattr('load.unreached_ports', 'defined') | list | length > 0
+      vars:
+        upgrade_seen: "{{ ansible_play_hosts | map('extract', hostvars) | map(attribute='fleet_answer.hosts', default=[]) | flatten }}"
+
     - name: Resume automatic moves that an interrupted run has paused
       ansible.builtin.include_role:
         name: ringfleet.core.maintenance

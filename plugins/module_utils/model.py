@@ -101,7 +101,7 @@ class HostLoad(FromDict):
     ``overloaded``: why it is overloaded. ``unjudged``: why there is no verdict now. ``problems``: what is wrong. ``states``: {workload: not running}.
     ``rehearsed``, ``shared``: numbers for store/host_values.py, 0 for none. ``addresses``: others than in its HostRow. ``tunnel_key``: its public key.
     ``replicas``: {application: revision} of the ReplicaSets that it has just written. ``fence_agent``: a number like ``shared``.
-    ``refuses_tunnel``: because of its firewall rules, it accepts neither pings nor published ports from the tunnel.
+    ``unreached_ports``: the number of published ports that it cannot pass on because the tunnel is closed, -1 if that is unknown.
     """
     cpu_capacity: float = 0.0
     cpu_used: float = 0.0
@@ -127,7 +127,7 @@ class HostLoad(FromDict):
     tunnel_key: str = ''
     replicas: dict = field(default_factory=dict)
     fence_agent: int = 0
-    refuses_tunnel: bool = False
+    unreached_ports: int = -1
     # {workload: {backup host: replication lag in milliseconds}}. Lists only hosts that can replay their log onto their copy.
     log_lag_ms: dict = field(default_factory=dict)
     # Streaming workloads that also have files outside the database.

@@ -44,6 +44,7 @@ LABEL_HELPER = 'ringfleet.helper'
 LABEL_VOLUMES = 'ringfleet.volumes'
 LABEL_DOCKER = 'ringfleet.docker'
 LABEL_MESH = 'ringfleet.mesh'
+LABEL_MESH_CLIENTS = 'ringfleet.mesh.clients'
 LABEL_REPLICAS = 'ringfleet.replicas'
 LABEL_IGNORE = 'ringfleet.ignore'
 # Set by ringfleet: the name of a container's image, if another image has that name on its host (engine/images.py).
@@ -63,7 +64,7 @@ LABEL_AUTO_ROLLBACK = 'ringfleet.auto_rollback'
 USER_LABELS = (LABEL_MANAGED, LABEL_MODE, LABEL_LOG_ERRORS, LABEL_REQUIRE, LABEL_PREFER, LABEL_AVOID, LABEL_REBALANCE, LABEL_PRIORITY, LABEL_WAL,
                LABEL_WAL_KEEP, LABEL_EXCLUSIVE, LABEL_RESTART, LABEL_RESTART_UNHEALTHY, LABEL_ON_CONFLICT, LABEL_VOLUMES, LABEL_DOCKER, LABEL_MESH,
                LABEL_STANDBY, LABEL_STANDBY_FAILOVER, LABEL_STANDBY_MAX_AGE, LABEL_STANDBY_BEFORE, LABEL_STANDBY_AFTER, LABEL_REPLICAS, LABEL_IGNORE,
-               LABEL_HISTORY, LABEL_AUTO_ROLLBACK)
+               LABEL_HISTORY, LABEL_AUTO_ROLLBACK, LABEL_MESH_CLIENTS)
 
 # Part of the names of data that was put aside (workloads/aside.py).
 ASIDE = '.ringfleet-'

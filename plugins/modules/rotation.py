@@ -18,7 +18,7 @@ options:
     description: The command. V(check) and V(find) also run in check mode.
     type: str
     required: true
-    choices: [adopt, begin, check, copy, find, finish, report, seal, turn]
+    choices: [adopt, begin, check, copy, find, finish, outdated, report, seal, turn]
   request:
     description: The keys and settings as JSON, see C(rotation/request.py).
     type: str
@@ -56,7 +56,7 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 
-COMMANDS = ['adopt', 'begin', 'check', 'copy', 'find', 'finish', 'report', 'seal', 'turn']
+COMMANDS = ['adopt', 'begin', 'check', 'copy', 'find', 'finish', 'outdated', 'report', 'seal', 'turn']
 PYTHON = '/opt/ringfleet/venv/bin/python'
 
 

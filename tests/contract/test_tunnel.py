@@ -34,9 +34,9 @@ class Ends:
         with self.inside(host):
             return self.devices[host].numbers()
 
-    def connect(self, host: str, others: typing.Iterable[str], accepts: bool = True) -> None:
+    def connect(self, host: str, others: typing.Iterable[str], encrypts: bool = False) -> None:
         known = peers([(other, ADDRESSES[other], ()) for other in others], ADDRESSES[host], self.numbers(host))
-        plan = Plan(9045, 1450, (ADDRESSES[host],), ("eth0",), known, accepts=accepts)
+        plan = Plan(9045, 1450, (ADDRESSES[host],), ("eth0",), known, encrypts=encrypts)
         with self.inside(host):
             self.devices[host].load(plan)
             self.devices[host].connect(plan)
@@ -75,14 +75,14 @@ def test_the_tunnel_leads_to_the_chosen_hosts_only(ends: Ends) -> None:
     assert ends.numbers("h1") == {}
 
 
-def test_hosts_answer_while_they_accept_connections(ends: Ends) -> None:
+def test_hosts_answer_unless_they_lack_a_key_that_they_need(ends: Ends) -> None:
     with ends.inside("h1"):
         assert ends.devices["h1"].answered() is None
     ends.connect("h1", ["h2", "h3"])
     ends.connect("h2", ["h1"])
     assert ends.answered("h1") == {"h2"}
     ends.connect("h3", ["h1"])
-    ends.connect("h2", ["h1"], accepts=False)
+    ends.connect("h2", ["h1"], encrypts=True)
     assert ends.answered("h1") == {"h3"}
     with ends.inside("h3"):
         ends.devices["h3"].remove()

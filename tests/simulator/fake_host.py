@@ -11,21 +11,22 @@ from ansible_collections.ringfleet.core.plugins.module_utils.network.surrounding
 
 
 class FakeHost:
-    """Like surroundings.host.Host. ``users``: {id: name}. ``listening``: as the result of ``listeners``."""
+    """Like surroundings.host.Host. ``users``: {id: name}. ``listening``: as the result of ``listeners``. ``ipv6``: as in Facts."""
 
     def __init__(self, address):
         self._address = address
         self._firewall = Firewall()
         self.starters, self.users, self.listening = [], {}, {}
-        self.collectors = set()
+        self.collectors, self.ipv6 = set(), {}
 
-    def set_rules(self, *rules):
+    def set_rules(self, *rules, version=4):
         """Replace the rules in Docker's chain for users, given as iptables-save prints them after ``-A DOCKER-USER``."""
         lines = ["*filter", ":FORWARD DROP", ":DOCKER-USER -", "-A FORWARD -j DOCKER-USER", *(f"-A DOCKER-USER {each}" for each in rules)]
-        self._firewall = iptables.parse("\n".join(lines))
+        found = iptables.parse("\n".join(lines))
+        self._firewall = found if version == 4 else Firewall(ipv6=found)
 
     def facts(self):
-        return Facts({"eth0": (self._address,)}, ("172.17.0.1",), (), tuple(self.starters))
+        return Facts({"eth0": (self._address,)}, ("172.17.0.1",), (), tuple(self.starters), dict(self.ipv6))
 
     def firewall(self):
         return self._firewall

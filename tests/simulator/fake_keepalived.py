@@ -9,9 +9,14 @@ class FakeKeepalived:
 
     def __init__(self):
         self.has_address, self.peers, self.failure, self.claims = False, None, "", []
+        self.is_eligible = True
 
     def is_master(self, _address):
         return self.has_address
+
+    def set_eligible(self, is_eligible):
+        self.is_eligible = is_eligible
+        self.has_address &= is_eligible
 
     def set_peers(self, _own, peers):
         self.peers = list(peers)

@@ -8,13 +8,13 @@ from __future__ import annotations
 class FakeNetfilter:
     """``loaded``: the last ruleset. ``blocking``: the last rules about ring nodes. ``programs``: ports on which programs of the host listen.
 
-    ``lacks``: addresses that the host does not have.
+    ``lacks``: addresses that the host does not have. ``sessions``: those from which SSH sessions are open.
     """
 
     def __init__(self):
         self.loaded = self.blocking = ''
         self.programs = {'22/tcp'}
-        self.lacks = set()
+        self.lacks, self.sessions = set(), set()
 
     def load(self, ruleset):
         self.loaded = ruleset
@@ -45,6 +45,9 @@ class FakeNetfilter:
 
     def end_connections(self, address):
         """There are no connections."""
+
+    def end_sessions(self, kept):
+        self.sessions &= set(kept)
 
     def forget_datagrams(self, port):
         """There are no datagrams."""

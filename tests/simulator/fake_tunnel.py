@@ -25,7 +25,6 @@ class FakeTunnel:
     ``loaded``: the plan of its tables. ``peers``: the hosts to which it leads, None without a tunnel.
     ``filters``: interfaces that the firewall of the host names. ``blocked``: hosts to which and from which no packet passes.
     ``lacks``: why the host cannot encrypt.
-    ``redirected``: the hosts whose unanswered connections were redirected, each with the plan at that time.
     """
 
     def __init__(self, host: SimulatedHost) -> None:
@@ -35,7 +34,6 @@ class FakeTunnel:
         self.filters: set[str] = set()
         self.blocked: set[str] = set()
         self.lacks = ""
-        self.redirected: list[tuple[str, Plan | None]] = []
         self._pinged: Collection[str] | None = None
 
     def interfaces(self) -> list[Interface]:
@@ -62,9 +60,6 @@ class FakeTunnel:
     def connect(self, plan: Plan) -> None:
         self.peers = plan.peers
 
-    def redirect(self, peer: Peer) -> None:
-        self.redirected.append((peer.host, self.loaded))
-
     def ping(self, _sources: Iterable[str], targets: Mapping[str, int], _size: int) -> None:
         self._pinged = list(targets)
 
@@ -80,6 +75,7 @@ class FakeTunnel:
     def _passes(self, other: SimulatedHost) -> bool:
         """Whether packets pass to another host, and it accepts them."""
         return (self.peers is not None and not self._host.alone and other.alive and not other.alone
-                and other.tunnel.peers is not None and other.tunnel.loaded.accepts
+                and other.tunnel.peers is not None
+                and (other.address in self.loaded.keys or not (self.loaded.encrypts or other.tunnel.loaded.encrypts))
                 and (other.address in self.loaded.keys) == (self._host.address in other.tunnel.loaded.keys)
                 and other.name not in self.blocked and self._host.name not in other.tunnel.blocked)

@@ -77,7 +77,8 @@ def costs(found):
 
 def ports(answer):
     """The table for port.info."""
-    rows = [(each['port'], each['name'], each['host'], each['connections'], each['problem']) for each in answer['ports']]
+    rows = [(each['port'], each['name'], each['host'], each['connections'],
+             each['problem'] or ('for public addresses' if each.get('private') and each['host'] != answer['observer'] else '')) for each in answer['ports']]
     return Table(('PORT', 'APPLICATION', 'HOST', 'CONNECTIONS', 'NOT ANSWERED HERE'), rows)
 
 

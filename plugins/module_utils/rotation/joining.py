@@ -11,9 +11,9 @@ from collections.abc import Iterator
 
 from ..cluster.rotation import COPY, DONE, TRUST, Rotation
 from ..data.history import lineage
-from ..data.history.access import password_of
+from ..data.history.access import password_of, tag_of
 from ..data.history.restic import Restic
-from ..errors import HistoryError, RotationRefused
+from ..errors import HistoryError, NoRepository, RotationRefused, WrongPassword
 from ..ringadmin.access import Answer, has_tables
 from ..ringadmin.session import ADMIN, NOT_EXECUTED, TRANSIENT, Refused, Unreachable, connect
 from ..settings import load_secrets
@@ -31,6 +31,48 @@ def find(request: Request) -> Answer:
             lineage.opened(request.keys.lineage, request.config.ring, each))), '')}
     except HistoryError as exc:
         return {'failure': str(exc), 'lineage': ''}
+
+
+def outdated(request: Request) -> Answer:
+    """``evidence``: what shows that a rotation has replaced the inventory's keys, or ''.
+
+    For a new ring, where no member can tell. ``failure``: of the repository outside.
+    """
+    try:
+        return {'failure': '', 'evidence': _later_rotation(request) if request.docker_url else ''}
+    except NoRepository:
+        return {'failure': '', 'evidence': ''}
+    except HistoryError as exc:
+        return {'failure': str(exc), 'evidence': ''}
+
+
+def _later_rotation(request: Request) -> str:
+    name, file = request.config.ring, host.lineage_file(request)
+    if file.exists() and (found := _generation_of(request, file.read_text())):
+        return 'its disk has the record of generation %d' % found
+    if (where := host.outside(request, request.keys.seal, request.offsite)) is None:
+        return ''
+    try:
+        tags = [each.tags for each in Restic().scan(where, {'kind': lineage.TAG})]
+    except WrongPassword:
+        for generation, keys in enumerate(request.later, request.generation + 1):
+            later = host.outside(request, keys.seal, request.offsite)
+            if later is not None and later != where and Restic().key_of(later):
+                return 'the repository outside has the password of generation %d' % generation
+        raise
+    if found := max((_generation_of(request, each.get(lineage.TAG, '')) for each in tags),
+                    default=0):
+        return 'the repository outside has the record of generation %d' % found
+    # The tag follows from the first keys, so it also shows a rotation to another secret.
+    if any(each.get('fleet') == tag_of(request.keys.seal, name) for each in tags):
+        return 'the repository outside has the record of a rotation to another secret'
+    return ''
+
+
+def _generation_of(request: Request, text: str) -> int:
+    """The later generation to which a lineage belongs, or 0."""
+    return next((number for number, keys in enumerate(request.later, request.generation + 1)
+                 if lineage.opened(keys.lineage, request.config.ring, text)), 0)
 
 
 def _lineages(request: Request) -> Iterator[str]:

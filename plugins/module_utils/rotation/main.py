@@ -24,7 +24,7 @@ from .request import Request, request_of
 COMMANDS: dict[str, Callable[[Request], Answer]] = {
     'check': steps.check, 'begin': steps.begin, 'turn': steps.turn, 'finish': steps.finish,
     'seal': steps.reseal, 'copy': steps.copy, 'report': steps.report,
-    'find': joining.find, 'adopt': joining.adopt}
+    'find': joining.find, 'adopt': joining.adopt, 'outdated': joining.outdated}
 
 
 def main() -> int:

@@ -29,6 +29,7 @@ class Request:
     present secret gives for all former generations. ``abandon``: the variable ringfleet_abandon.
     ``step``, ``lineage``: for the commands that need them. ``docker_url``: '' for a witness.
     ``certificate``: the new one of this host, after its key, as PEM.
+    ``later``: the keys that the present secret gives for the next generations.
     """
 
     config: Config
@@ -44,15 +45,17 @@ class Request:
     step: str = ''
     lineage: str = ''
     docker_url: str = ''
+    later: tuple[Keys, ...] = ()
     secret_file: str = '/etc/ringfleet/secret.json'
 
 
 def request_of(given: Mapping[str, Any]) -> Request:
     """:raises ConfigError: a repository is invalid."""
-    keys, former = (Keys(each['admin'], b64decode(each['seal']), b64decode(each['lineage']))
-                    for each in (given['keys'], given['former']))
+    keys, former, *later = (
+        Keys(each.get('admin', ''), b64decode(each['seal']), b64decode(each['lineage']))
+        for each in (given['keys'], given['former'], *given.get('later', ())))
     return Request(**{
-        **given, 'keys': keys, 'former': former,
+        **given, 'keys': keys, 'former': former, 'later': tuple(later),
         'config': Config(admin_password=keys.admin, watcher_password='', **given['config']),
         'earlier': tuple(map(b64decode, given['earlier'])),
         'offsite': offsite_of(given['offsite']),

@@ -185,9 +185,11 @@ from ..moves.migration.target import Target
 from ..moves.replacement.controller import Replacements
 from ..names import DRILL
 from ..network.address.controller import VirtualAddress
+from ..network.address.eligibility import Eligibility
 from ..network.mesh.api import PortApi
 from ..network.mesh.claims import Claims
 from ..network.mesh.controller import Mesh
+from ..network.removed_hosts import RemovedHosts
 from ..network.shared.bookkeeper import BOOK_KEY, Bookkeeper, SealedBook
 from ..network.shared.controller import SharedNetworks
 from ..network.surroundings.controller import Surroundings
@@ -492,13 +494,16 @@ class Watcher:
             self.netfilter, are_replicas_routed=are_routed, clock=self.clock, engine=self.engine,
             host=self.host, last_pass=self.last_pass, me=self.me, members=self.members,
             records=self.records, settings=self.settings, surroundings=self.surroundings,
-            workloads=self.workloads)
-        self.tunnel = Tunnel(
-            self.me, self.settings,
-            KnownFleet(
-                detector=self.detector, heartbeats=self.heartbeats, host=self.host,
-                last_pass=self.last_pass, members=self.members, settings=self.settings),
-            self.clock, outside.tunnel_device)
+            unreached=lambda: self.tunnel.closed(), workloads=self.workloads)
+        known = KnownFleet(
+            detector=self.detector, heartbeats=self.heartbeats, host=self.host,
+            last_pass=self.last_pass, members=self.members, settings=self.settings,
+            surroundings=self.surroundings)
+        self.tunnel: Tunnel = Tunnel(
+            self.me, self.settings, known, self.clock, outside.tunnel_device)
+        self.eligibility = Eligibility(
+            outside.keepalived, clock=self.clock, fleet=known, tunnel=self.tunnel)
+        self.removed_hosts = RemovedHosts(self.netfilter.end_sessions, known)
         books = HostValues(
             self.store, BOOK_KEY, SealedBook, self._hosts,
             lambda host: self.shared_networks.number if host == self.host
@@ -1238,6 +1243,7 @@ class Watcher:
         every(2.0, 'unhealthy containers', only(self.unhealthy.run))
         aside(1.0, 'shared networks', only(self.shared_networks.run))
         if settings.virtual_ip and settings.docker_url:
+            aside(2.0, 'eligibility for the virtual address', self.eligibility.run)
             if settings.virtual_ip_unicast:
                 aside(1.0, 'peers of keepalived', self.virtual_address.follow_members)
             aside(1.0 if settings.virtual_ip_command else 10.0, 'virtual address',
@@ -1495,7 +1501,9 @@ class Watcher:
             self.members.register(facts)
             if self.members.returned():
                 self.hooks.tell(HOST_RETURNED, self.host, reason='it was marked down')
-        self.transfer.admit(self.members.refresh())
+        rows = self.members.refresh()
+        self.transfer.admit(rows)
+        self.removed_hosts.follow(rows)
 
     def _receive_events(self) -> None:
         events = self.events.receive()
@@ -1693,10 +1701,8 @@ class Watcher:
             states=self.applications.shared_states(), boot_wait_until=self._boot_wait_until,
             rehearsed=self.rehearsal.number or former.rehearsed,
             shared=self.shared_networks.number or former.shared, replicas=self.sets.announced(),
-            fence_agent=self.fence_agents.number)
+            fence_agent=self.fence_agents.number,
+            unreached_ports=self.eligibility.unreached_ports())
         if not tunnel.is_known:
-            return replace(
-                load, addresses=former.addresses, tunnel_key=former.tunnel_key,
-                refuses_tunnel=former.refuses_tunnel)
-        return replace(
-            load, addresses=tunnel.addresses, tunnel_key=tunnel.key, refuses_tunnel=tunnel.refuses)
+            return replace(load, addresses=former.addresses, tunnel_key=former.tunnel_key)
+        return replace(load, addresses=tunnel.addresses, tunnel_key=tunnel.key)

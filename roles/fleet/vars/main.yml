@@ -203,6 +203,9 @@ fleet_playbook_variables:
       type: list
       elements: str
       description: "the hosts to upgrade, separated by commas, or a list (default: all members)"
+    ringfleet_accept:
+      type: str
+      description: applications whose clients the upgrade may cut off, as glob patterns separated by commas (default none)
   rotate:
     ringfleet_abandon:
       type: bool

@@ -1,22 +1,7 @@
 ---
 # For upgrade --check: the ports and applications that firewalls, users and other dependencies on their hosts will hold back.
-- name: Find the managed applications
-  ringfleet.core.workload_info:
-  register: maintenance_managed
-
-- name: Find what the applications take from this host
-  ringfleet.core.workload_check:
-    docker_socket: "{{ '' if ringfleet_witness | default(false) | bool else omit }}"
-    members: "{{ maintenance_addresses }}"
-    ports: "{{ maintenance_managed.workloads | selectattr('owner') | selectattr('ports', 'defined') | map(attribute='ports') | flatten }}"
-  register: maintenance_checked
-
-- name: Keep the managed applications of this host
-  ansible.builtin.set_fact:
-    maintenance_dependent: "{{ maintenance_checked.workloads | selectattr('name', 'in', maintenance_own) | selectattr('dependencies') | list }}"
-  vars:
-    maintenance_own: >-
-      {{ maintenance_managed.workloads | selectattr('owner', 'eq', inventory_hostname) | map(attribute='name') | map('regex_replace', '@.*', '') | list }}
+- name: Find what the applications depend on
+  ansible.builtin.import_tasks: dependencies.yml
 
 - name: Compare this host with what the applications of the others need
   ringfleet.core.workload_check:

@@ -20,5 +20,7 @@ maintenance_witness: "{{ ((maintenance_answering | difference([inventory_hostnam
 maintenance_answering: >-
   {{ maintenance_group | intersect(ansible_play_hosts_all) | map('extract', hostvars) | selectattr('fleet_answer', 'defined')
      | selectattr('fleet_answer.hosts', 'defined') | map(attribute='inventory_hostname') }}
-maintenance_addresses: "{{ fleet_members.values() | list }}"
+maintenance_addresses: >-
+  {{ fleet_members.values() | list
+     + maintenance_group | map('extract', hostvars) | map(attribute='ringfleet_more_addresses', default=[]) | flatten | select('search', ':') | list }}
 maintenance_group: "{{ groups[ringfleet_hosts | default('ringfleet')] }}"

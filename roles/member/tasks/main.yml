@@ -3,6 +3,9 @@
 - name: Check the names of the hosts
   ansible.builtin.import_tasks: identity.yml
 
+- name: Compare the keys with those of the fleet
+  ansible.builtin.import_tasks: generation.yml
+
 - name: Check the host
   ansible.builtin.import_tasks: check.yml
 
@@ -31,6 +34,10 @@
 
 - name: Install ringfleet
   ansible.builtin.import_tasks: install.yml
+
+- name: Check that a new ring does not get former keys
+  ansible.builtin.include_tasks: outdated.yml
+  when: member_creates_ring and not ansible_check_mode
 
 - name: Find the former keys of a rotated fleet
   ansible.builtin.include_tasks: lineage.yml

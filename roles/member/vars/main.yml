@@ -3,6 +3,7 @@ member_address: "{{ member_hosts[inventory_hostname] }}"
 member_peers: "{{ member_hosts | dict2items | rejectattr('key', 'equalto', inventory_hostname) | items2dict }}"
 member_known: "{{ member_asked.results | default([]) | selectattr('hosts', 'defined') | map(attribute='hosts') | last | default([]) }}"
 
+member_secret_file: /etc/ringfleet/secret.json
 member_data_dir: /var/lib/ringfleet/node
 member_native_dir: /opt/ringfleet/native
 member_config_dir: /etc/ringfleet/node
@@ -50,6 +51,12 @@ member_former_ssh_keys: >-
      | map('join') | list if member_is_rotated and not member_has_both_keys else [] }}
 member_lineage: "{{ member_rotation.lineage | default(member_found_lineage | default('')) }}"
 member_former_keys: "{{ member_lineage | ringfleet.core.former_keys(member_root | ringfleet.core.derived_key('lineage'), member_ring) }}"
+# The keys of the next ten generations, by which a new ring recognises an outdated inventory.
+member_later_keys: >-
+  {% set found = [] %}{% for each in range(member_key_generation | int + 1, member_key_generation | int + 11) -%}
+  {% set root = member_secret | ringfleet.core.for_generation(each) -%}
+  {% set _ = found.append({'seal': root | ringfleet.core.derived_key('seal'), 'lineage': root | ringfleet.core.derived_key('lineage')}) -%}
+  {% endfor %}{{ found }}
 member_key_request:
   config: "{{ member_ring_config | combine({'host': inventory_hostname, 'storage_port': member_storage_port}) }}"
   generation: "{{ member_key_generation | int }}"

@@ -6,9 +6,13 @@
 from __future__ import annotations
 
 import pytest
+from simulator.fake_images import image_of
 from simulator.fixtures.exclusive import power_off
 from simulator.fixtures.images import fleet_with_image
+from simulator.fixtures.surroundings import routes, run
 from simulator.fleet import Fleet
+
+ONLY_TUNNEL = 'oifname != "ringfleet" ct status dnat ip daddr @members meta l4proto . th dport { tcp . 8080 } drop'
 
 
 @pytest.fixture
@@ -23,7 +27,7 @@ def fleet() -> Fleet:
 
 def led(fleet: Fleet, host: str) -> set[str]:
     """The hosts to which a host passes new connections on through the tunnel."""
-    return {other.name for other in fleet.hosts.values() if other.address in fleet[host].tunnel.loaded.open}
+    return {other.name for other in fleet.hosts.values() if other.address in fleet[host].tunnel.loaded.open} - fleet[host].watcher.tunnel.closed()
 
 
 def problems(fleet: Fleet) -> dict[str, list[str]]:
@@ -36,13 +40,11 @@ def test_all_pairs_of_hosts_use_the_tunnel(fleet: Fleet) -> None:
     assert problems(fleet) == {"h1": [], "h2": [], "h3": []}
 
 
-def test_a_pair_with_a_blocked_tunnel_masquerades_and_one_of_them_says_so(fleet: Fleet) -> None:
+def test_a_pair_with_a_blocked_tunnel_has_no_other_way_and_one_of_them_says_so(fleet: Fleet) -> None:
     fleet["h2"].tunnel.blocked.add("h1")
     fleet.run(5)
     assert [led(fleet, host) for host in ("h1", "h2", "h3")] == [{"h3"}, {"h3"}, {"h1", "h2"}]
-    # Not before the new tables, which would otherwise choose the tunnel again.
-    ((host, plan),) = fleet["h1"].tunnel.redirected
-    assert (host, fleet["h2"].address in plan.open) == ("h2", False)
+    assert ONLY_TUNNEL in fleet["h2"].netfilter.loaded
     fleet.run(60)
     found = problems(fleet)
     assert (found["h2"], found["h3"]) == ([], [])
@@ -72,17 +74,19 @@ def test_a_restart_of_the_watcher_changes_nothing(fleet: Fleet) -> None:
     assert fleet["h2"].tunnel.numbers() == numbers
 
 
-def test_a_firewall_that_names_interfaces_closes_the_tunnel(fleet: Fleet) -> None:
+def test_a_firewall_that_names_interfaces_closes_the_tunnel_for_the_ports_that_it_protects(fleet: Fleet) -> None:
     """Its rules would not apply to what comes out of the tunnel."""
     fleet["h1"].tunnel.filters = {"docker0", "eth+"}
+    fleet["h1"].local_host.set_rules("-i eth+ ! -s 192.0.2.0/24 -p tcp -m conntrack --ctorigdstport 8081 -j DROP")
+    run(fleet["h1"], "admin", "8081")
     fleet.run(100)
     found = problems(fleet)
-    assert [led(fleet, host) for host in ("h1", "h2", "h3")] == [set(), {"h3"}, {"h2"}]
+    assert (led(fleet, "h2"), fleet["h1"].tunnel.loaded.guarded) == ({"h1", "h3"}, {"8081/tcp"})
     assert (found["h2"], found["h3"]) == ([], [])
-    assert "the firewall has rules for packets that come in through eth0. Add the same rules for the interface ringfleet" in found["h1"][0]
+    assert "closed for 8081/tcp: the firewall has rules for packets that come in through eth0. Add the same rules for the interface ringfleet" in found["h1"][0]
     fleet["h1"].tunnel.filters.add("ringfleet")
     fleet.run(30)
-    assert led(fleet, "h1") == {"h2", "h3"}
+    assert (fleet["h1"].tunnel.loaded.guarded, problems(fleet)["h1"]) == (set(), [])
 
 
 def test_a_host_that_is_down_is_no_problem_of_the_tunnel(fleet: Fleet) -> None:
@@ -101,22 +105,44 @@ def test_all_hosts_encrypt_the_tunnel(fleet: Fleet) -> None:
     assert fleet["h1"].tunnel.loaded.keys[fleet["h2"].address] == "key of h2 for 9046"
 
 
-def test_a_host_that_cannot_encrypt_still_uses_the_tunnel_and_says_so(fleet: Fleet) -> None:
+def test_a_host_that_cannot_encrypt_closes_its_part_of_the_tunnel_and_says_so(fleet: Fleet) -> None:
     fleet["h2"].tunnel.lacks = "the kernel has no WireGuard"
     fleet["h2"].boot()
-    fleet.run(20)
-    assert [encrypted(fleet, host) for host in ("h1", "h2", "h3")] == [{"h3"}, set(), {"h1"}]
-    assert led(fleet, "h1") == {"h2", "h3"}
-    assert problems(fleet) == {"h1": [], "h2": [], "h3": []}
-    (text,) = [each for each in fleet["h2"].call("watcher.status")["own_problems"] if "encrypted" in each]
-    assert "the connections to the other hosts are not encrypted: the kernel has no WireGuard" in text
+    fleet.run(100)
+    used = [{other.name for other in fleet.hosts.values() if other.address in host.tunnel.loaded.open} for host in fleet.hosts.values()]
+    assert used == [encrypted(fleet, host) for host in ("h1", "h2", "h3")] == [{"h3"}, set(), {"h1"}]
+    assert all(host.tunnel.loaded.encrypts for host in fleet.hosts.values())
+    found = problems(fleet)
+    assert (found["h1"], found["h3"], len(found["h2"])) == ([], [], 1)
+    assert "in plain text: the kernel has no WireGuard" in found["h2"][0]
+    fleet["h2"].tunnel.lacks = ""
+    fleet.run(30)
+    assert led(fleet, "h2") == encrypted(fleet, "h2") == {"h1", "h3"}
+
+
+def test_without_encryption_all_hosts_use_the_tunnel(fleet: Fleet) -> None:
+    for host in fleet.hosts.values():
+        host.settings["tunnel_encryption_port"] = 0
+        host.boot()
+    fleet.run(30)
+    assert (led(fleet, "h2"), encrypted(fleet, "h2"), problems(fleet)["h2"]) == ({"h1", "h3"}, set(), [])
+
+
+def test_a_replica_behind_a_closed_tunnel_gets_no_connections(fleet: Fleet) -> None:
+    fleet["h2"].engine.add_image(image_of("web:1"))
+    run(fleet["h1"], "shop", "8081", {"ringfleet.replicas": "2", "ringfleet.require": "host!=h3"})
+    fleet.run(60)
+    assert "dport 8081 dnat to numgen" in fleet["h3"].netfilter.loaded
+    fleet["h3"].tunnel.blocked.add("h1")
+    fleet.run(10)
+    assert routes(fleet, "8081")[2] == "h2"
 
 
 def test_a_host_that_has_encrypted_never_sends_plain_packets_after_an_error(fleet: Fleet) -> None:
     fleet["h2"].tunnel.lacks = "wg cannot be run"
     fleet.run(60)
     assert encrypted(fleet, "h2") == {"h1", "h3"}
-    assert any("not encrypted: wg cannot be run" in each for each in fleet["h2"].call("watcher.status")["own_problems"])
+    assert any("in plain text: wg cannot be run" in each for each in fleet["h2"].call("watcher.status")["own_problems"])
 
 
 def test_keys_stay_while_the_watcher_restarts_without_a_ring(fleet: Fleet) -> None:
@@ -139,4 +165,5 @@ def test_the_tunnel_can_be_switched_off(fleet: Fleet) -> None:
         host.boot()
     fleet.run(100)
     assert {each.tunnel.peers for each in fleet.hosts.values()} == {None}
+    assert (routes(fleet), ONLY_TUNNEL in fleet["h2"].netfilter.loaded) == (["", "h1", "h1"], False)
     assert problems(fleet) == {"h1": [], "h2": [], "h3": []}

@@ -13,7 +13,8 @@ from ...errors import FilesError, NetworkError
 from ...lib.commands import execute
 from ..kernel.iproute import listed
 
-# The role member includes it in the configuration.
+# The role member names both in the configuration.
+_FAULT = Path('/var/lib/ringfleet/cannot-forward')
 _PEERS = Path('/var/lib/ringfleet/unicast-peers.conf')
 _RELOAD = ('systemctl', '--no-block', 'try-reload-or-restart', 'ringfleet-address.service')
 _UNIT = Path('/etc/systemd/system/ringfleet-address.service')
@@ -36,6 +37,21 @@ class Keepalived:
         """Whether a device has the address. A bind cannot tell that with ip_nonlocal_bind."""
         return any(any(device.get('addr_info', ()))
                    for device in listed('ip', 'address', 'show', 'to', address))
+
+    @staticmethod
+    def set_eligible(is_eligible: bool) -> None:
+        """Let this host take part in elections, or make it give up the address.
+
+        :raises FilesError: the file that keepalived tracks cannot be written.
+        """
+        wanted = b'0' if is_eligible else b'1'
+        try:
+            if not _FAULT.exists() or _FAULT.read_bytes() != wanted:
+                # In place, so that it works on a full disk.
+                with open(os.open(_FAULT, os.O_WRONLY | os.O_CREAT, 0o644), 'wb') as stream:
+                    stream.write(wanted)
+        except OSError as exc:
+            raise FilesError('%s cannot be written: %s' % (_FAULT, exc)) from exc
 
     def set_peers(self, own: str, peers: Sequence[str]) -> None:
         """Send VRRP from one address to these. The master keeps the virtual address meanwhile.

@@ -4,6 +4,7 @@
 """The API method that shows the published ports."""
 from __future__ import annotations
 
+from ...names import application_of
 from ...rpc.registry import query
 
 
@@ -23,8 +24,10 @@ class PortApi:
         """The published ports of the fleet, the hosts that answer them, and the open TCP connections through this host.
 
         ``complete``: whether the problems are known. They are not just after the watcher has started.
+        ``private`` of a port: whether other hosts pass it on only for members and private addresses.
         """
         connections = self._netfilter.connections()
         return {'observer': self._host, 'complete': self._mesh.is_started(), 'ports': [
-            {'port': port, 'name': row.name, 'host': row.owner, 'problem': problem, 'connections': connections.get(port, 0)}
+            {'port': port, 'name': row.name, 'host': row.owner, 'problem': problem, 'connections': connections.get(port, 0),
+             'private': (application_of(row.name), port) in self._mesh.private}
             for port, row, problem in self._mesh.ports()]}

@@ -14,6 +14,7 @@ from ...lib.problems.problem import Problem
 from ...lib.time_slice import TimeSlice
 from ...model import RELEASED
 from ...names import LABEL_MESH, same_application
+from ..surroundings import databases
 from .port_users import REDEPLOY_S
 from .routes import claims, published
 
@@ -42,12 +43,15 @@ class Claims:
         self._rivals = {}
 
     def problems(self):
-        """A Problem for each port that a workload of this host and another application both publish."""
+        """A Problem for each port that a workload of this host and another application both publish, and for each invalid label about clients."""
         now = self._clock.monotonic()
-        return [Problem(kinds.PORT_CONFLICT,
-                        '%s and %s on %s both publish port %s, and the other hosts lead it to %s' % (name, other.name, other.owner, port, other.name),
-                        'Publish another port, or set the label %s=false on %s' % (LABEL_MESH, name), name, port)
-                for (name, port), (other, first, last) in sorted(self._rivals.items()) if last - first >= _RIVAL_S and now - last < _RIVAL_S]
+        invalid = [Problem(kinds.LABEL_INVALID, text, databases.REMEDY, workload.name, each.name) for workload in self._last_pass.view.managed
+                   for each in workload.containers for text in databases.label_problems(each.name, each.labels)]
+        found = [Problem(kinds.PORT_CONFLICT,
+                         '%s and %s on %s both publish port %s, and the other hosts lead it to %s' % (name, other.name, other.owner, port, other.name),
+                         'Publish another port, or set the label %s=false on %s' % (LABEL_MESH, name), name, port)
+                 for (name, port), (other, first, last) in sorted(self._rivals.items()) if last - first >= _RIVAL_S and now - last < _RIVAL_S]
+        return invalid + found
 
     def run(self):
         """Claim the ports of new workloads, and release those that are no longer published. Raises as store and engine do."""

@@ -63,7 +63,8 @@ class Mesh:
     """
 
     def __init__(self, netfilter, *, are_replicas_routed: Callable[[], bool], clock: Clock, engine: Engine, host: str, last_pass: LastPass, me: HostRow,
-                 members: Membership, records: HostFiles, settings: Settings, surroundings: Surroundings, workloads: Workloads):
+                 members: Membership, records: HostFiles, settings: Settings, surroundings: Surroundings, unreached: Callable[[], set],
+                 workloads: Workloads):
         self._are_replicas_routed = are_replicas_routed
         self._clock = clock
         self._engine = engine
@@ -72,6 +73,7 @@ class Mesh:
         self._members = members
         self._settings = settings
         self._surroundings = surroundings
+        self._unreached = unreached
         self._workloads = workloads
         self._netfilter = netfilter
         # Held while the table is written, so that a move never waits for a look at Docker or at other programs.
@@ -88,6 +90,8 @@ class Mesh:
         self._kept = frozenset()
         # {(application, port) that firewall rules keep this host from passing on: why}, and all that were published at that time.
         self._protected, self._judged = {}, None
+        # (application, port) that are passed on only for members and private addresses.
+        self.private = frozenset()
         self._configured = (me.address, *me.more_addresses, *([settings.virtual_ip] if settings.virtual_ip else []))
         # Addresses of this host, and ports of programs that listen only at its loopback addresses.
         self._addresses, self._own = self._configured, frozenset()
@@ -270,7 +274,10 @@ class Mesh:
                 # Routes stay while the ring is out of reach. New ports wait.
                 return
             with self._lock:
-                self._protected, self._judged = protected, pairs
+                self._protected, self.private, self._judged = protected, self._surroundings.private_ports(), pairs
+        else:
+            # A deployment may put a database behind a port that is already passed on. This reads nothing from the ring.
+            self.private = self._surroundings.private_ports()
 
     def _find_users(self, view, listed, now):
         """Update the Uses. :param listed: the Summaries of all containers."""
@@ -355,7 +362,7 @@ class Mesh:
         shown = [row for row in rows.values() if row.ports] if self._settings.mesh_sources else []
         others = {each.host: (each.address, *each.more_addresses) for each in hosts if each.host != self._host}
         found = routes(shown, self._host, self._taken, {port for each in self._reports.values() for port in each.held}, self._lost(hosts), self._traffic,
-                       {*self._protected, *_pairs(shown) - self._judged})
+                       {*self._protected, *_pairs(shown) - self._judged}, self.private, self._unreached())
         down = {address for each in hosts if each.state == DOWN for address in others.get(each.host, ())}
         before, wanted = self._applied, (found, down, others, self._addresses, self._own | self._kept)
         if wanted == before and not again:
@@ -367,7 +374,7 @@ class Mesh:
         self._targets = _targets(found)
         # Unknown until the commands have succeeded.
         self._applied = None
-        self._netfilter.load(ruleset(found, self._addresses, others, self._settings.mesh_sources, wanted[-1]))
+        self._netfilter.load(ruleset(found, self._addresses, others, self._settings.mesh_sources, wanted[-1], bool(self._settings.tunnel_port)))
         self._netfilter.release(found.held)
         # Each search passes all connections of the kernel, and a failover changes the table for each of its workloads.
         ended = set() if again or before is None else before[1].difference(*(others.get(host, ()) for host in _reached(before[0])))

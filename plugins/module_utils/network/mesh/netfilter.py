@@ -15,6 +15,7 @@ from collections import Counter
 from ...errors import NetworkError
 from ..kernel.commands import Commands
 from ..kernel.filter_cache import FilterCache
+from ..kernel.sessions import end_sessions
 from ..switch.diverter import remove_rules
 from ..tunnel.device import Device
 from . import localhost
@@ -166,6 +167,8 @@ class Netfilter:
     def end_connections(self, address):
         """Forget the TCP connections that are passed on to an address, so that their clients notice at once that its host is down."""
         _succeeds('conntrack', '-D', '-f', 'ipv6' if ':' in address else 'ipv4', '-p', 'tcp', '--reply-src', address)
+
+    end_sessions = staticmethod(end_sessions)
 
     def forget_datagrams(self, port):
         """Forget where datagrams for a port such as ``53/udp`` went. A steady flow would otherwise stay with the old host."""

@@ -22,10 +22,12 @@ class Routes:
 
     ``to``: {port: the host that answers it}. ``held``: ports whose connections wait, because their workload moves.
     ``spread``: {port of an application with replicas: the hosts that answer it in turn}, with '' for this host.
+    ``private``: ports that are passed on only for members and private addresses.
     """
     to: dict = field(default_factory=dict)
     held: tuple = ()
     spread: dict = field(default_factory=dict)
+    private: tuple = ()
 
 
 def published(inspected):
@@ -51,23 +53,26 @@ def other_user(port, row, taken):
     return '' if user == USER % application_of(row.name) else user
 
 
-def routes(rows, host, taken, held=(), lost=(), traffic=None, closed=()):
+def routes(rows, host, taken, held=(), lost=(), traffic=None, closed=(), private=(), unreached=()):
     """The Routes of a host.
 
     :param rows: WorkloadRows of the fleet. :param taken: {port that is in use on this host: its user, such as ``workload shop``}.
     :param held: ports of this host's workloads that do not accept connections during a move. :param lost: hosts whose workloads start elsewhere now.
     :param traffic: {application with replicas: its network.kernel.traffic.Traffic}. :param closed: (application, port) that must not be passed on.
+    :param private: (application, port) for Routes.private. :param unreached: hosts to which the tunnel is closed.
     """
-    found, spread = {}, {}
+    found, spread, limited = {}, {}, []
     for port, row in claims(rows).items():
         if other_user(port, row, taken) or (application_of(row.name), port) in closed:
             continue
+        if (application_of(row.name), port) in private:
+            limited.append(port)
         replicas = (traffic or {}).get(application_of(row.name))
         serving = [each for each, ports in replicas.serving.items() if port in ports] if replicas else []
-        serving = serving or [row.owner]
+        serving = [each for each in serving if each not in unreached] or serving or [row.owner]
         if len(serving) > 1:
             # Each host begins with another one.
             spread[port] = tuple('' if each == host else each for each in sorted(serving, key=lambda each: (each < host, each)))
         elif serving != [host]:
             found[port] = serving[0]
-    return Routes(found, tuple(sorted({*held, *(port for port, owner in found.items() if owner in lost)})), spread)
+    return Routes(found, tuple(sorted({*held, *(port for port, owner in found.items() if owner in lost)})), spread, tuple(sorted(limited)))

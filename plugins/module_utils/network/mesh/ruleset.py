@@ -20,6 +20,8 @@ _EXPIRY = ' timeout %ds' % HOLD_S
 # The address at which many programs of a host ask for its published ports (network/mesh/localhost.py). The kernel has no such option for IPv6.
 LOCALHOST = '127.0.0.1'
 _LOOPBACK = {4: LOCALHOST, 6: '::1'}
+# The clients that reach Routes.private, besides the members. Tailscale and similar networks use 100.64.0.0/10.
+PRIVATE = ('10.0.0.0/8', '100.64.0.0/10', '127.0.0.0/8', '169.254.0.0/16', '172.16.0.0/12', '192.168.0.0/16', '::1', 'fc00::/7', 'fe80::/10')
 _SETS = (('set', 'addresses'), ('set', 'own'), ('set', 'members'), ('set', 'sources'), ('map', 'routes'), ('set', 'held'))
 # Removes the tables, whether they exist or not. The kernel then drops the held packets.
 REMOVE = removal('ringfleet')
@@ -49,7 +51,7 @@ _TABLE = '''table %(ip)s ringfleet {
   chain drop_from_outside { type filter hook prerouting priority -110; meta mark and %(held_mark)#x != 0 drop; }
   chain drop_from_host { type filter hook output priority -110; meta mark and %(held_mark)#x != 0 drop; }
   chain route_from_outside {
-    type nat hook prerouting priority -105;
+    type nat hook prerouting priority -105;%(private)s
     %(ip)s saddr @sources %(ip)s daddr @addresses dnat to meta l4proto . th dport map @routes;%(spread_from_outside)s
   }
   chain route_from_host {
@@ -62,21 +64,24 @@ _TABLE = '''table %(ip)s ringfleet {
     ct status dnat ct original %(ip)s daddr @addresses ct reply %(ip)s saddr @members meta mark set meta mark or %(mark)#x;
   }
   chain answer_through_here {
-    type nat hook postrouting priority 95;
+    type nat hook postrouting priority 95;%(only_tunnel)s
     oifname != "%(tunnel)s" ct status dnat ct original %(ip)s daddr @addresses %(ip)s daddr @members masquerade;
   }
 }
 '''
+# In this table, because it must also hold while the tables of the tunnel are missing.
+_ONLY_TUNNEL = '\n    oifname != "%s" ct status dnat %s daddr @members meta l4proto . th dport { %s } drop;'
 
 
-def ruleset(found, addresses, others, sources, own=()):
+def ruleset(found, addresses, others, sources, own=(), has_tunnel=False):
     """The tables, as input for ``nft -f -``. Connections are passed on to the first address of the owner that has the version of IP that the client uses.
 
     :param found: network.mesh.routes.Routes. :param addresses: those of this host. :param others: {other host: its addresses}.
     :param sources: networks from which connections are passed on, such as ``10.0.0.0/8``, in addition to the other hosts.
     :param own: ports of programs that listen only at loopback addresses of this host. They stay with them there.
+    :param has_tunnel: whether connections that do not take the tunnel are dropped. Otherwise they go in plain text, with the address of this host.
     """
-    text = ''
+    text, passed_on = '', ', '.join(port_key(port) for port in sorted({*found.to, *found.spread}))
     for version, name in FAMILIES.items():
         first = {host: theirs[0] for host, theirs in ((host, of_version(version, each)) for host, each in others.items()) if theirs}
         text += _TABLE % {
@@ -85,6 +90,8 @@ def ruleset(found, addresses, others, sources, own=()):
             'sources': elements(of_version(version, (*sources, *first.values()))), 'mark': MARK, 'held_mark': HELD,
             'routes': elements(['%s : %s' % (port_key(port), first[host]) for port, host in sorted(found.to.items()) if host in first]),
             'spread_from_outside': _spread(name, found.spread, first, True), 'spread_from_host': _spread(name, found.spread, first, False),
+            'private': _private(name, version, found.private, others),
+            'only_tunnel': _ONLY_TUNNEL % (DEVICE, name, passed_on) if has_tunnel and passed_on else '',
             'held': elements([port_key(port) + _EXPIRY for port in found.held])}
     return text
 
@@ -92,6 +99,15 @@ def ruleset(found, addresses, others, sources, own=()):
 def holds(tables):
     """Whether a result of ``ruleset`` holds connections. That expires unless it is loaded again."""
     return _EXPIRY in tables
+
+
+def _private(family, version, ports, others):
+    """The rule for Routes.private. Other clients get what they would get from this host without the fleet."""
+    if not ports:
+        return ''
+    members = of_version(version, sorted({each for its in others.values() for each in its}))
+    return '\n    meta l4proto . th dport { %s } %s return;' % (', '.join(map(port_key, ports)), ' '.join(
+        '%s saddr != { %s }' % (family, ', '.join(each)) for each in (of_version(version, PRIVATE), members) if each))
 
 
 def _spread(family, spread, first, from_outside):

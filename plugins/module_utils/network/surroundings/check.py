@@ -14,7 +14,7 @@ from ...names import LABEL_MESH
 from ...workloads.check import examine, workloads_of
 from ...workloads.host_files import HostFiles
 from . import dependencies
-from .dependencies import FIREWALL, OWNER, Dependency
+from .dependencies import FIREWALL_V6, FIREWALLS, OWNER, Dependency
 from .firewall.rules import Firewall
 from .host import Host
 from .survey import Survey, dependencies_of, has_same_rules
@@ -70,10 +70,11 @@ class Check:
                 if each.kind == OWNER and self._host.user(each.number) not in ('', each.subject):
                     yield '%s: this host will not take it: uid %d is %s here, not %s' % (
                         other['name'], each.number, self._host.user(each.number), each.subject)
-                if each.kind != FIREWALL:
+                if each.kind not in FIREWALLS:
                     continue
                 lost = [] if has_same_rules(each, *self._here) else ['take it']
-                if each.address and not has_same_rules(each, *self._here, forwarded_to=address):
+                is_passed_on = each.address or each.kind == FIREWALL_V6
+                if is_passed_on and not has_same_rules(each, *self._here, forwarded_to=address):
                     lost.append('pass its port on')
                 if lost:
                     yield ('%s: this host will not %s: it lacks the firewall rules that protect %s'

@@ -33,8 +33,17 @@ from ...store.retry import tried
 from ...store.values import change_value, value_at
 from ...workloads.host_files import HostFiles
 from ...workloads.workloads import Workloads
+from ..kernel.nftables import of_version
 from . import dependencies
-from .dependencies import FIREWALL, LOCAL_ADDRESS, NO_COMPOSE_FILE, OWNER, TWO_FOLDERS, Dependency
+from .dependencies import (
+    FIREWALLS,
+    LOCAL_ADDRESS,
+    NO_COMPOSE_FILE,
+    OWNER,
+    PRIVATE_PORTS,
+    TWO_FOLDERS,
+    Dependency,
+)
 from .firewall.rules import Firewall
 from .host import Facts, Host
 from .survey import Profile, Survey, dependencies_of, has_same_rules
@@ -199,7 +208,7 @@ class Surroundings:
     def closed_ports(self) -> dict[tuple[str, str], str]:
         """{(application, port) that this host must not pass on: why}, by a new read."""
         protected = [(name, each) for name, its in self._read().items() for each in its
-                     if each.kind == FIREWALL and self._is_current(name)]
+                     if each.kind in FIREWALLS and self._is_current(name)]
         if not protected or not self._is_enforced():
             return {}
         try:
@@ -209,6 +218,18 @@ class Surroundings:
         return {(application_of(name), each.port): self._without_rules(each)
                 for name, each in protected
                 if not has_same_rules(each, *here, forwarded_to=self._me.address)}
+
+    def private_ports(self) -> frozenset[tuple[str, str]]:
+        """(application, port) that only members and private addresses reach through this host."""
+        return frozenset((application_of(name), each.port) for name, its in self._known().items()
+                         for each in its if each.kind in PRIVATE_PORTS and self._is_current(name))
+
+    def protected_ports(self) -> set[str] | None:
+        """The ports that firewall rules protect on their hosts. None before the first read."""
+        if self._shared is None:
+            return None if self._last_pass.view.rows else set()
+        return {each.port for its in self._shared.values() for each in its
+                if each.kind in FIREWALLS}
 
     def conflicts(self, name: str, may_be_old: bool, is_rehearsal: bool = False) -> list[str]:
         """Why a workload or an application with replicas must not come to this host.
@@ -227,7 +248,7 @@ class Surroundings:
     def _conflicts(self, found: list[Dependency]) -> Iterator[str]:
         host = self._host
         for each in found:
-            if each.kind == FIREWALL and not has_same_rules(
+            if each.kind in FIREWALLS and not has_same_rules(
                     each, self._facts_within(_RECENT_S), self._read_firewall(), self._addresses()):
                 yield self._without_rules(each)
             elif each.kind == OWNER and self._machine.user(each.number) not in ('', each.subject):
@@ -249,7 +270,7 @@ class Surroundings:
         rows, passed_on = self._last_pass.view.rows, self._passed_on()
         found = {name: [{'subject': each.subject, 'text': each.text}
                         for each in dependencies.unmet(its, passed_on)
-                        if not dependencies.is_pin(each) and each.kind != OWNER]
+                        if not dependencies.is_pin(each) and each.kind not in (OWNER, *PRIVATE_PORTS)]
                  for name, its in sorted(self._read().items())
                  if name in rows and rows[name].owner and (not hosts or rows[name].owner in hosts)}
         return {name: its for name, its in found.items() if its}
@@ -293,12 +314,15 @@ class Surroundings:
             virtual = self._settings.virtual_ip.partition('/')[0]
             found = replace(found, names=(*found.names, self._host), interfaces={
                 name: tuple(each for each in its if each != virtual)
-                for name, its in found.interfaces.items()})
+                for name, its in found.interfaces.items()}, ipv6={
+                name: rest for name, its in found.ipv6.items()
+                if (rest := tuple(each for each in its if each != virtual))})
             self._facts = known = now, known[1] if known and known[1] == found else found
         return known[1]
 
     def _addresses(self) -> list[str]:
-        return [each.address for each in self._members.hosts() if each.state != LEFT]
+        return [address for each in self._members.hosts() if each.state != LEFT
+                for address in (each.address, *of_version(6, each.more_addresses))]
 
     def _is_enforced(self) -> bool:
         return not self._host_versions.has_older(_SINCE)

@@ -5,7 +5,8 @@
 
 | kind | if the application leaves |
 |---|---|
-| FIREWALL | only hosts with the same rules take it, or pass its port on |
+| FIREWALLS | only hosts with the same rules take it, or pass its port on |
+| PRIVATE_PORTS | other hosts pass it on only for members and private addresses |
 | OWNER | no host takes it on which another person would own its private files |
 | LOCAL_ADDRESS, STARTER, MANAGER | it would use other data or run twice, so it stays |
 | all others | they are only named |
@@ -22,6 +23,10 @@ from ...names import LABEL_IGNORE, LABEL_ON_CONFLICT, LABEL_REPLICAS
 from ...notation import ALL, replica_count, word
 
 FIREWALL, OWNER, STARTER, MANAGER = 'firewall', 'owner', 'starter', 'manager'
+FIREWALL_V6 = 'firewall for IPv6'
+FIREWALLS = (FIREWALL, FIREWALL_V6)
+# The port of a known database server, and one that a label limits.
+DATABASE, LIMITED = PRIVATE_PORTS = ('database', 'limited')
 # An address that each host has for itself, and one that stays with this host.
 LOCAL_ADDRESS, HOST_ADDRESS = 'local address', 'host address'
 # Outside the project's folder: what containers mount, and what Compose reads.
@@ -31,8 +36,11 @@ TWO_FOLDERS = 'two folders'
 
 # {kind: (its word in the label ringfleet.ignore, its text)}
 _KINDS = {
-    FIREWALL: ('firewall', 'firewall rules of its host protect %s: only hosts with the same rules '
-                           'pass it on or take the application'),
+    **dict.fromkeys(FIREWALLS, ('firewall', 'firewall rules of its host protect %s: only hosts '
+                                'with the same rules pass it on or take the application')),
+    DATABASE: ('', 'other hosts pass its database %s on only for members and private addresses: '
+                   'allow all clients with ringfleet.mesh.clients=all'),
+    LIMITED: ('', 'other hosts pass %s on only for members and private addresses'),
     OWNER: ('owner', 'its private files belong to %s: no host takes it on which that id is '
                      'another user'),
     LOCAL_ADDRESS: ('address', 'it uses %s, which leads to another program on each host: use the '

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import glob
 import json
 import os
@@ -16,14 +17,14 @@ import socket
 import ssl
 import subprocess
 import threading
-from collections.abc import Iterator
-from dataclasses import dataclass, field
+from collections.abc import Callable, Collection, Iterator
+from dataclasses import dataclass, field, replace
 
 from ...errors import NetworkError
 from ...lib.files.text import text_of
 from ..kernel.commands import Commands
 from ..kernel.filter_cache import FilterCache
-from ..kernel.iproute import listed
+from ..kernel.iproute import listed, versions
 from .firewall import iptables, nftables
 from .firewall.rules import LONGEST_SET, Firewall
 from .starters import Starter, scripts_of, units, with_script
@@ -39,7 +40,7 @@ _CRON_SCRIPTS = '/etc/cron.*ly/*'
 # Scripts there start no application.
 _SYSTEM = ('/bin/', '/dev/', '/lib/', '/proc/', '/sbin/', '/sys/', '/usr/bin/', '/usr/lib',
            '/usr/sbin/')
-_LEGACY_TABLES = '/proc/thread-self/net/ip_tables_names'
+_LEGACY_TABLES = '/proc/thread-self/net/%s_tables_names'
 _OF_DOCKER = re.compile(r'docker.*|br-.*')
 _INSIDE = re.compile(r'lo|veth.*|ringfleet.*')
 
@@ -47,12 +48,14 @@ _INSIDE = re.compile(r'lo|veth.*|ringfleet.*')
 @dataclass(frozen=True)
 class Facts:
     """``interfaces``: {one that leads to other machines: its IPv4 addresses}. ``bridges``: the
-    addresses of Docker's bridges. ``names``: those of the host."""
+    addresses of Docker's bridges. ``names``: those of the host. ``ipv6``: as ``interfaces``, for
+    those with IPv6 addresses that other machines can use."""
 
     interfaces: dict[str, tuple[str, ...]] = field(default_factory=dict)
     bridges: tuple[str, ...] = ()
     names: tuple[str, ...] = ()
     starters: tuple[Starter, ...] = ()
+    ipv6: dict[str, tuple[str, ...]] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -88,7 +91,7 @@ class Host:
                    for each in found.pop(name)]
         starters = (_with_scripts(each) for each in (*_units(), *_cron_jobs()))
         return Facts(found, tuple(bridges), (socket.gethostname(),),
-                     tuple(each for each in starters if 'docker' in each.commands))
+                     tuple(each for each in starters if 'docker' in each.commands), _ipv6(found))
 
     def firewall(self) -> Firewall:
         """The present rules. Runs no program while they are unchanged."""
@@ -121,6 +124,16 @@ class Host:
             return pwd.getpwuid(number).pw_name
         except KeyError:
             return ''
+
+
+def _ipv6(names: Collection[str]) -> dict[str, tuple[str, ...]]:
+    """Facts.ipv6. :param names: Facts.interfaces, which lacks those that have only IPv6."""
+    entries = listed('ip', '-6', 'address', 'show', 'scope', 'global') if (
+        6 in versions() and shutil.which('ip')) else []
+    found = {each['ifname']: tuple(one['local'] for one in each['addr_info'] if one)
+             for each in entries if 'ifname' in each}
+    return {name: its for name, its in found.items() if its and not _INSIDE.fullmatch(name)
+            if name in names or not _OF_DOCKER.fullmatch(name)}
 
 
 def _connect(endpoint: Endpoint, timeout_s: float) -> None:
@@ -172,42 +185,51 @@ def _with_scripts(starter: Starter) -> Starter:
 
 
 def _firewall() -> Firewall:
-    text, is_complete = _saved() if shutil.which('iptables-save') else ('', True)
+    # Tables of the family inet hold for both versions.
+    read = functools.lru_cache(maxsize=None)(_table)
+    listing = _nft('list', 'chains') if shutil.which('nft') else []
+    return replace(_rules('ip', listing, read),
+                   ipv6=_rules('ip6', listing, read) if 6 in versions() else None)
+
+
+def _rules(family: str, listing: list[nftables.Item], read: Callable[..., Firewall]) -> Firewall:
+    """:param family: ``ip`` or ``ip6``. :param listing: of all chains. :param read: as _table."""
+    save, save_legacy = family + 'tables-save', family + 'tables-legacy-save'
+    text, is_complete = _saved(save) if shutil.which(save) else ('', True)
     found = iptables.parse(text, _ipsets(text))
     if not is_complete:
         found = Firewall(former=found.former)
     # The kernel applies the rules of both variants.
-    if text_of(_LEGACY_TABLES) and shutil.which('iptables-legacy-save') and _uses_nftables():
-        legacy = _PROGRAMS.run('iptables-legacy-save')
+    if text_of(_LEGACY_TABLES % family) and shutil.which(save_legacy) and _uses_nftables(save):
+        legacy = _PROGRAMS.run(save_legacy)
         found += iptables.parse_legacy(legacy, _ipsets(legacy))
-    if shutil.which('nft'):
-        listing = _nft('list', 'chains')
-        shared = nftables.tables_of_iptables(listing) if _uses_nftables() else {}
-        unlisted = iptables.unlisted_tables(text) if is_complete else list(shared)
+    if listing:
+        shared = nftables.tables_of_iptables(listing, family) if _uses_nftables(save) else {}
+        unlisted = iptables.unlisted_tables(text, family) if is_complete else list(shared)
         # One table at a time: older versions print invalid JSON for the rules of iptables.
-        for table in sorted({*nftables.filtering_tables(listing), *unlisted}):
-            found += _shared_table(table[1], shared[table]) if table in shared else _table(*table)
+        for table in sorted({*nftables.filtering_tables(listing, family), *unlisted}):
+            found += _shared_table(*table, shared[table]) if table in shared else read(*table)
     return found
 
 
-def _uses_nftables() -> bool:
-    return bool(shutil.which('iptables-save')) and (
-        'nf_tables' in _PROGRAMS.run('iptables-save', '--version'))
+def _uses_nftables(save: str) -> bool:
+    return bool(shutil.which(save)) and 'nf_tables' in _PROGRAMS.run(save, '--version')
 
 
-def _saved() -> tuple[str, bool]:
+def _saved(save: str) -> tuple[str, bool]:
     """(the output of iptables-save, whether it is complete). It stops at some rules of nft."""
-    done = _PROGRAMS.execute('iptables-save')
+    done = _PROGRAMS.execute(save)
     if done.returncode and not ('Parsing nftables rule' in done.stderr and shutil.which('nft')):
-        return _PROGRAMS.run('iptables-save'), True
+        return _PROGRAMS.run(save), True
     return done.stdout, not done.returncode
 
 
-def _shared_table(table: str, chains: list[str]) -> Firewall:
+def _shared_table(family: str, table: str, chains: list[str]) -> Firewall:
     """A table into which both iptables and nft have written. Neither can show all of it."""
-    listings = (_PROGRAMS.execute('iptables', '-w', '-t', table, '-S', each) for each in chains)
+    listings = (_PROGRAMS.execute(family + 'tables', '-w', '-t', table, '-S', each)
+                for each in chains)
     text = ''.join(each.stdout for each in listings if not each.returncode)
-    return iptables.with_chains(_table('ip', table), table, chains, text, _ipsets(text))
+    return iptables.with_chains(_table(family, table), table, chains, text, _ipsets(text), family)
 
 
 def _ipsets(text: str) -> dict[str, str]:

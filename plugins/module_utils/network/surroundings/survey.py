@@ -12,7 +12,8 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ...engine.create_request import name_of, ports_of
-from ...names import LABEL_PROJECT, LABEL_SERVICE
+from ...engine.labels import is_true
+from ...names import LABEL_MESH, LABEL_PROJECT, LABEL_SERVICE
 from ...workloads.data import VOLUME
 from ...workloads.file_versions import is_below
 from ...workloads.host_files import MISSING
@@ -27,9 +28,9 @@ from ...workloads.mounts import (
     working_dir,
     working_dirs,
 )
-from . import addresses, dependencies, starters
+from . import addresses, databases, dependencies, starters
 from .compose_inputs import named_paths
-from .dependencies import FIREWALL, Dependency
+from .dependencies import FIREWALL, FIREWALL_V6, Dependency
 from .firewall.protection import ANY_PORT, Path, fingerprint, protects_alike
 from .firewall.rules import Firewall
 from .host import Facts, Host
@@ -37,7 +38,7 @@ from .host import Facts, Host
 # Portainer runs Compose in its own container, in one of these folders.
 _PORTAINER = re.compile(r'(/[^/]+)+/compose/\d+(/.*)?')
 # Stands for the address of a container that does not run.
-_SOME_CONTAINER = '172.17.255.254'
+_SOME_CONTAINER, _SOME_V6 = '172.17.255.254', 'fdff::ffff'
 # Lower ids belong to programs, and nobody logs in with them.
 _PEOPLE = range(1000, 65534)
 
@@ -67,18 +68,18 @@ def dependencies_of(profile: Profile, facts: Facts, firewall: Firewall,
     found = [Dependency(dependencies.STARTER, each.name) for each in facts.starters
              if starters.starts(each, project, profile.folder, profile.containers)]
     for path in profile.paths:
-        if path.address == _SOME_CONTAINER:
+        kind = FIREWALL_V6 if path.version == 6 else FIREWALL
+        if path.address in (_SOME_CONTAINER, _SOME_V6):
             # It will probably get its address back.
             path = replace(path, address=next(
-                (each.address for each in before if each.port == path.port and each.address),
-                path.address))
-        rules = fingerprint(firewall, path, facts.interfaces, members)
-        subject = 'port %s' % path.port if path.port != ANY_PORT else 'the network of the host'
-        if rules:
-            former = fingerprint(firewall.former or Firewall(), path, facts.interfaces, members)
-            found.append(Dependency(FIREWALL, subject, path.port, path.inner, path.address,
-                                    'br-' if path.out.startswith('br-') else path.out, former,
-                                    rules))
+                (each.address for each in before
+                 if (each.kind, each.port) == (kind, path.port) and each.address), path.address))
+        if rules := _fingerprint(firewall, path, facts, members):
+            subject = 'port %s' % path.port if path.port != ANY_PORT else 'the network of the host'
+            found.append(Dependency(
+                kind, subject + ' for IPv6' * (kind == FIREWALL_V6), path.port, path.inner,
+                path.address, 'br-' if path.out.startswith('br-') else path.out,
+                _fingerprint(firewall.former or Firewall(), path, facts, members), rules))
     return dependencies.not_ignored((*profile.found, *found), profile.labels)
 
 
@@ -89,13 +90,25 @@ def has_same_rules(protected: Dependency, facts: Facts, firewall: Firewall,
     :param forwarded_to: an address of the fleet's network if the host only passes the port on.
     """
     path = Path(protected.port, protected.number, protected.address, protected.bridge, False)
+    if protected.kind == FIREWALL_V6:
+        if not facts.ipv6:
+            # No client reaches this host that way.
+            return True
+        # Rules for a program of the owner see the client's own address, so they apply there.
+        path, forwarded_to = replace(path, version=6), forwarded_to and path.address and _SOME_V6
     if forwarded_to:
         path = replace(path, inner=int(path.port.partition('/')[0]), address=forwarded_to,
                        out='ringfleet', is_exact=True)
     if not protected.rules:
         firewall = firewall.former or Firewall()
-    return protects_alike(fingerprint(firewall, path, facts.interfaces, members),
+    return protects_alike(_fingerprint(firewall, path, facts, members),
                           protected.rules or protected.fingerprint)
+
+
+def _fingerprint(firewall: Firewall, path: Path, facts: Facts, members: Collection[str]) -> str:
+    if path.version == 6:
+        return fingerprint(firewall.ipv6 or Firewall(), path, facts.ipv6, members)
+    return fingerprint(firewall, path, facts.interfaces, members)
 
 
 class Survey:
@@ -114,7 +127,9 @@ class Survey:
                      *mounted_outside(containers, mounts.files),
                      *mounted_outside(containers, [one.path for one in mounts.data
                                                    if one.read_only and one.kind != VOLUME]))),
-                 *self._owner(folder, mounts))
+                 *self._owner(folder, mounts),
+                 *(port for each in containers if is_true(labels.get(LABEL_MESH, 'true'))
+                   for port in databases.private_ports(each)))
         return Profile(labels, folder, tuple(map(name_of, containers)), found,
                        tuple(dict.fromkeys(path for each in containers for path in _paths(each))))
 
@@ -192,17 +207,26 @@ def _networks(container: Mapping[str, Any]) -> list[dict[str, Any]]:
 def _paths(container: Mapping[str, Any]) -> Iterator[Path]:
     """How other machines reach the ports of an inspected container."""
     if _shares_network(container):
-        yield from map(Path, [ANY_PORT, *sorted(container['Config'].get('ExposedPorts') or ())])
+        ports = [ANY_PORT, *sorted(container['Config'].get('ExposedPorts') or ())]
+        yield from (Path(port, version=version) for version in (4, 6) for port in ports)
         return
     networks = _networks(container)
     # Docker chooses one of several networks, so a rule for any of them may count.
     ends = [(each.get('IPAddress') or _SOME_CONTAINER, 'docker0' if each['Name'] == 'bridge'
              else 'br-%s' % each.get('NetworkID', '')[:12]) for each in networks]
     is_default = container['HostConfig'].get('NetworkMode') in ('default', 'bridge')
+    ends = ends or [(_SOME_CONTAINER, 'docker0' if is_default else 'br-')]
+    own_v6 = [each.get('GlobalIPv6Address') or _SOME_V6 for each in networks] or [_SOME_V6]
     for port, bindings in sorted((container['HostConfig'].get('PortBindings') or {}).items()):
         inner, protocol = posixpath.split(port if '/' in port else port + '/tcp')
         for binding in bindings or ():
-            number = binding.get('HostPort') or ''
-            if number.isdigit() and not (binding.get('HostIp') or '').startswith(('127.', '::1')):
-                yield from (Path('%s/%s' % (number, protocol), int(inner), *end) for end in
-                            ends or [(_SOME_CONTAINER, 'docker0' if is_default else 'br-')])
+            number, address = binding.get('HostPort') or '', binding.get('HostIp') or ''
+            if not number.isdigit() or address.startswith(('127.', '::1')):
+                continue
+            outer = '%s/%s' % (number, protocol)
+            yield from (Path(outer, int(inner), *end) for end in ends)
+            if not address or ':' in address:
+                # Docker forwards IPv6, or its proxy takes the connection on the host.
+                yield from (Path(outer, int(inner), own, end[1], version=6)
+                            for own, end in zip(own_v6, ends))
+                yield Path(outer, version=6)

@@ -3,8 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Keeps the tunnel of this host in line with the fleet: its hosts, its ports, and which paths work.
 
-A new connection uses the tunnel only while full-size packets pass through it in both directions.
-Otherwise it is masqueraded, and the application sees the address of this host.
+Connections to other hosts have no other way, so they try the tunnel even while its pings get no
+answer. Pings only decide what is reported, which replicas are used, and who has the virtual
+address.
 """
 from __future__ import annotations
 
@@ -50,6 +51,9 @@ class Fleet(Protocol):
 
     def ports(self) -> Collection[str] | None:
         """The published ports, such as ``8080/tcp``. None before they are known."""
+
+    def protected(self) -> Collection[str] | None:
+        """The ports that firewall rules protect. None before they are known."""
 
     def sources(self) -> Mapping[str, Collection[str]]:
         """{other host: further addresses that its connections may have}."""
@@ -107,9 +111,11 @@ class Tunnel:
         self._plain = ''
         # Interfaces of this host for which its firewall has rules, but none for the tunnel.
         self._filtered: tuple[str, ...] = ()
+        # The published ports that do not come through the tunnel because of that.
+        self._guarded: frozenset[str] = frozenset()
         # Addresses that connections of this host may have, besides those in its row.
         self.addresses: tuple[str, ...] = ()
-        # Whether ``key``, ``addresses`` and ``refuses`` were determined since the watcher started.
+        # Whether ``key`` and ``addresses`` were determined since the watcher started.
         self.is_known = not self._port
         # What the kernel has, None if that is unknown.
         self._done: object = None
@@ -129,28 +135,28 @@ class Tunnel:
                 self._numbers = {}
             self._error = ''
         except NetworkError as exc:
-            # Connections are masqueraded meanwhile, so the watcher itself has not failed.
+            # The method problems reports it.
             self._error, self._done = str(exc), None
             return _AGAIN_S
         return _PERIOD_S
 
     def problems(self) -> Iterable[Problem]:
-        """Why nothing is encrypted, or why applications do not see the addresses of clients. One
-        host of a pair reports it."""
+        """Why connections do not reach other hosts. One host of a pair reports it."""
         if self._plain:
-            yield Problem(kinds.NOT_ENCRYPTED,
-                          'the connections to the other hosts are not encrypted: %s' % self._plain)
-        if not self._fleet.ports():
+            yield Problem(kinds.NOT_ENCRYPTED, 'it cannot encrypt, and sends nothing through %s in '
+                          'plain text: %s' % (OWN_PROBLEM, self._plain))
+        if self._plain or not self._fleet.ports():
             return
-        seen = "applications see the address of a host instead of the client's"
+        seen = 'published ports are not passed on'
+        if self._guarded:
+            yield Problem(kinds.TUNNEL_FAILED,
+                          '%s is closed for %s: the firewall has rules for packets that come in '
+                          'through %s' % (OWN_PROBLEM, listed(sorted(self._guarded)),
+                                          listed(self._filtered)),
+                          'Add the same rules for the interface %s' % DEVICE)
         if self._error:
             yield Problem(kinds.TUNNEL_FAILED,
                           '%s does not work, so %s: %s' % (OWN_PROBLEM, seen, self._error))
-        elif self._filtered:
-            yield Problem(kinds.TUNNEL_FAILED,
-                          '%s is closed, so %s: the firewall has rules for packets that come in '
-                          'through %s' % (OWN_PROBLEM, seen, listed(self._filtered)),
-                          'Add the same rules for the interface %s' % DEVICE)
         else:
             troubled = self._fleet.troubled()
             closed = [each.host for each in self._peers if self._is_closed(each)
@@ -164,10 +170,12 @@ class Tunnel:
                                   'ports' if len(ports) > 1 else 'port', listed(ports)),
                               peers=tuple(closed))
 
-    @property
-    def refuses(self) -> bool:
-        """Whether this host drops pings because of its firewall rules. Shared networks work."""
-        return bool(self._filtered)
+    def closed(self) -> set[str]:
+        """The hosts to which connections cannot be passed on now. Any thread may call this."""
+        if self._error and self._port:
+            return {row.host for row in self._fleet.hosts()}
+        return {each.host for each in self._peers
+                if not self._paths.get(each.address, Path(True)).is_open}
 
     def blocked(self) -> set[str]:
         """The healthy hosts that cannot be reached through the tunnel."""
@@ -188,7 +196,7 @@ class Tunnel:
             is_kept = bool(self._numbers)
             self._keys = self._device.keys()
         self._find_peers(self._numbers)
-        closed = self._read_answers()
+        self._read_answers()
         own, others = self.key, self._keys
         if now >= self._due:
             self._look_around()
@@ -198,19 +206,20 @@ class Tunnel:
             if each.address in others
             if (own, others[each.address]) != (self.key, self._keys.get(each.address))
             for address in each.addresses if address in self._paths})
-        open_ = (each for each, path in self._paths.items() if path.is_open and not self._filtered)
+        protected = self._fleet.protected() if self._filtered else ()
+        self._guarded = frozenset(protected or ()).intersection(ports)
+        open_ = (address for each in self._peers for address in each.addresses
+                 if each.address in self._keys or not self._encryption_port)
         plan = Plan(
             self._port, self.mtu, (*self._own, *self._virtual_ip), self._interfaces, self._peers,
-            frozenset(ports), frozenset(open_), self._fleet.sources(), not self._filtered,
-            dict(self._keys))
-        if not is_kept and (plan != self._done or now >= self._due):
+            frozenset(ports), frozenset(open_), self._fleet.sources(), self._guarded,
+            dict(self._keys), bool(self._encryption_port))
+        if not is_kept and protected is not None and (plan != self._done or now >= self._due):
             self._done = None
             # The tables come first, because they keep other machines out.
             self._device.load(plan)
             self._device.connect(plan)
             self._done, self._due = plan, now + _AGAIN_S
-        for peer in closed:
-            self._device.redirect(peer)
         self._device.ping(self._own, self._targets, self.mtu)
 
     def _find_peers(self, numbers: dict[str, int]) -> None:
@@ -231,11 +240,11 @@ class Tunnel:
         self._keys = {each.address: key for each in self._peers
                       if (key := known.get(each.host, before[each.address])) and self.key}
 
-    def _read_answers(self) -> list[Peer]:
-        """Update the paths after a round of pings. Returns the hosts whose path was closed."""
+    def _read_answers(self) -> None:
+        """Update the paths after a round of pings."""
         answered, before = self._device.answered(), self._paths
         if answered is None:
-            return []
+            return
         self._paths = {each: after(before.get(each), each in answered) for each in self._targets}
         silent = [each.host for each in self._peers if not answered.intersection(each.addresses)]
         troubled = self._fleet.troubled() if silent else ()
@@ -245,9 +254,6 @@ class Tunnel:
                             for address in each.addresses if address in self._paths})
         self._unanswered = {host: self._unanswered.get(host, 0) + 1
                             for host in silent if host not in troubled}
-        closed = {each for each, path in self._paths.items()
-                  if not path.is_open and each in before and before[each].is_open}
-        return [each for each in self._peers if closed.intersection(each.addresses)]
 
     def _look_around(self) -> None:
         """Find the interfaces with the addresses of this host, and firewall rules for them."""
@@ -276,6 +282,6 @@ class Tunnel:
             try:
                 self.key = self._device.own_key(self._encryption_port, mtu + _ADDED[version])
             except NetworkError as exc:
-                # A host that has encrypted before does not begin to send plain packets now.
+                # A key that the device has stays in use.
                 self._plain = str(exc)
         self.mtu = mtu if self.key else max(_LEAST, outside - _ADDED[version])

@@ -15,7 +15,7 @@ from ..kernel.filter_cache import FilterCache
 from ..kernel.iproute import Entry, change, listed, set_option, versions
 from .changes import Changes
 from .encryption import Encryption
-from .peers import DEVICE, MASK, Peer, mac, number_of
+from .peers import DEVICE, MASK, mac, number_of
 from .pings import Pings
 from .ruleset import REMOVE, Plan, renewal, ruleset
 from .steering import steer
@@ -133,15 +133,6 @@ class Device:
             change(ip, 'rule', 'add', _RULE,
                    ({'fwmark': '%#x' % each.packets, 'fwmask': '%#x' % MASK, 'table': each.table}
                     for each in hops.values()), _rules(version))
-
-    @staticmethod
-    def redirect(peer: Peer) -> None:
-        """Let datagrams and unanswered connections to a host find another way than the tunnel."""
-        mark = '%#x/%#x' % (peer.going, MASK)
-        for family in ('ipv4', 'ipv6'):
-            for kind in (('udp',), ('tcp', '--state', 'SYN_SENT')):
-                # Fails if there are none.
-                _execute('conntrack', '-D', '-f', family, '-m', mark, '-p', *kind)
 
     def remove(self) -> None:
         """Remove everything that the other methods have added."""

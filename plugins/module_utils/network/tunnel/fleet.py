@@ -15,20 +15,24 @@ from ...cluster.membership import Membership
 from ...lib.problems import kinds
 from ...lib.problems.heartbeat import decoded
 from ...model import Heartbeat, HostRow
+from ...names import WITNESS
 from ...settings import Settings
+from ..surroundings.controller import Surroundings
 
 
 class KnownFleet:
     """As controller.Fleet."""
 
     def __init__(self, *, detector: FailureDetector, heartbeats: Heartbeats, host: str,
-                 last_pass: LastPass, members: Membership, settings: Settings) -> None:
+                 last_pass: LastPass, members: Membership, settings: Settings,
+                 surroundings: Surroundings) -> None:
         self._detector = detector
         self._heartbeats = heartbeats
         self._host = host
         self._last_pass = last_pass
         self._members = members
         self._settings = settings
+        self.protected = surroundings.protected_ports
 
     def hosts(self) -> list[HostRow]:
         return [row for row in self._members.hosts()
@@ -49,9 +53,24 @@ class KnownFleet:
     def troubled(self) -> Collection[str]:
         silent = (row.host for row in self.hosts() if not self._detector.judgement(row).alive)
         loads = ((host, heartbeat.load) for host, heartbeat in self._reports())
-        return {*silent, *(host for host, load in loads if load.refuses_tunnel or any(
-            each.kind == kinds.TUNNEL_FAILED
+        return {*silent, *(host for host, load in loads if any(
+            each.kind in (kinds.TUNNEL_FAILED, kinds.NOT_ENCRYPTED)
             for each in decoded(load.problems, load.problem_fields)))}
+
+    def unreached_ports(self, closed: Collection[str]) -> int:
+        """The number of published ports that only these hosts answer. Silent ones do not count."""
+        hosts = {row.host for row in self.hosts()
+                 if row.host in closed and self._detector.judgement(row).alive}
+        rows = list(self._last_pass.view.rows.values()) if hosts else []
+        return len({port for row in rows if row.owner in hosts for port in row.ports}
+                   - {port for row in rows if row.owner not in hosts for port in row.ports})
+
+    def fewest_unreached(self) -> int | None:
+        """The same of the best other host that can take the virtual address, if there is one."""
+        able = {row.host for row in self.hosts() if WITNESS not in row.facts
+                if 'heartbeat' not in self._detector.judgement(row).silent}
+        return min((heartbeat.load.unreached_ports for host, heartbeat in self._reports()
+                    if host in able and heartbeat.load.unreached_ports >= 0), default=None)
 
     def _reports(self) -> Iterable[tuple[str, Heartbeat]]:
         found = ((row.host, self._heartbeats.heartbeat_of(row.host)) for row in self.hosts())

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decides whether new connections to an address use the tunnel. Pure."""
+"""Decides whether the tunnel to an address counts as open. Pure."""
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
@@ -32,5 +32,5 @@ def after(path: Path | None, answered: bool) -> Path:
 
 
 def with_new_key(path: Path) -> Path:
-    """An open path stays open for a while, because other ways are not encrypted."""
+    """An open path stays open for a while, because the hosts must exchange their keys."""
     return replace(path, doubts=-_EXCHANGE) if path.is_open else path

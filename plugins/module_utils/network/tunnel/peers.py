@@ -21,7 +21,10 @@ _TABLES = 7253000
 # The bits of a mark that belong to the tunnel: a kind and a number. Others use other bits:
 # Tailscale 0xff0000, Kubernetes 0xc000, and network/mesh/ruleset.py 0x60000000.
 MASK = 0x1f000fff
-_TO, _FROM, _THROUGH = 0x10000000, 0x11000000, 0x12000000
+_TO, _FROM = 0x10000000, 0x11000000
+# Added to the mark of a connection that this host passes on through the tunnel, and of one that
+# gets the address of this host there.
+GOING, HIDDEN = 0x12000000, 0x04000000
 _MOST = 0xfff
 
 
@@ -47,11 +50,6 @@ class Peer:
     def coming(self) -> int:
         """Marks a connection that came through the tunnel. Its answers go back to the host."""
         return _FROM | self.number
-
-    @property
-    def going(self) -> int:
-        """Marks a connection that this host passes on to the host through the tunnel."""
-        return _THROUGH | self.number
 
     def first(self, version: int) -> str:
         """The address to which connections with this version of IP are passed on, or ''."""

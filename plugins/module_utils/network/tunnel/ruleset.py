@@ -7,9 +7,10 @@
     client <-- entry host <==tunnel== owner <-- container
 
 On the entry host, network/mesh/ruleset.py has already replaced the destination by the owner's
-address. Here the connection gets a mark that leads its packets through the tunnel, and so it is not
-masqueraded. The owner remembers through which host a connection came, and sends the answers back
-that way. Connections keep their marks, so a change of the tables affects new ones only.
+address. Here the connection gets a mark that leads its packets through the tunnel. It keeps the
+client's address unless the owner could not answer that. The owner remembers through which host a
+connection came, and sends the answers back that way. Connections keep their marks, so a change of
+the tables affects new ones only.
 """
 from __future__ import annotations
 
@@ -17,7 +18,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 
 from ..kernel.nftables import FAMILIES, elements, of_version, port_key, removal
-from .peers import DEVICE, MASK, Peer, mac
+from .peers import DEVICE, GOING, HIDDEN, MASK, Peer, mac
 
 REMOVE = removal('ringfleet_tunnel')
 # A client may use one source port for connections through several hosts. Connections in different
@@ -25,6 +26,8 @@ REMOVE = removal('ringfleet_tunnel')
 _ZONES = 7253
 _ZONE = 'iifname "%s" ct original zone set ether saddr map { %s };'
 _OTHERS = ~MASK & 0xffffffff
+# The bits of Peer.coming. After a move, a connection may both come and go through the tunnel.
+_COMING = 0x11000fff
 # Marks packets of clients whose address seems to belong to a network of Docker. The container would
 # look for them there, so it sees the address of its host instead.
 _OVERLAP = 0x13000000
@@ -38,11 +41,16 @@ _TABLE = '''table %(ip)s ringfleet_tunnel {
   set encrypted { type ipv%(version)d_addr; %(encrypted)s }
   set addresses { type ipv%(version)d_addr; %(addresses)s }
   set published { type inet_proto . inet_service; %(published)s }
+  set guarded { type inet_proto . inet_service; %(guarded)s }
 %(chains)s
   chain only_members {
     type filter hook input priority -310;
     udp dport %(port)d %(ip)s saddr != @members drop;
     udp dport %(port)d %(ip)s saddr @encrypted iifname != "ringfleet-*" drop;
+  }
+  chain only_encrypted {
+    type filter hook postrouting priority -310;
+    udp dport %(port)d %(ip)s daddr @encrypted oifname != "ringfleet-*" drop;
   }
   chain before_tracking {
     type filter hook prerouting priority -300;
@@ -60,6 +68,7 @@ _TABLE = '''table %(ip)s ringfleet_tunnel {
     ct state != new drop;
     %(ip)s daddr != @addresses drop;
     meta l4proto { tcp, udp } meta l4proto . th dport != @published drop;
+    meta l4proto { tcp, udp } meta l4proto . th dport @guarded drop;
     meta l4proto != { tcp, udp, %(icmp)s } drop;
     %(senders)s
     drop;
@@ -71,31 +80,26 @@ _TABLE = '''table %(ip)s ringfleet_tunnel {
     ct state new fib saddr oifname "br-*" jump mark_overlap;
   }
   chain choose {
-    ct original %(ip)s daddr != @addresses return;
     meta l4proto . th dport != @published return;
-    iifname != { %(interfaces)s } meta iifkind { "bridge", "veth" } return;
     %(owners)s
   }
+  chain hide { ct mark set ct mark or %(hidden)#x; }
   chain lead {
+    ct state new ct status dnat ct mark and %(going)#x != %(going)#x jump choose;
     %(passed_on)s
     %(answers)s
   }
   chain lead_forwarded {
     type filter hook prerouting priority 300;
-    iifname "%(device)s" goto forget_sender;
-    ct state new ct status dnat ct mark and %(mask)#x == 0 jump choose;
+    iifname "%(device)s" jump forget_sender;
     jump lead;
   }
   chain lead_own { type route hook output priority -90; jump lead; }
-  chain masqueraded {
-    type filter hook forward priority -10;
-    iifname != "%(device)s" oifname != "%(device)s" ct state new jump forget_choice;
-  }
-  chain forget_choice { ct mark and %(mask)#x != 0 ct mark set ct mark and %(others)#x; }
   chain mark_overlap { meta mark set meta mark and %(others)#x or %(overlap)#x; }
   chain masquerade_overlap {
     type nat hook postrouting priority 95;
     meta mark and %(mask)#x == %(overlap)#x masquerade;
+    oifname "%(device)s" ct mark and %(hidden)#x != 0 %(hide)s;
   }
   chain fit {
     type filter hook postrouting priority -150;
@@ -104,15 +108,20 @@ _TABLE = '''table %(ip)s ringfleet_tunnel {
   chain encapsulate {
     type filter hook postrouting priority 200;
     oifname "%(device)s" meta mark set meta mark and %(others)#x;
+    oifname != "%(device)s" ct direction original ct mark and %(going)#x == %(going)#x drop;
   }
 }
 '''
-# For each other host. It would refuse packets that seem to come from itself.
+# For each other host. It would refuse packets that seem to come from itself, and may have no route
+# to the containers of this host, or to the clients of its further networks, such as Tailscale's.
 _CHAINS = '''
   chain from_%(number)d { ct mark set ct mark and %(others)#x or %(coming)#x; }
   chain through_%(number)d {
-    %(ip)s saddr { %(addresses)s } return;
-    ct mark set ct mark and %(others)#x or %(going)#x;
+    ct mark set ct mark or %(going)#x;
+    %(ip)s saddr { %(addresses)s } goto hide;
+    ct original %(ip)s daddr != @addresses goto hide;
+    iifname != { %(interfaces)s } meta iifkind { "bridge", "veth" } goto hide;
+    fib saddr type local goto hide;
   }
   chain to_%(number)d { meta mark set meta mark and %(others)#x or %(packets)#x; }'''
 
@@ -127,8 +136,9 @@ class Plan:
     other hosts. ``published``: the ports of the fleet, such as ``8080/tcp``; nothing else may come
     through the tunnel, except pings. ``open``: addresses of other hosts to which new connections
     use it. ``sources``: {other host: further addresses that its own connections may have}.
-    ``accepts``: whether new connections may come from others. ``keys``: {address of another host:
-    its public key}. All packets between them are encrypted.
+    ``guarded``: published ports that must not come through it. ``keys``: {address of another host:
+    its public key}. All packets between them are encrypted. ``encrypts``: whether no packet may
+    pass to or from a host without a key, also none of a shared network.
     """
     port: int
     mtu: int
@@ -138,8 +148,9 @@ class Plan:
     published: frozenset[str] = frozenset()
     open: frozenset[str] = frozenset()
     sources: Mapping[str, Collection[str]] = field(default_factory=dict)
-    accepts: bool = True
+    guarded: frozenset[str] = frozenset()
     keys: Mapping[str, str] = field(default_factory=dict)
+    encrypts: bool = False
 
 
 def ruleset(plan: Plan) -> str:
@@ -158,9 +169,12 @@ def renewal(plan: Plan) -> str:
 
 def _table(plan: Plan, version: int) -> str:
     name, peers = FAMILIES[version], [each for each in plan.peers if each.first(version)]
+    own = of_version(version, plan.addresses)
+    members = sorted(of_version(version, [each.address for each in plan.peers]))
     chains = ''.join(_CHAINS % {
         'ip': name, 'number': each.number, 'others': _OTHERS,
-        'coming': each.coming, 'going': each.going, 'packets': each.packets,
+        'coming': each.coming, 'going': GOING, 'packets': each.packets,
+        'interfaces': ', '.join('"%s"' % one for one in plan.interfaces),
         'addresses': ', '.join(sorted(of_version(
             version, {*each.addresses, *plan.sources.get(each.host, ())}))),
     } for each in peers)
@@ -169,22 +183,23 @@ def _table(plan: Plan, version: int) -> str:
     return _TABLE % {
         'ip': name, 'version': version, 'icmp': 'icmp' if version == 4 else 'icmpv6',
         'device': DEVICE, 'port': plan.port, 'mask': MASK, 'others': _OTHERS, 'chains': chains,
-        'overlap': _OVERLAP,
-        'members': elements(sorted(of_version(
-            version, [each.address for each in plan.peers]))),
-        'encrypted': elements(sorted(of_version(version, plan.keys))),
-        'addresses': elements(sorted(of_version(version, plan.addresses))),
+        'overlap': _OVERLAP, 'going': GOING, 'hidden': HIDDEN,
+        'hide': 'snat to %s' % own[0] if own else 'drop',
+        'members': elements(members),
+        'encrypted': elements(members if plan.encrypts else sorted(of_version(version, plan.keys))),
+        'addresses': elements(sorted(own)),
         'published': elements(sorted(port_key(each) for each in plan.published)),
-        'interfaces': ', '.join('"%s"' % each for each in plan.interfaces),
+        'guarded': elements(sorted(port_key(each) for each in plan.guarded)),
         'zones': _ZONE % (DEVICE, zones) if zones else '',
-        'senders': _goto('ether saddr', 'from', macs if plan.accepts else {}),
+        'senders': _goto('ether saddr', 'from', macs),
         'marks': _goto('ether saddr', 'to', macs) or 'accept;',
         'owners': _goto('%s daddr' % name, 'through', {
             each.first(version): each.number for each in peers
             if each.first(version) in plan.open}),
-        'passed_on': _goto('ct direction original ct mark and %#x' % MASK, 'to', {
-            '%#x' % each.going: each.number for each in peers}),
-        'answers': _goto('ct direction reply ct mark and %#x' % MASK, 'to', {
+        'passed_on': _goto(
+            'ct direction original ct mark and %#x == %#x %s daddr' % (GOING, GOING, name), 'to',
+            {each.first(version): each.number for each in peers}),
+        'answers': _goto('ct direction reply ct mark and %#x' % _COMING, 'to', {
             '%#x' % each.coming: each.number for each in peers})}
 
 

@@ -38,13 +38,13 @@ class Pair:
         # Of packets inside the tunnel, and of those that are encrypted.
         self.mtu, self.outer_mtu = (1350, 1420) if ":" in addresses["h1"] else (1390, 1440)
 
-    def connect(self, host: str, keys: Mapping[str, str]) -> None:
+    def connect(self, host: str, keys: Mapping[str, str], encrypts: bool = False) -> None:
         """Let the tunnel of a host lead to the other one. ``keys``: as in Plan."""
         own = self.addresses[host]
         others = [(name, address, ()) for name, address in self.addresses.items() if name != host]
         with self.network.inside(host):
             device = self.devices[host]
-            plan = Plan(PORT, self.mtu, (own,), ("eth0",), peers(others, own, device.numbers()), keys=keys)
+            plan = Plan(PORT, self.mtu, (own,), ("eth0",), peers(others, own, device.numbers()), keys=keys, encrypts=encrypts)
             device.load(plan)
             device.connect(plan)
 
@@ -108,6 +108,18 @@ def test_a_host_that_encrypts_accepts_no_plain_packets(pair: Pair) -> None:
     pair.encrypt("h1", "h2")
     pair.connect("h1", {})
     assert (pair.answers(5), pair.plain() > 0) == (False, True)
+
+
+def test_a_host_that_must_encrypt_sends_nothing_to_a_host_without_a_key(pair: Pair) -> None:
+    pair.connect("h1", {}, encrypts=True)
+    assert (pair.answers(5), pair.plain()) == (False, 0)
+
+
+def test_a_host_that_loses_its_device_sends_nothing(pair: Pair) -> None:
+    pair.encrypt("h1", "h2")
+    assert pair.answers()
+    pair.network.on("h1", "ip", "link", "delete", pair.encryptions["h1"].device)
+    assert (pair.answers(5), pair.plain()) == (False, 0)
 
 
 def test_the_key_and_the_sessions_stay_while_the_watcher_restarts(pair: Pair) -> None:

@@ -22,8 +22,8 @@ def test_hosts_keep_their_numbers_while_others_come_and_go() -> None:
 
 def test_the_marks_of_two_hosts_and_of_two_uses_differ() -> None:
     found = peers([H2, H3], "10.0.0.1", {})
-    marks = [mark for each in found for mark in (each.packets, each.coming, each.going)]
-    assert len(set(marks)) == 6
+    marks = [mark for each in found for mark in (each.packets, each.coming)]
+    assert len(set(marks)) == 4
 
 
 def test_a_host_without_an_address_of_the_tunnels_version_is_left_out() -> None:

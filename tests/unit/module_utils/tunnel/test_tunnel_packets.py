@@ -11,6 +11,7 @@ import select
 import socket
 import time
 from collections.abc import Iterator
+from dataclasses import replace
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.network.mesh.netfilter import Netfilter
@@ -81,16 +82,16 @@ class Fleet:
         addresses = (ROWS[host].address, *ROWS[host].more_addresses)
         return Plan(PORT, 1450, addresses, ("eth0",), self.peers(host), frozenset(PUBLISHED), frozenset(open_))
 
-    def load(self, host: str, open_: tuple[str, ...], owner: str = "h2") -> None:
+    def load(self, host: str, open_: tuple[str, ...], owner: str = "h2", has_tunnel: bool = True, private: tuple[str, ...] = ()) -> None:
         """Write the tables of a host that uses the tunnel to these addresses.
 
         :param owner: the host that runs the application, as far as this one knows."""
         row = ROWS[host]
         addresses = (row.address, *row.more_addresses)
         others = {each.host: (each.address, *each.more_addresses) for each in ROWS.values() if each.host != host}
-        routes = Routes({} if host == "h2" else dict.fromkeys(PUBLISHED, owner))
+        routes = Routes({} if host == "h2" else dict.fromkeys(PUBLISHED, owner), private=private)
         with self.network.inside(host):
-            Netfilter().load(mesh_tables(routes, addresses, others, ("0.0.0.0/0", "::/0")))
+            Netfilter().load(mesh_tables(routes, addresses, others, ("0.0.0.0/0", "::/0"), has_tunnel=has_tunnel))
             self.devices[host].load(self.plan(host, open_))
 
     def open(self, host: str = "h1") -> None:
@@ -109,11 +110,11 @@ def fleet() -> Iterator[Fleet]:
 
 
 def connected(network: Network, address: str, kind: int = socket.SOCK_STREAM, source: int = 0, host: str = "client",
-              own: str = "") -> socket.socket:
+              own: str = "", timeout_s: float = 5) -> socket.socket:
     """A connection from a host, which stays open."""
     with network.inside(host):
         made = socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET, kind)
-        made.settimeout(5)
+        made.settimeout(timeout_s)
         made.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         made.bind((own, source))
         made.connect((address, 8080))
@@ -137,6 +138,7 @@ def ask(conn: socket.socket, size: int = 50) -> str:
     pytest.param(socket.SOCK_STREAM, 1, marks=pytest.mark.extended), pytest.param(socket.SOCK_DGRAM, 0, marks=pytest.mark.extended)])
 def test_the_application_sees_the_address_of_the_client(fleet: Fleet, kind: int, version: int) -> None:
     entry = (ROWS["h1"].address, *ROWS["h1"].more_addresses)
+    fleet.load("h1", (), has_tunnel=False)
     before = connected(fleet.network, entry[version], kind)
     assert ask(before) == entry[version]
     fleet.open()
@@ -145,7 +147,67 @@ def test_the_application_sees_the_address_of_the_client(fleet: Fleet, kind: int,
     # A switch leaves open connections as they are, in both directions.
     assert ask(before) == entry[version]
     fleet.load("h1", ())
-    assert (ask(after), ask(connected(fleet.network, entry[version], kind))) == (CLIENT[version], entry[version])
+    assert ask(after) == CLIENT[version]
+
+
+def is_answered(fleet: Fleet, address: str, kind: int = socket.SOCK_STREAM, **how: str) -> bool:
+    try:
+        with connected(fleet.network, address, kind, timeout_s=1, **how) as conn:
+            return bool(ask(conn))
+    except (TimeoutError, PermissionError, ConnectionRefusedError):
+        return False
+
+
+def count_plain(fleet: Fleet) -> None:
+    """Count the packets of the application that the owner exchanges outside of the tunnel."""
+    fleet.network.on("h2", "nft", "table inet wire { counter plain { }; chain seen { type filter hook prerouting priority -400; "
+                                  'iifname "eth0" th dport 8080 counter name plain; }; }')
+
+
+def plain(fleet: Fleet) -> int:
+    return json.loads(fleet.network.on("h2", "nft", "-j", "list", "counter", "inet", "wire", "plain"))["nftables"][-1]["counter"]["packets"]
+
+
+@pytest.mark.parametrize("damage", ["", "ip link delete ringfleet", "nft delete table ip ringfleet_tunnel"])
+def test_nothing_is_passed_on_outside_of_the_tunnel(fleet: Fleet, damage: str) -> None:
+    count_plain(fleet)
+    if damage:
+        fleet.open()
+        fleet.network.on("h1", *damage.split())
+    answers = [is_answered(fleet, ROWS["h1"].address), is_answered(fleet, ROWS["h1"].address, socket.SOCK_DGRAM, host="h1")]
+    assert (answers, plain(fleet)) == ([False, False], 0)
+
+
+def test_an_open_connection_does_not_leave_the_tunnel(fleet: Fleet) -> None:
+    fleet.open()
+    count_plain(fleet)
+    conn = connected(fleet.network, ROWS["h1"].address, timeout_s=1)
+    assert ask(conn) == CLIENT[0]
+    fleet.network.on("h1", "ip", "link", "delete", "ringfleet")
+    with pytest.raises(TimeoutError):
+        ask(conn)
+    assert plain(fleet) == 0
+
+
+@pytest.mark.parametrize(("version", "client", "passes"), [
+    (0, "10.213.98.9", True), (0, "100.100.1.1", True), (0, "203.0.113.9", False), (1, "fd98::9", True), (1, "2001:db8::9", False)])
+def test_a_private_port_is_passed_on_only_for_private_addresses(fleet: Fleet, version: int, client: str, passes: bool) -> None:
+    entry, owner = ((ROWS[host].address, *ROWS[host].more_addresses) for host in ("h1", "h2"))
+    if client not in CLIENT:
+        fleet.network.on("client", "ip", "address", "add", client, "dev", "eth0", *["nodad"] * version)
+        for host in ("h1", "h2"):
+            fleet.network.on(host, "ip", "route", "add", client, "via", CLIENT[version])
+    fleet.open()
+    assert is_answered(fleet, entry[version], own=client)
+    fleet.load("h1", owner, private=PUBLISHED)
+    assert [is_answered(fleet, each[version], own=client) for each in (entry, owner)] == [passes, True]
+
+
+def test_a_guarded_port_does_not_come_through_the_tunnel(fleet: Fleet) -> None:
+    fleet.open()
+    with fleet.network.inside("h2"):
+        fleet.devices["h2"].load(replace(fleet.plan("h2"), guarded=frozenset({"8080/tcp"})))
+    assert [is_answered(fleet, ROWS["h1"].address, kind) for kind in (socket.SOCK_STREAM, socket.SOCK_DGRAM)] == [False, True]
 
 
 @pytest.mark.parametrize("kind", [socket.SOCK_STREAM, pytest.param(socket.SOCK_DGRAM, marks=pytest.mark.extended)])
@@ -164,8 +226,10 @@ def test_a_host_that_the_application_has_left_passes_connections_on(fleet: Fleet
     """The entry host does not know of the move yet."""
     fleet.load("h1", (ROWS["h3"].address,), "h3")
     fleet.open("h3")
+    count_plain(fleet)
     conn = connected(fleet.network, ROWS["h1"].address, kind)
-    assert [ask(conn), ask(conn, 1400)] == [ROWS["h3"].address] * 2
+    assert ([ask(conn), ask(conn, 1400)], plain(fleet)) == ([CLIENT[0]] * 2, 0)
+    assert [ask(connected(fleet.network, ROWS["h1"].address, kind, host=host)) for host in ("h1", "h2")] == [ROWS["h1"].address, ROWS["h1"].address]
 
 
 @pytest.mark.parametrize("version", [0, pytest.param(1, marks=pytest.mark.extended)])
@@ -186,12 +250,15 @@ def test_large_requests_and_answers_pass(fleet: Fleet, version: int) -> None:
     assert ask(conn, 1470) == CLIENT[version]
 
 
-def test_connections_of_hosts_and_containers_are_masqueraded(fleet: Fleet) -> None:
+@pytest.mark.parametrize("version", [0, 1])
+def test_connections_of_hosts_and_containers_take_the_tunnel_with_the_address_of_the_host(fleet: Fleet, version: int) -> None:
     """The owner would refuse a packet that seems to come from itself, and cannot answer a container of another host."""
     fleet.open()
     fleet.network.attach("h1", "docker0", ("172.30.0.1/24", "fd30::1/64"), "other", ("172.30.0.9/24", "fd30::9/64"))
-    h1 = ROWS["h1"].address
-    assert [ask(connected(fleet.network, h1, host=host)) for host in ("h1", "h2", "h3", "other")] == [h1, h1, ROWS["h3"].address, h1]
+    count_plain(fleet)
+    h1, h3 = ((ROWS[host].address, *ROWS[host].more_addresses)[version] for host in ("h1", "h3"))
+    assert [ask(connected(fleet.network, h1, host=host), 1 << 17) for host in ("h1", "h2", "h3", "other")] == [h1, h1, h3, h1]
+    assert plain(fleet) == 0
 
 
 def test_a_client_may_have_an_address_of_the_containers_network(fleet: Fleet) -> None:
@@ -248,24 +315,20 @@ def test_nothing_is_left_after_the_removal(fleet: Fleet) -> None:
             assert traces() == [False] * 7
 
 
-def test_what_was_not_answered_before_the_tunnel_was_blocked_finds_another_way(fleet: Fleet) -> None:
+def test_connections_wait_while_the_tunnel_is_blocked(fleet: Fleet) -> None:
     fleet.open()
-    settled, datagrams = (connected(fleet.network, ROWS["h1"].address, kind) for kind in (socket.SOCK_STREAM, socket.SOCK_DGRAM))
-    assert [ask(each) for each in (settled, datagrams)] == [CLIENT[0]] * 2
+    settled = connected(fleet.network, ROWS["h1"].address)
     fleet.network.on("h2", "nft", f"table inet blocked {{ chain closed {{ type filter hook input priority 0; udp dport {PORT} drop; }}; }}")
     with fleet.network.inside("client"):
         waiting = socket.socket()
         waiting.setblocking(False)
         waiting.connect_ex((ROWS["h1"].address, 8080))
-    fleet.load("h1", ())
-    with fleet.network.inside("h1"):
-        fleet.devices["h1"].redirect(next(each for each in fleet.peers("h1") if each.host == "h2"))
+    assert not select.select([], [waiting], [], 0.5)[1]
+    fleet.network.on("h2", "nft", "delete table inet blocked")
     # The client repeats its first packet after a second.
     waiting.settimeout(10)
     assert select.select([], [waiting], [], 10)[1]
-    assert [ask(each) for each in (waiting, datagrams)] == [ROWS["h1"].address] * 2
-    fleet.network.on("h2", "nft", "delete table inet blocked")
-    assert ask(settled) == CLIENT[0]
+    assert [ask(each) for each in (waiting, settled)] == [CLIENT[0]] * 2
 
 
 def test_rules_for_forwarded_packets_that_name_an_interface_are_found(fleet: Fleet) -> None:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Parses the output of iptables-save. Pure."""
+"""Parses the output of iptables-save and ip6tables-save. Pure."""
 
 from __future__ import annotations
 
@@ -48,7 +48,8 @@ _HARMLESS = re.compile('(NF|U)?LOG|AUDIT|TRACE|TCPMSS|TCPOPTSTRIP|TOS|DSCP|ECN|T
                        '|NOTRACK|CHECKSUM|(CONN)?SECMARK|TEE|RATEEST|IDLETIMER|LED|[DS]NAT|NETMAP'
                        '|MASQUERADE|REDIRECT')
 # Options that hold for few clients or for odd packets, and those that only refine another option.
-_RARE = re.compile('-f|--(rcheck|update|(conn|hash)limit-above|mac-source|invert|physdev-is-.*)')
+_RARE = re.compile('-f|--(rcheck|update|(conn|hash)limit-above|mac-source|invert|physdev-is-.*'
+                   '|rt-type)')
 _REFINING = re.compile('--(name|mask|rsource|rdest|rttl|reap|seconds|hitcount|loose|accept-local'
                        '|connlimit-(mask|[sd]addr))')
 _SET_OF_ADDRESSES = re.compile(r'create \S+ (hash:ip|hash:net|bitmap:ip) (?!.*netmask)')
@@ -62,9 +63,9 @@ def needed_sets(text: str) -> set[str]:
             if name not in bans and not rules.BANS.search(name)}
 
 
-def unlisted_tables(text: str) -> list[tuple[str, str]]:
+def unlisted_tables(text: str, family: str = 'ip') -> list[tuple[str, str]]:
     """(family, name) of the tables with rules that only nft can show."""
-    return [('ip', name) for name in re.findall(r"(?m)^# Table `(\w+)' .*incompatible", text)
+    return [(family, name) for name in re.findall(r"(?m)^# Table `(\w+)' .*incompatible", text)
             if name != 'nat']
 
 
@@ -90,17 +91,17 @@ def parse_legacy(text: str, sets: Mapping[str, str]) -> Firewall:
 
 
 def with_chains(firewall: Firewall, table: str, chains: Iterable[str], text: str,
-                sets: Mapping[str, str]) -> Firewall:
+                sets: Mapping[str, str], family: str = 'ip') -> Firewall:
     """A table as nft shows it, with the better view that iptables has of some of its chains.
 
     :param chains: the names of all. :param text: the output of "iptables -S" for some.
     """
     head = '*%s\n%s' % (table, ''.join(':%s -\n' % each for each in chains))
-    listed = {'ip %s %s' % (table, each) for each in re.findall(r'(?m)^-A (\S+)', text)}
-    found = _prefixed('ip ', parse(head + text, sets)).chains
+    listed = {'%s %s %s' % (family, table, each) for each in re.findall(r'(?m)^-A (\S+)', text)}
+    found = _prefixed(family + ' ', parse(head + text, sets)).chains
     # That policy is Docker's.
-    hooks = tuple(replace(each, policy=rules.ACCEPT) if each.chain == 'ip filter FORWARD' else each
-                  for each in firewall.hooks)
+    hooks = tuple(replace(each, policy=rules.ACCEPT) if each.chain == family + ' filter FORWARD'
+                  else each for each in firewall.hooks)
     return replace(firewall, hooks=hooks, chains={
         **firewall.chains, **{name: its for name, its in found.items() if name in listed}})
 
@@ -245,6 +246,7 @@ def _options(words: list[str]) -> list[tuple[str, list[str], bool]]:
 def _values(key: str, text: str) -> tuple[str, ...]:
     if key in (rules.IN, rules.OUT):
         return (text.replace('+', '*'),)
-    words = text.lower().replace(':', '-').split(',')
+    is_address = key in (rules.SOURCE, rules.DESTINATION, rules.ORIGINAL_DESTINATION)
+    words = (text if is_address else text.replace(':', '-')).lower().split(',')
     return tuple(rules.PROTOCOLS.get(each, each) if key == rules.PROTOCOL else each
                  for each in words)

@@ -20,7 +20,7 @@ from .rules import Firewall, Hook, Match, Rule
 Item = Mapping[str, Any]
 # Docker changes the destination at this priority.
 _DSTNAT = -100
-_OF_IPTABLES = re.compile('ip (raw|mangle|filter|security|nat) ((PRE|POST)ROUTING|FORWARD|INPUT)')
+_OF_IPTABLES = re.compile('ip6? (raw|mangle|filter|security|nat) ((PRE|POST)ROUTING|FORWARD|INPUT)')
 # The fleet's own rule in the table mangle begins with this.
 _IS_HELD = {'match': {'op': '==', 'left': {'&': [{'meta': {'key': 'mark'}}, HELD]}, 'right': HELD}}
 _ACTIONS = {'accept': rules.ACCEPT, 'drop': rules.DROP, 'reject': rules.DROP,
@@ -33,7 +33,8 @@ _KEYS = {
     'meta oif': rules.OUT, 'ct state': rules.STATE, 'ct status': rules.STATE,
     'ct direction': rules.DIRECTION, 'ct original proto-dst': rules.ORIGINAL_PORT,
     'ct original ip daddr': rules.ORIGINAL_DESTINATION, 'ct original ip saddr': rules.SOURCE,
-    'fib type': rules.ADDRESS_TYPE}
+    'ct original ip6 daddr': rules.ORIGINAL_DESTINATION, 'ct original ip6 saddr': rules.SOURCE,
+    'payload nexthdr': rules.PROTOCOL, 'fib type': rules.ADDRESS_TYPE}
 # Sets of these types are always read. Sets of addresses may have a million elements.
 _SMALL = ('inet_service', 'inet_proto', 'ifname', 'ct_state')
 # Statements that refuse no packet, and those that may hold only for clients above a limit.
@@ -50,17 +51,20 @@ _RARE = re.compile(r'.*"maxseg".* (==|<=?) \[(?!.*(\d{4}|true))|.*"frag-off".* (
 _SURPRISES = (AttributeError, LookupError, TypeError, ValueError)
 
 
-def filtering_tables(listing: Iterable[Item]) -> list[tuple[str, str]]:
+def filtering_tables(listing: Iterable[Item], family: str = 'ip') -> list[tuple[str, str]]:
     """(family, name) of the tables with which people filter, in a listing of chains."""
     return sorted({(each['family'], each['table']) for each in _all(listing, 'chain')
+                   if each['family'] in (family, 'inet', 'netdev')
                    if _any_stage(each) and not _OF_IPTABLES.fullmatch(_name(each))
                    if not each['table'].startswith(('ringfleet', 'docker-bridges'))})
 
 
-def tables_of_iptables(listing: Iterable[Item]) -> dict[tuple[str, str], list[str]]:
+def tables_of_iptables(listing: Iterable[Item],
+                       family: str = 'ip') -> dict[tuple[str, str], list[str]]:
     """{(family, name) of a table that iptables uses: its chains}, in a listing of chains."""
     chains = list(_all(listing, 'chain'))
-    tables = {('ip', each['table']) for each in chains if _OF_IPTABLES.fullmatch(_name(each))}
+    tables = {(family, each['table']) for each in chains
+              if each['family'] == family and _OF_IPTABLES.fullmatch(_name(each))}
     return {table: [each['name'] for each in chains if (each['family'], each['table']) == table]
             for table in tables}
 
@@ -76,11 +80,11 @@ def needed_sets(listing: list[Item], text: str) -> list[tuple[str, str, bool]]:
     return [(kind, each['name'], each.get('type') in _SMALL)
             for kind in ('set', 'map') for each in _all(listing, kind)
             if each.get('type') in _SMALL or each['name'] not in skipped and (
-                '@' + each['name'] in text and 'ipv6_addr' not in each.get('type', ''))]
+                '@' + each['name'] in text)]
 
 
 def _ban_lists(listing: list[Item], text: str) -> set[str]:
-    general = re.findall(r'(?m)^\t\t(?!\t|.*(?:dport|proto-dst|daddr| \. )).*ip saddr @(\S+) '
+    general = re.findall(r'(?m)^\t\t(?!\t|.*(?:dport|proto-dst|daddr| \. )).*ip6? saddr @(\S+) '
                          r'.*\b(?:drop|reject)\b', text)
     return {*general, *(each['name'] for each in _all(listing, 'set')
                         if rules.BANS.search(_name(each)))}
@@ -146,7 +150,7 @@ class _Table:
 
     def _rules(self, table: str, statements: list[Any],
                matches: tuple[Match, ...]) -> Iterator[Rule]:
-        if not statements or table == 'ip mangle ' and statements[0] == _IS_HELD:
+        if not statements or table.endswith(' mangle ') and statements[0] == _IS_HELD:
             return
         first, *rest = statements
         kind, body = list(first.items())[0] if first and isinstance(first, dict) else ('', first)
@@ -213,6 +217,8 @@ class _Table:
                                               for each in last.values))
         elif last.key == rules.SOURCE and '0.0.0.0/0' in last.values:
             last = Match(rules.FAMILY, ('ipv4',), last.negated)
+        elif last.key == rules.SOURCE and '::/0' in last.values:
+            last = Match(rules.FAMILY, ('ipv6',), last.negated)
         # A packet can have this header beside that of its protocol.
         return (*(unknown if each.values == ('vlan',) else each for each in implied), last)
 
@@ -263,7 +269,7 @@ def _name(chain: Item) -> str:
 
 
 def _stage(chain: Item) -> str:
-    if chain.get('type') != 'filter' or chain['family'] not in ('ip', 'inet', 'netdev'):
+    if chain.get('type') != 'filter' or chain['family'] not in ('ip', 'ip6', 'inet', 'netdev'):
         return ''
     hook = chain.get('hook', '')
     if hook == 'prerouting':
@@ -310,10 +316,11 @@ def _matches(left: Any, operator: str, right: Any, sets: Item) -> Iterator[Match
     fields = body if isinstance(body, dict) else {}
     name = ' '.join([kind, *(fields[each] for each in ('dir', 'key', 'field', 'result')
                              if each in fields)])
-    protocol = fields.get('protocol', 'ip')
-    if protocol == 'ip6':
-        yield Match(rules.FAMILY, ('ipv6',))
-    elif protocol not in ('ip', 'th', 'ether'):
+    # The keys of ct have it in front, as in "ip saddr".
+    protocol = fields.get('protocol', str(fields.get('key', '')).rpartition(' ')[0])
+    if protocol in ('ip', 'ip6'):
+        yield Match(rules.FAMILY, ('ipv4' if protocol == 'ip' else 'ipv6',))
+    elif protocol not in ('', 'th', 'ether'):
         yield Match(rules.PROTOCOL, (protocol,))
     values = tuple(map(_text, _elements(right, sets)))
     if operator in ('<', '<=', '>', '>=') and _KEYS.get(name) == rules.PORT:

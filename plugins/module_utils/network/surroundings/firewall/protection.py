@@ -28,7 +28,9 @@ from . import rules
 from .rules import Firewall, Match
 
 # Rules for fewer addresses name a container or a network, which has others on another host.
-_POOL = 1 << 20
+_POOL, _POOL_V6 = 1 << 20, 1 << 80
+# Added to the numbers of IPv6 addresses, so that no range contains both versions.
+_V6 = 1 << 128
 _SMALL_POOLS = ('192.168.0.0/16', '172.17.0.0/16')
 # The time to try each client grows with the square of their number. More are only compared.
 _MOST_CLIENTS = 200
@@ -45,7 +47,7 @@ class Path:
     """The way of a connection to ``port``, such as ``8080/tcp``, on one host.
 
     It leaves by the interface ``out`` to ``inner`` at ``address``. Without an address, it ends on
-    the host. ``is_exact``: False if the address only resembles the real one.
+    the host. ``is_exact``: False if the address only resembles the real one. ``version``: of IP.
     """
 
     port: str
@@ -53,6 +55,7 @@ class Path:
     address: str = ''
     out: str = ''
     is_exact: bool = True
+    version: int = 4
 
 
 class _Step(NamedTuple):
@@ -67,7 +70,7 @@ def fingerprint(firewall: Firewall, path: Path, interfaces: Mapping[str, Sequenc
                 members: Collection[str] = ()) -> str:
     """Identifies who may connect. '' if everybody may.
 
-    :param interfaces: {interface that leads to other machines: its IPv4 addresses}.
+    :param interfaces: {interface that leads to other machines: its addresses of that version}.
     :param members: addresses of the fleet's hosts. Each host lists the others, not itself.
     """
     found, open_, known = set(), set(), frozenset(members)
@@ -103,7 +106,7 @@ def _hooks(firewall: Firewall, path: Path, interface: str,
            address: str, members: frozenset[str]) -> Iterator[tuple[_Step, ...]]:
     number, _slash, protocol = path.port.partition('/')
     arriving = {
-        rules.FAMILY: 'ipv4', rules.PROTOCOL: protocol, rules.DIRECTION: 'original',
+        rules.FAMILY: 'ipv%d' % path.version, rules.PROTOCOL: protocol, rules.DIRECTION: 'original',
         rules.IN: interface, rules.OUT: '', rules.STATE: 'new', rules.ADDRESS_TYPE: 'local',
         rules.ORIGINAL_DESTINATION: address, rules.DESTINATION: address,
         rules.ORIGINAL_PORT: number, rules.PORT: number}
@@ -181,8 +184,8 @@ class _Walk:
     def _holds(self, match: Match) -> bool:
         values = match.values
         if match.key == rules.DESTINATION and not self.is_exact:
-            values = tuple(each for each in values
-                           if len(_span(each)) >= _POOL or each in _SMALL_POOLS)
+            values = tuple(each for each in values if each in _SMALL_POOLS or (
+                _span(each).stop - _span(each).start >= (_POOL_V6 if ':' in each else _POOL)))
         return _has(match.key, self.packet.get(match.key, ''), values) != match.negated
 
 
@@ -285,10 +288,11 @@ def _plain(value: str) -> str:
 
 @lru_cache(maxsize=4096)
 def _span(value: str) -> range:
-    """The numbers of a port, an IPv4 network or a range of them. Empty for other texts."""
+    """The numbers of a port, a network or a range of them. Empty for other texts."""
     try:
-        ends = [(int(each),) if each.isdigit() else ipaddress.IPv4Network(each, strict=False)
+        ends = [(int(each),) if each.isdigit() else ipaddress.ip_network(each, strict=False)
                 for each in value.split('-')]
     except ValueError:
         return range(0)
-    return range(int(ends[0][0]), int(ends[-1][-1]) + 1)
+    offset = _V6 if ':' in value else 0
+    return range(offset + int(ends[0][0]), offset + int(ends[-1][-1]) + 1)
