@@ -184,17 +184,19 @@ def test_an_upgrade_loses_nothing(old_fleet: Fleet, release: str) -> None:
     before = old_fleet.until(lambda: _state(old_fleet), "answers of all hosts")
     assert before["put aside"]["up-moved"] == before["data"]["up-moved"] == "the data of up-moved\n"
     urls = [f"http://{hosts.address(number)}:8080/" for number in (1, 2, 3)]
+    choice = ("-e", "ringfleet_tunnel_port=0") if release == "f63470f" else ()
+    if choice:
+        code, output = old_fleet.playbook("upgrade")
+        assert (code != 0, "up-web: their ports would need the tunnel" in output) == (True, True), output
     with Visitors(urls, pause_s=0.5 if MIXED_S else 0.05) as visitors:
         if MIXED_S:
-            code, output = old_fleet.playbook("upgrade", "-e", f"ringfleet_target={old_fleet[2].name}")
+            code, output = old_fleet.playbook("upgrade", *choice, "-e", f"ringfleet_target={old_fleet[2].name}")
             assert code == 0, output
             _work_together(old_fleet, MIXED_S)
             old_fleet[1].sh("ringfleet", "move", "up-moved", before["rows"]["up-moved"]["owner"], check=False)
             before = old_fleet.until(lambda: _state(old_fleet), "answers of all hosts")
-        code, output = old_fleet.playbook("upgrade", drill=True)
-        assert code == 0, output
-        # With a blocked tunnel the drill fails, which must be only a warning.
-        assert ("[WARNING]: The drill of" if release == "f63470f" else " UTC passed in ") in output, output
+        code, output = old_fleet.playbook("upgrade", *choice, drill=True)
+        assert (code, " UTC passed in " in output) == (0, True), output
         old_fleet.until(lambda: _versions(old_fleet) == {VERSION}, "all hosts to report the new version")
     assert old_fleet.until(lambda: _state(old_fleet), "answers of all hosts") == before
     old_fleet.until(lambda: all(_is_in_the_ledger(old_fleet, name) for name in APPLICATIONS[1:]), "the ledger")
@@ -204,6 +206,10 @@ def test_an_upgrade_loses_nothing(old_fleet: Fleet, release: str) -> None:
         assert replicas <= _replicas(old_fleet)
         assert f"moved to {old_fleet[1].name}" in _placeholder(old_fleet)
     assert (visitors.failed, min(visitors.visits.values()) > 0) == ([], True)
+    if choice:
+        code, output = old_fleet.playbook("upgrade", drill=True)
+        # With a blocked tunnel the drill fails, which must be only a warning.
+        assert (code, "[WARNING]: The drill of" in output) == (0, True), output
     old_fleet.until(lambda: _answers_by_name(old_fleet[2]), "an answer by name on another host")
     code, output = old_fleet.playbook("upgrade", drill=True)
     assert (code, set(old_fleet.changes(output).values()), "The drill of" in output) == (0, {0}, False), output

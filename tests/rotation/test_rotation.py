@@ -72,6 +72,7 @@ def test_the_files_of_a_removed_host_open_nothing(operator, fleet, shop, tmp_pat
     fleet.until(lambda: "down" in {each["state"] for each in fleet[1].call("host.info")["hosts"]}, "the vote")
     assert "ringfleet.core.exit" in operator.run("rotate", fails=True)
     assert "ringfleet.core.rotate" in operator.run("exit", ringfleet_target=stolen.name, ringfleet_dead=True, ringfleet_disarm=True)
+    fleet.until(lambda: held.connection.poll() is not None, "the end of its SSH session")
     inventory.write([each.name for each in fleet.hosts])
     with undisturbed(fleet, shop):
         operator.run("rotate")

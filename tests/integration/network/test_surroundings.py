@@ -118,3 +118,34 @@ def test_compose_changes_no_application_after_one_with_another_image_has_arrived
             before = host.inspect(f"{project}-web-1")["Id"]
             host.sh("sh", "-c", f"cd /srv/{project} && docker compose up -d")
             assert (host.inspect(f"{project}-web-1")["Id"], host.run_in(before, "cat /version").strip()) == (before, version)
+
+
+def test_the_port_of_a_database_is_passed_on_only_for_private_addresses(fleet, name, projects, stack):
+    """The third host is the client, with an address that the lab does not count as a member's."""
+    public, server = "203.0.113.9", ["/bin/busybox", "httpd", "-f", "-p", "5432", "-h", "/www"]
+    shell(fleet[3], f"ip address add {public}/32 dev lo")
+    stack.callback(shell, fleet[3], f"ip address del {public}/32 dev lo")
+    for host in fleet.hosts[:2]:
+        shell(host, f"ip route add {public} via {hosts.address(3)}")
+        stack.callback(shell, host, f"ip route del {public}")
+
+    def answers(number):
+        return shell(fleet[3], f"curl -so /dev/null -m 5 --interface {public} http://{hosts.address(number)}:{PORT}/; echo $?").strip() == "0"
+
+    projects.up(fleet[1], name, compose(ports=[f"{PORT}:5432"], entrypoint=server))
+    fleet.until(lambda: is_open(2) and answers(1), "answers for a private address, and on the database's own host")
+    assert not answers(2)
+    projects.write(fleet[1], name, compose(ports=[f"{PORT}:5432"], entrypoint=server, labels={**MANAGED, "ringfleet.mesh.clients": "all"}))
+    shell(fleet[1], f"cd /srv/{name} && docker compose up -d")
+    fleet.until(lambda: answers(2), "an answer for a public address")
+
+
+def test_a_rule_for_ipv6_alone_protects_a_port(fleet, name, projects, stack):
+    rule = f"INPUT -p tcp --dport {PORT} ! -s 2001:db8::/32 -j DROP"
+    for host in (fleet[1], fleet[3]):
+        shell(host, f"ip6tables -I {rule}")
+        stack.callback(shell, host, f"ip6tables -D {rule}")
+    projects.up(fleet[1], name, compose(ports=[f"{PORT}:80"]))
+    lacks = f"lacks the firewall rules that protect port {PORT}/tcp for IPv6"
+    fleet.until(lambda: lacks in shell(fleet[2], "ringfleet ports") and is_open(3), "the other hosts to know the port")
+    assert (is_open(2), lacks in shell(fleet[1], f"ringfleet move {name} {fleet[2].name}")) == (False, True)

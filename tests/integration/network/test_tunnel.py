@@ -1,17 +1,17 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An application sees the address of its client, whichever host the client asked, unless a firewall blocks the tunnel."""
+"""An application sees the address of its client, whichever host the client asked. Nothing is passed on outside of the tunnel."""
 
 from __future__ import annotations
 
 import http.client
-import typing
+from contextlib import ExitStack
 
 import pytest
 from lab import hosts
 
-from integration.fleet import Fleet, Host
+from integration.fleet import IMAGE, Fleet, Host
 
 PORT = 18970
 # The lab's network has the address of this machine.
@@ -29,11 +29,11 @@ def application(fleet: Fleet, name: str) -> str:
     return name
 
 
-def seen(fleet: Fleet) -> list[str]:
+def seen(fleet: Fleet, timeout_s: float = 20) -> list[str]:
     """The address from which the application sees this machine, for each host that is asked."""
     found = []
     for number in range(1, len(fleet.hosts) + 1):
-        conn = http.client.HTTPConnection(hosts.address(number), PORT, 20)
+        conn = http.client.HTTPConnection(hosts.address(number), PORT, timeout_s)
         try:
             conn.request("GET", "/cgi-bin/client")
             found.append(conn.getresponse().read().decode().rpartition("ffff:")[2].strip("[]"))
@@ -43,15 +43,6 @@ def seen(fleet: Fleet) -> list[str]:
         finally:
             conn.close()
     return found
-
-
-@pytest.fixture
-def firewall(fleet: Fleet) -> typing.Iterator[None]:
-    """The second host drops what other hosts send through the tunnel."""
-    rule = ("INPUT", "-p", "udp", "--dport", "9045", "-j", "DROP")
-    fleet[2].sh("iptables", "-I", *rule)
-    yield
-    fleet[2].sh("iptables", "-D", *rule, check=False)
 
 
 @pytest.mark.usefixtures("application")
@@ -70,10 +61,36 @@ def test_all_cpus_receive_from_the_tunnel(fleet: Fleet) -> None:
     fleet.until(lambda: all(cpus(host) == int(host.sh("nproc")) for host in fleet.hosts), "receive packet steering")
 
 
-@pytest.mark.usefixtures("application", "firewall")
-def test_a_blocked_tunnel_is_reported_and_connections_work_without_it(fleet: Fleet) -> None:
-    fleet.until(lambda: seen(fleet)[1] == hosts.address(2), "the address of the second host")
-    text = f"the tunnel to {fleet[2].name}"
-    fleet.until(lambda: any(text in each for each in fleet[1].call("watcher.status")["own_problems"]), "a problem in the status")
-    fleet[2].sh("iptables", "-D", "INPUT", "-p", "udp", "--dport", "9045", "-j", "DROP")
+def masters(fleet: Fleet) -> list[Host]:
+    return [host for host in fleet.hosts if f" {hosts.VIRTUAL_IP}/" in host.sh("ip", "address")]
+
+
+@pytest.mark.usefixtures("application")
+def test_a_host_with_a_blocked_tunnel_passes_nothing_on_and_gives_up_the_virtual_address(fleet: Fleet) -> None:
     fleet.until(lambda: set(seen(fleet)) == {CLIENT}, "the address of the client on all hosts")
+    if fleet.until(lambda: masters(fleet), "a master") == [fleet[1]]:
+        fleet[1].sh("systemctl", "restart", "ringfleet-address")
+    (master,) = fleet.until(lambda: [each for each in masters(fleet) if each is not fleet[1]], "another master than the owner")
+    rule = ("INPUT", "-p", "udp", "--dport", "9045", "-j", "DROP")
+    with ExitStack() as stack:
+        master.sh("iptables", "-I", *rule)
+        stack.callback(master.sh, "iptables", "-D", *rule)
+        fleet.until(lambda: [each is master for each in masters(fleet)] == [False], "another host to take the virtual address")
+        assert ["timed out" in each for each in seen(fleet, 3)] == [host is master for host in fleet.hosts]
+        text = f"the tunnel to {master.name}"
+        fleet.until(lambda: any(text in each for each in fleet[1].call("watcher.status")["own_problems"]), "a problem in the status")
+    fleet.until(lambda: set(seen(fleet)) == {CLIENT}, "the address of the client on all hosts")
+    fleet.until(lambda: master.sh("cat", "/var/lib/ringfleet/cannot-forward").strip() == "0", "the host to take part in elections again")
+
+
+@pytest.mark.usefixtures("application")
+def test_connections_of_hosts_and_containers_are_encrypted(fleet: Fleet, name: str) -> None:
+    fleet.until(lambda: set(seen(fleet)) == {CLIENT}, "the address of the client on all hosts")
+    with ExitStack() as stack:
+        fleet[1].sh("nft", f"table inet {name.replace('-', '_')} {{ chain plain {{ type filter hook prerouting priority -400; "
+                           f"iifname eth0 tcp dport {PORT} ip saddr {hosts.address(2)} drop; }}; }}")
+        stack.callback(fleet[1].sh, "nft", f"delete table inet {name.replace('-', '_')}")
+        url = f"http://%s:{PORT}/cgi-bin/client"
+        answers = [fleet[2].sh("curl", "-sS", "-m", "20", url % each) for each in ("127.0.0.1", hosts.address(2))]
+        answers.append(fleet[2].docker("run", "--rm", IMAGE, "/bin/busybox", "wget", "-qO-", url % "172.17.0.1"))
+    assert [hosts.address(2) in each for each in answers] == [True] * 3

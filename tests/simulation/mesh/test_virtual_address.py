@@ -6,6 +6,8 @@
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils import settings
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import ConfigError
+from simulator.fake_images import image_of
+from simulator.fixtures.surroundings import run
 from simulator.fleet import Fleet
 
 CLOUD = {"virtual_ip": "203.0.113.7/32", "virtual_ip_unicast": True, "virtual_ip_command": ["/bin/claim"]}
@@ -75,3 +77,36 @@ def test_a_failure_is_a_problem_without_the_output_until_a_claim_succeeds(fleet)
 def test_settings_that_cannot_work_are_refused(wrong, text):
     with pytest.raises(ConfigError, match=text):
         settings.from_dict({"host": "h1", "address": "10.0.0.1", "contact_points": ["10.0.0.1"], **CLOUD, **wrong})
+
+
+def eligible(fleet):
+    return [name for name, host in fleet.hosts.items() if host.keepalived.is_eligible]
+
+
+def publish(fleet, *names):
+    """Each of these hosts runs an application with a port of its own."""
+    fleet.pace.may_rest = False
+    for name in names:
+        fleet[name].engine.add_image(image_of("web:1"))
+        run(fleet[name], f"web-{name}", f"808{name[1]}")
+    fleet.run(15)
+
+
+def test_a_host_that_cannot_forward_gives_up_the_address_until_it_can(fleet):
+    publish(fleet, "h2")
+    fleet["h1"].tunnel.blocked.add("h2")
+    fleet.run(10)
+    assert eligible(fleet) == ["h1", "h2", "h3"]
+    fleet.run(15)
+    assert (eligible(fleet), fleet["h1"].keepalived.has_address) == (["h2", "h3"], False)
+    fleet["h1"].tunnel.blocked.clear()
+    fleet.run(10)
+    assert eligible(fleet) == ["h1", "h2", "h3"]
+
+
+def test_the_best_hosts_keep_the_address_if_none_reaches_all_ports(fleet):
+    publish(fleet, "h1", "h2", "h3")
+    fleet["h1"].tunnel.lacks = "the kernel has no WireGuard"
+    fleet["h1"].boot()
+    fleet.run(60)
+    assert eligible(fleet) == ["h2", "h3"]

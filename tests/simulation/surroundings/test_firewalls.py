@@ -114,3 +114,17 @@ def test_a_rule_for_the_address_of_a_container_counts_while_that_is_stopped():
     fleet["h1"].engine.stop("db", 1)
     fleet.run(15)
     assert LACKS in command(fleet["h1"], "move", "db", "h2")[1]
+
+
+@pytest.mark.parametrize(("with_ipv6", "with_rules", "expected"), [
+    ("h1 h2 h3", "h1 h3", ["", "", "h1"]), ("h1 h3", "h1 h3", ["", "h1", "h1"]), ("h2 h3", "h1", ["", "h1", "h1"])])
+def test_a_rule_for_ipv6_alone_protects_a_port_from_hosts_that_have_ipv6(with_ipv6, with_rules, expected):
+    fleet = new_fleet()
+    for name in with_ipv6.split():
+        fleet[name].local_host.ipv6 = {"eth0": (f"2001:db8::{name[1]}",)}
+    for name in with_rules.split():
+        fleet[name].local_host.set_rules(RULE.replace("192.0.2.0/24", "2001:db8:7::/48"), version=6)
+    run(fleet["h1"], "db")
+    fleet.run(30)
+    assert routes(fleet) == expected
+    assert ("h2 lacks the firewall rules that protect port 8080/tcp for IPv6" in command(fleet["h1"], "move", "db", "h2")[1]) == (not expected[1])

@@ -264,3 +264,25 @@ def test_a_resumed_copy_takes_both_snapshots_of_one_point(world):
     world.storage.places["s3:new"][1].append(twin)
     world.rotate()
     assert point("real") in world.storage.places["s3:new"][1]
+
+
+@pytest.mark.parametrize(("password", "later", "evidence"), [
+    ("", (NEW,), "the password of generation 2"), ("own", (NEW,), "the record of generation 2"), ("own", (), "a rotation to another secret")])
+def test_a_new_ring_recognises_former_keys_by_the_repository_outside(world, password, later, evidence):
+    offsite = Offsite("s3:new", password)
+    outdated = replace(world.request, generation=1, keys=OLD, later=later, offsite=offsite)
+    assert joining.outdated(outdated) == {"evidence": "", "failure": ""}
+    world.rotate(offsite=offsite)
+    assert evidence in joining.outdated(outdated)["evidence"]
+    assert joining.outdated(replace(world.request, offsite=offsite)) == {"evidence": "", "failure": ""}
+
+
+def test_a_new_ring_recognises_former_keys_by_the_disk_of_a_host(world):
+    world.rotate()
+    joining.adopt(replace(world.request, lineage=world.row.lineage))
+    assert "generation 2" in joining.outdated(replace(world.request, generation=1, keys=OLD, later=(NEW,), offsite=None))["evidence"]
+
+
+def test_a_repository_that_cannot_be_read_is_named(world):
+    world.storage.down = "s3:new"
+    assert joining.outdated(world.request) == {"evidence": "", "failure": "503"}

@@ -277,3 +277,54 @@ def test_the_tunnel_finds_filtered_interfaces_beside_rules_of_nft(network, famil
     nft 'add rule {family} filter ts-forward iifname != "ens*" drop'""")
     with network.inside("host"):
         assert Device().filtered() - {"docker0"} == {"eth0", "eth1", "ens+"}
+
+
+HOST_V6, STRANGER_V6, CONTAINER_V6 = "fd98::1", "fd98::9", "fd17::2"
+FORWARDED_V6, PROXIED_V6 = Path("15432/tcp", 5432, CONTAINER_V6, "docker0", version=6), Path("9100/tcp", version=6)
+DOCKER_V6 = f"""nft flush ruleset
+ip6tables -t nat -A PREROUTING -p tcp --dport 15432 -j DNAT --to [{CONTAINER_V6}]:5432
+ip6tables -N DOCKER-USER; ip6tables -A FORWARD -j DOCKER-USER
+"""
+USER_V6 = "ip6tables -A DOCKER-USER"
+
+
+@pytest.fixture(scope="module")
+def network_v6():
+    with Network("rflab-firewall6", {"host": (f"{HOST_V6}/64",), "stranger": (f"{STRANGER_V6}/64",)}) as made:
+        made.attach("host", "docker0", ("fd17::1/64",), "db", (f"{CONTAINER_V6}/64",))
+        for where, port in (("db", "5432"), ("host", "9100")):
+            made.start(where, LISTEN.replace("backlog", "family=socket.AF_INET6, backlog"), port)
+        yield made
+
+
+def fingerprint_v6(network, rules, path=FORWARDED_V6):
+    network.on("host", "sh", "-ec", DOCKER_V6 + rules)
+    with network.inside("host"):
+        host = Host()
+        return fingerprint(host.firewall().ipv6, path, host.facts().ipv6)
+
+
+@pytest.mark.parametrize(("rules", "path", "is_protected"), [
+    ("", FORWARDED_V6, False), ("", PROXIED_V6, False),
+    (f"{USER_V6} -i eth0 ! -s 2001:db8::/32 -j DROP", FORWARDED_V6, True),
+    (f"{USER_V6} -d fd17::/64 -p tcp --dport 5000:6000 -j DROP", FORWARDED_V6, True),
+    (f"{USER_V6} -d fd18::/64 -j DROP; {USER_V6} -m rt --rt-type 0 -j DROP; {USER_V6} -s 2001:db8::66 -j DROP", FORWARDED_V6, False),
+    ("ip6tables -A INPUT -p tcp --dport 9100 ! -s 2001:db8::1 -j DROP", PROXIED_V6, True),
+    ("iptables -A FORWARD -j DROP", FORWARDED_V6, False),
+    (nft("tcp dport 5432 ip6 saddr != 2001:db8::/32 drop"), FORWARDED_V6, True),
+    (nft("tcp dport 5432 drop").replace("inet", "ip6"), FORWARDED_V6, True),
+    (nft("tcp dport 5432 drop").replace("inet", "ip"), FORWARDED_V6, False),
+    (nft("tcp dport 5432 ip saddr != 192.0.2.0/24 drop"), FORWARDED_V6, False),
+])
+def test_a_port_is_protected_for_ipv6_if_a_stranger_cannot_connect(network_v6, rules, path, is_protected):
+    assert bool(fingerprint_v6(network_v6, rules, path)) == is_protected
+    with network_v6.inside("stranger"), socket.socket(socket.AF_INET6) as conn:
+        conn.settimeout(0.2 if is_protected else 60)
+        assert (conn.connect_ex((HOST_V6, int(path.port.partition("/")[0]))) == 0) != is_protected
+
+
+def test_the_clients_that_rules_for_ipv6_admit_are_compared(network_v6):
+    office = "set office { type ipv6_addr; flags interval; elements = { %s }; }"
+    found = [fingerprint_v6(network_v6, rules) for rules in (
+        f"{USER_V6} ! -s 2001:db8:1::/48 -j DROP", *(nft("ip6 saddr != @office drop", more=office % each) for each in ("2001:db8:1::/48", "2001:db8:2::/48")))]
+    assert found[0] == found[1] != found[2]

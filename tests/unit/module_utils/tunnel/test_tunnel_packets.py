@@ -198,7 +198,7 @@ def test_a_private_port_is_passed_on_only_for_private_addresses(fleet: Fleet, ve
         for host in ("h1", "h2"):
             fleet.network.on(host, "ip", "route", "add", client, "via", CLIENT[version])
     fleet.open()
-    assert is_answered(fleet, entry[version], own=client)
+    assert [ask(connected(fleet.network, each[version], own=client)) for each in (entry, owner)] == [client] * 2
     fleet.load("h1", owner, private=PUBLISHED)
     assert [is_answered(fleet, each[version], own=client) for each in (entry, owner)] == [passes, True]
 
@@ -229,7 +229,7 @@ def test_a_host_that_the_application_has_left_passes_connections_on(fleet: Fleet
     count_plain(fleet)
     conn = connected(fleet.network, ROWS["h1"].address, kind)
     assert ([ask(conn), ask(conn, 1400)], plain(fleet)) == ([CLIENT[0]] * 2, 0)
-    assert [ask(connected(fleet.network, ROWS["h1"].address, kind, host=host)) for host in ("h1", "h2")] == [ROWS["h1"].address, ROWS["h1"].address]
+    assert [ask(connected(fleet.network, ROWS["h1"].address, kind, host=host)) for host in ("h1", "h2")] == [ROWS["h1"].address, ROWS["h3"].address]
 
 
 @pytest.mark.parametrize("version", [0, pytest.param(1, marks=pytest.mark.extended)])
