@@ -56,7 +56,8 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 
-COMMANDS = ['adopt', 'begin', 'check', 'copy', 'find', 'finish', 'outdated', 'report', 'seal', 'turn']
+COMMANDS = ['adopt', 'begin', 'check', 'copy', 'find', 'finish', 'outdated', 'report', 'seal',
+            'turn']
 PYTHON = '/opt/ringfleet/venv/bin/python'
 
 

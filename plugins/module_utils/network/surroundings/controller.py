@@ -270,7 +270,8 @@ class Surroundings:
         rows, passed_on = self._last_pass.view.rows, self._passed_on()
         found = {name: [{'subject': each.subject, 'text': each.text}
                         for each in dependencies.unmet(its, passed_on)
-                        if not dependencies.is_pin(each) and each.kind not in (OWNER, *PRIVATE_PORTS)]
+                        if not dependencies.is_pin(each)
+                        if each.kind not in (OWNER, *PRIVATE_PORTS)]
                  for name, its in sorted(self._read().items())
                  if name in rows and rows[name].owner and (not hosts or rows[name].owner in hosts)}
         return {name: its for name, its in found.items() if its}

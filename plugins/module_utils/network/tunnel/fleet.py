@@ -62,8 +62,8 @@ class KnownFleet:
         hosts = {row.host for row in self.hosts()
                  if row.host in closed and self._detector.judgement(row).alive}
         rows = list(self._last_pass.view.rows.values()) if hosts else []
-        return len({port for row in rows if row.owner in hosts for port in row.ports}
-                   - {port for row in rows if row.owner not in hosts for port in row.ports})
+        reached = {port for row in rows if row.owner not in hosts for port in row.ports}
+        return len({port for row in rows for port in row.ports} - reached)
 
     def fewest_unreached(self) -> int | None:
         """The same of the best other host that can take the virtual address, if there is one."""
