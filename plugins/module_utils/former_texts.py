@@ -27,6 +27,7 @@ _CODES = {
     'unreachable': 'guard-unreachable', 'in maintenance': 'host-in-maintenance',
     'not judged': 'host-not-judged', 'Docker has not answered': 'docker-silent',
     'the tunnel to the other hosts': 'tunnel-failed', 'ringfleet_ping_url': 'ping-failed',
+    'the tunnel to ': 'tunnel-blocked',
     r'\d+ more problems': 'more-problems', 'if ': 'failover-impossible',
     'no failover': 'no-tolerance'}
 
