@@ -104,7 +104,7 @@ member_ring_config:
   port: "{{ member_native_port }}"
   datacenter: "{{ member_datacenter }}"
   ring: "{{ member_ring }}"
-  timeout: "{{ member_start_timeout }}"
+  timeout: "{{ member_start_timeout | int }}"
 
 member_guard_modules: [main, contact, fence, freezer, orders, processes]
 member_guard_files: "{{ member_guard_modules | map('regex_replace', '^(.*)$', role_path ~ '/../../plugins/module_utils/guard/\\1.py') }}"
