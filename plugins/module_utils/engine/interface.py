@@ -21,6 +21,7 @@ class Summary:
     ``created``: in Unix seconds. ``networks``: names of the networks that it is or was attached to. ``mounts``: paths of its host that it mounts.
     ``ports``: those that it publishes now, except on loopback addresses, such as ``8080/tcp``. ``bindings``: all of them, such as ``0.0.0.0:8080/tcp``.
     ``addresses``: {network: its IPv4 address there}. ``image``: the id of the image if its name is gone or belongs to another one.
+    ``has_unlisted_mounts``: Docker lists the anonymous volumes of an image without their paths, also after ``--volumes-from``.
     """
     id: str
     name: str
@@ -34,6 +35,7 @@ class Summary:
     ports: tuple = ()
     bindings: tuple = ()
     addresses: dict = field(default_factory=dict)
+    has_unlisted_mounts: bool = False
 
 
 def summary_of(listed):
@@ -47,7 +49,8 @@ def summary_of(listed):
                    tuple(mount['Source'] for mount in listed.get('Mounts') or () if mount.get('Source')),
                    tuple(sorted({port for address, port in ports if not address.startswith(('127.', '::1'))})),
                    tuple(sorted({'%s:%s' % each for each in ports})),
-                   {name: each['IPAddress'] for name, each in networks.items() if each and each.get('IPAddress')})
+                   {name: each['IPAddress'] for name, each in networks.items() if each and each.get('IPAddress')},
+                   any(mount.get('Type') == 'volume' and not mount.get('Source') for mount in listed.get('Mounts') or ()))
 
 
 def without_helpers(summaries):

@@ -217,7 +217,7 @@ class Runner:
                 self._log.info('container %s ended with exit code %d, and stays down by its '
                                'restart policy %s', down.name, down.exit_code, down.policy)
                 if down.exit_code:
-                    self._stops.give_up(each['Id'])
+                    self._workloads.restarts.keep({}, {each['Id']: each['State']['StartedAt']})
                 self._restarts.drop(each['Id'])
                 self._record_stop(workload, down.name)
             elif action is Action.START and not (may_be_stopping and self._waiting.get(down.name)):

@@ -87,9 +87,6 @@ class Stops:
         self._seen: dict[str, int] = dict(self._written['seen'])
         self._own: dict[str, int] = dict(self._written['own'])
         self._interrupted: dict[str, int] = dict(self._written['interrupted'])
-        # The same: when the fleet left it down after a crash, as its restart policy says.
-        self._given_up: dict[str, int] = dict(known.get('given_up', {}))
-        self._written['given_up'] = dict(self._given_up)
         self._inherited = set(self._own)
         self.before_boot = {ident for ident, at in self._seen.items() if at < self.booted_at()}
         self._runs: dict[str, _Run] = {}
@@ -120,7 +117,7 @@ class Stops:
             self._seen[event.id] = now
             self._stopping.pop(event.name, None)
         # The event may be older than the stop: events wait in a queue, and are repeated.
-        for stops in (self._own, self._interrupted, self._given_up):
+        for stops in (self._own, self._interrupted):
             if event.id in stops and not is_before(event.at_ms, stops[event.id], now):
                 del stops[event.id]
 
@@ -166,8 +163,6 @@ class Stops:
                               if (self.ended_at(ident) or since) <= since)
             self._interrupted = {ident: at for ident, at in self._interrupted.items()
                                  if ident in present}
-            self._given_up = {ident: at for ident, at in self._given_up.items()
-                              if ident in present and ident not in running}
             # The former watcher's stop has been undone, and no event may tell that any more.
             for ident in self._inherited.intersection(running) | (self._inherited - set(present)):
                 self._inherited.discard(ident)
@@ -180,8 +175,7 @@ class Stops:
             before, seen = self._written['seen'], self._seen
             is_old = any(at - before.get(ident, 0) >= _REFRESH_MS for ident, at in seen.items())
             found = {'seen': dict(seen) if is_old or seen.keys() != before.keys() else before,
-                     'own': dict(self._own), 'interrupted': dict(self._interrupted),
-                     'given_up': dict(self._given_up)}
+                     'own': dict(self._own), 'interrupted': dict(self._interrupted)}
             if found == self._written:
                 return
             self._files.write_record(_RECORD, found)
@@ -214,16 +208,7 @@ class Stops:
                 stops.update(dict.fromkeys(idents, self._clock.wall()))
             self.save()
 
-    def give_up(self, ident: str) -> None:
-        """A container has failed and stays down. Its row cannot tell that from a person's stop."""
-        with self._lock:
-            self._given_up[ident] = self._clock.wall()
-
     # -- questions --------------------------------------------------------------------------------
-
-    def is_given_up(self, ident: str) -> bool:
-        """Whether a container has not been started since ``give_up``."""
-        return ident in self._given_up
 
     def stopper(self, container: Inspected, project: Sequence[Inspected] = ()) -> Stopper:
         """Who stopped an inspected container that is down. :param project: all of its project."""

@@ -169,7 +169,7 @@ class LocalData:
         def reaching(sources):
             return {source for source in sources if source and any(source == '/' or overlap(path, self._real(source)) for path in paths)}
 
-        for each in (each for each in others if reaching(each.mounts)):
+        for each in (each for each in others if reaching(each.mounts) or each.has_unlisted_mounts):
             try:
                 inspected = self._engine.inspect(each.id)
             except NoSuchContainer:

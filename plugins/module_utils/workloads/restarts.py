@@ -4,7 +4,8 @@
 """Keeps the restart policies that users gave to containers under a lease.
 
 Docker has "no" for these. So this host has each policy in a record, by the id of its container,
-and other hosts get it with the creation request.
+and other hosts get it with the creation request. The same goes for the containers that have failed
+and stay down by their policy: a row cannot tell that from a person's stop.
 """
 
 from __future__ import annotations
@@ -18,14 +19,15 @@ from ..engine import restart_policy
 from ..engine.create_request import labels_of, name_of
 from ..engine.interface import Inspected
 from ..engine.labels import is_true
+from ..engine.layer import NEVER
 from ..engine.restart_policy import Role
 from ..errors import FilesError
 from ..lib.files.record import RecordFiles
 from ..names import LABEL_EXCLUSIVE, LABEL_PROJECT, LABEL_SERVICE, LABEL_STANDBY
 from .start_order import jobs_of
 
-# Of the policy in the creation request of a container.
-KEY = 'restart'
+# In the creation request of a container.
+_POLICY, _HAS_FAILED = 'restart', 'has_failed'
 _RECORD = 'restart-policies'
 Declared = Callable[[Sequence[Inspected]], Mapping[str, str]]
 
@@ -41,31 +43,46 @@ class Restarts:
         self._files = files
         self._declared = declared
         self._lock = lock()
-        self._kept: dict[str, str] = dict(files.read_record(_RECORD))
-        self._written = self._kept
+        known = files.read_record(_RECORD)
+        self._kept: dict[str, str] = known.get('policies', {})
+        # {id of a container: the start of its run that has failed}
+        self._failed: dict[str, str] = known.get('failed', {})
+        self._written = {'policies': self._kept, 'failed': self._failed}
         # Ids of the containers for which Compose has not been able to tell.
         self._unknown: set[str] = set()
 
-    def keep(self, policies: Mapping[str, str]) -> None:
-        """Keep {id of a container: policy}."""
+    def keep(self, policies: Mapping[str, str], failed: Mapping[str, str] | None = None) -> None:
+        """Keep {id of a container: policy}, and {id: the start of a run that has failed}."""
         with self._lock:
             self._kept = {**self._kept, **policies}
+            self._failed = {**self._failed, **(failed or {})}
         # A full disk must not keep a lease from beginning. The runner saves again, and reports it.
         with suppress(FilesError):
             self.save()
 
+    def created(self, requests: Mapping[str, Mapping[str, Any]]) -> None:
+        """Keep what ``for_request`` has added. :param requests: by the ids of new containers."""
+        self.keep({ident: each[_POLICY] for ident, each in requests.items() if _POLICY in each},
+                  {ident: NEVER for ident, each in requests.items() if _HAS_FAILED in each})
+
+    def has_failed(self, ident: str, started: str) -> bool:
+        """Whether a container stays down after a failure. :param started: its last start."""
+        return self._failed.get(ident) == started
+
     def forget(self, ident: str) -> None:
         """A container was removed."""
         with self._lock:
-            self._kept = {each: policy for each, policy in self._kept.items() if each != ident}
+            self._kept, self._failed = ({key: each for key, each in known.items() if key != ident}
+                                        for known in (self._kept, self._failed))
             self._unknown.discard(ident)
 
     def save(self) -> None:
         """Write the record if it has changed. :raises FilesError: it cannot be written."""
         with self._lock:
-            if self._kept != self._written:
-                self._files.write_record(_RECORD, self._kept)
-                self._written = self._kept
+            content = {'policies': self._kept, 'failed': self._failed}
+            if content != self._written:
+                self._files.write_record(_RECORD, content)
+                self._written = content
 
     def ask_compose(self, containers: Sequence[Inspected], again: bool = False) -> None:
         """Read the policies that Docker cannot tell from the Compose file. This may be slow.
@@ -96,10 +113,14 @@ class Restarts:
         """{container: policy} of those whose user gave one."""
         return {name_of(each): self._given(each) for each in containers if self._given(each)}
 
-    def for_request(self, containers: Sequence[Inspected]) -> dict[str, dict[str, str]]:
+    def for_request(self, containers: Sequence[Inspected]) -> dict[str, dict[str, Any]]:
         """{container: what to add to its creation request}."""
-        given = self.given(containers) if _may_have_lease(containers) else {}
-        return {name: {KEY: policy} for name, policy in given.items()}
+        found = {name_of(each): {
+            _POLICY: self._given(each) if _may_have_lease(containers) else '',
+            _HAS_FAILED: self.has_failed(each['Id'], each['State'].get('StartedAt', NEVER)),
+        } for each in containers}
+        return {name: {key: value for key, value in each.items() if value}
+                for name, each in found.items()}
 
     def in_force(self, containers: Sequence[Inspected], are_alone: bool = False) -> dict[str, str]:
         """{container: the policy that counts}. :param are_alone: as for single containers."""
@@ -111,7 +132,7 @@ def in_force_for(request: Mapping[str, Any]) -> dict[str, str]:
     """As Restarts.in_force, for the creation request of a workload."""
     containers = request['containers']
     return _in_force({each['name']: each['config'].get('Labels') or {} for each in containers}, {
-        each['name']: each.get(KEY) or restart_policy.in_docker(each['config']['HostConfig'])
+        each['name']: each.get(_POLICY) or restart_policy.in_docker(each['config']['HostConfig'])
         for each in containers})
 
 

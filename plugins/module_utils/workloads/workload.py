@@ -17,6 +17,7 @@ from ..names import (
     LABEL_IMAGE_NAME,
     LABEL_LOG_ERRORS,
     LABEL_MANAGED,
+    LABEL_MESH_CLIENTS,
     LABEL_MOVE,
     LABEL_PREFER,
     LABEL_PROJECT,
@@ -39,7 +40,7 @@ from ..names import (
 
 # Labels that concern a single container. All others of ringfleet concern the whole workload.
 _OF_CONTAINERS = (LABEL_LOG_ERRORS, LABEL_RESTART, LABEL_RESTART_UNHEALTHY, LABEL_VOLUMES, LABEL_DOCKER, LABEL_STANDBY_BEFORE, LABEL_STANDBY_AFTER,
-                  LABEL_WAL, LABEL_WAL_KEEP)
+                  LABEL_WAL, LABEL_WAL_KEEP, LABEL_MESH_CLIENTS)
 # If a container of the project has one of these labels set, it applies to all of them.
 _ANY = (LABEL_MANAGED, LABEL_EXCLUSIVE)
 # Only in these does letter case matter.

@@ -158,7 +158,7 @@ class Workloads:
         policies = self.restarts.for_request(containers)
         return {
             'name': workload.name, **mark,
-            'containers': [dict(each, copied=copied[each['name']], **policies.get(each['name'], {})) for each in self.container_requests(containers)],
+            'containers': [dict(each, copied=copied[each['name']], **policies[each['name']]) for each in self.container_requests(containers)],
             'networks': [networks.request_of(each, containers) for each in found if networks.is_own(each, project)],
             'external_networks': [each['Name'] for each in found if not networks.is_own(each, project)],
             'creatable_networks': [networks.request_of(each, containers) for each in found if networks.can_be_created(each, project)],
@@ -262,7 +262,7 @@ class Workloads:
             ident = self.create_container(each, move, idents, ident, refs.get(each['config']['Image'], ''), image, host_names.get(each['name'], ''))
             if each['copied']:
                 self._engine.write_files(ident, base64.b64decode(each['copied']))
-        self.restarts.keep({idents[each['name']]: each[restarts.KEY] for each in request['containers'] if restarts.KEY in each and each['name'] not in staying})
+        self.restarts.created({idents[each['name']]: each for each in request['containers'] if each['name'] not in staying})
         return idents[min(each['name'] for each in request['containers'])]
 
     def create_container(self, request, move, idents, ident=None, alias='', image=None, host_name=''):

@@ -172,6 +172,7 @@ def test_a_failed_migration_is_not_repeated_elsewhere(event):
     event(fleet)
     fleet.run(60)
     assert state(fleet) != "running" and owner(fleet).engine.inspect("shop-db-1")["State"]["Status"] == "running"
+    assert WORKER in str(problems(fleet))
 
 
 @pytest.mark.parametrize(("is_job", "code"), [(True, 0), (True, 1), (False, 1)])

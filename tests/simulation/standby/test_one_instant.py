@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.data.standby.redis import save_command
+from ansible_collections.ringfleet.core.plugins.module_utils.engine.interface import summary_of
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
 from simulator.fake_images import image_of
 from simulator.fixtures import history
@@ -57,16 +58,32 @@ def test_another_container_is_paused_if_it_may_write(can_freeze, mount, paused, 
     assert ("also writable for import" in ringfleet(host, "copies")) == named
 
 
-@pytest.mark.parametrize(("mount", "counts"), [("rows:/rows", False), ("rows:/rows:ro", True)])
-def test_a_writer_that_starts_in_the_pause_voids_the_copy(mount, counts):
-    host = fleet_with()["h1"]
+@pytest.mark.parametrize("writes", [True, False])
+@pytest.mark.parametrize("is_removed", [True, False])
+def test_a_container_that_starts_in_the_pause_voids_the_copy_if_it_writes(writes, is_removed):
+    host, done = fleet_with()["h1"], []
 
-    def start():
-        if all(each.name != "import" for each in host.engine.containers()):
-            host.engine.run("import", "db:1", Binds=[mount])
+    def run_once():
+        if done:
+            return
+        done.append(host.engine.run("import", "db:1", Binds=["rows:/rows"]))
+        host.fleet.time.pass_(0.5)
+        if writes:
+            write(host, "imported")
+        if is_removed:
+            host.watcher.standby.event(host.engine.queue[-1])
+            host.engine.remove_running("import")
 
-    assert bool(copy_now(host, start)) == counts
-    assert ("container import was started" in str(host.call("standby.info")["problems"])) != counts
+    assert bool(copy_now(host, run_once)) != writes
+    assert ("container import was started" in str(host.call("standby.info")["problems"])) == writes
+
+
+def test_a_writer_is_found_although_docker_lists_its_volume_without_a_path():
+    host, seen = fleet_with()["h1"], set()
+    ident, listing = host.engine.run("import", "db:1", Binds=["rows:/rows"]), host.engine.containers
+    unlisted = summary_of({"Id": ident, "Names": ["/import"], "State": "running", "Mounts": [{"Type": "volume", "Name": "rows", "Source": ""}]})
+    host.engine.containers = lambda: [unlisted if each.id == ident else each for each in listing()]
+    assert copy_now(host, lambda: seen.add(is_paused(host, "import"))) and seen == {True}
 
 
 def test_the_copy_waits_for_a_writer_that_cannot_be_paused():

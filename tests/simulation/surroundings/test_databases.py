@@ -6,6 +6,9 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.workloads.workload import (
+    merged_labels,
+)
 from simulator.fake_images import image_of
 from simulator.fixtures.exclusive import power_off
 from simulator.fixtures.surroundings import command, new_fleet, routes
@@ -59,3 +62,7 @@ def test_an_invalid_label_is_reported_and_counts_as_private() -> None:
     fleet.run(30)
     assert seen == {True}
     assert "ringfleet.mesh.clients='everybody', which counts as private. Use all or private" in command(fleet["h2"], "status")[1]
+
+
+def test_each_service_has_a_label_of_its_own() -> None:
+    assert merged_labels({"db": {"ringfleet.mesh.clients": "all"}, "cache": {"ringfleet.mesh.clients": "private"}})[1] == ()

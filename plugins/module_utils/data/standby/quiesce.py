@@ -17,6 +17,7 @@ from ...settings import Settings
 from ...workloads.host_files import HostFiles
 from ...workloads.workloads import Workloads
 from . import redis
+from .received import now_ns
 
 # Name of the record with the ids of the containers that Docker has paused.
 _RECORD = 'paused'
@@ -48,6 +49,8 @@ class Quiescer:
         self._pause = None
         # Why the last pause has ended early.
         self._ended = ''
+        # Names of the containers that have started during the present pause.
+        self._started = ()
 
     @contextlib.contextmanager
     def commands(self, containers):
@@ -114,12 +117,15 @@ class Quiescer:
                 raise EngineError(self._ended)
             now = {each.id: each for each in self._engine.containers()}
             started = [name_of(each) for each in containers if each['Id'] not in now or now[each['Id']].state != states[each['Id']]]
-            new = [each for each in now.values() if each.id not in known and each.state != 'created']
-            started += map(name_of, self._workloads.data.writers(data, own, new)[0] if new else ())
             if started or controls and not self._freezer.has_held():
                 raise EngineError('%s was started while its data was copied' % ('container ' + started[0] if started else 'a container'))
+            # A container may have come and gone, so only the files can tell whether it has written.
+            others = sorted({*self._started, *(each.name for each in now.values() if each.id not in known)})
+            if others and any(self._workloads.data.has_changed(each, path, frozen_ns) for each in data if (path := each.on_host(own))):
+                raise EngineError('container %s was started while its data was copied, and the data has changed' % others[0])
 
         self._records.write_record(_RECORD, {'containers': by_docker})
+        self._started = ()
         try:
             for each in running:
                 if each['Id'] in by_docker:
@@ -129,6 +135,7 @@ class Quiescer:
                 self._freezer.freeze(controls, limit_s + _GUARD_S)
             if self._pause is None:
                 raise EngineError(self._ended)
+            frozen_ns = now_ns(self._clock)
             yield check, agents
         finally:
             self._pause = None
@@ -161,6 +168,8 @@ class Quiescer:
         pause = self._pause
         if pause is not None and event.action == 'kill' and event.id in pause[1]:
             self._end(pause, 'a container got a signal while its data was copied')
+        elif pause is not None and event.action == 'start':
+            self._started += (event.name,)
 
     def _end(self, pause, why):
         self._ended, self._pause = why, None

@@ -389,6 +389,8 @@ class Reconciler:
     def record_stop(self, workload, name):
         """Record that a container of a Workload stays stopped."""
         self._desired_state.write(self._last_pass.view.rows, workload, (name,))
+        # Its creation request says whether it has failed.
+        self._inspector.forget(workload.id)
         self._last_pass.dirty = True
 
     def _confirm_stops(self, rows, managed):
