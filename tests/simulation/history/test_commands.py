@@ -74,7 +74,7 @@ def test_a_rollback_right_after_a_deployment_goes_back_one_version(fleet):
 def test_the_commands_of_the_manual_work(fleet):
     text = "".join((ROOT / "docs" / page).read_text(encoding="utf-8") for page in ("backup.md", "recover.md"))
     for line in dict.fromkeys(re.findall(r"(?:^ {4}|`)ringfleet ((?:backup|restore|rollback|password)[^`\n]*)", text, re.MULTILINE)):
-        words = [{"2 hours ago": "1 minute ago", "yesterday": "today"}.get(each, each) for each in shlex.split(line)]
+        words = [{"2 hours ago": "1 minute ago", "yesterday local": "today local"}.get(each, each) for each in shlex.split(line)]
         code, output = command(*words, *["--yes"] * (words[0] in ("restore", "rollback")))
         assert code == 0, (words, output)
         fleet.run(40)
