@@ -93,6 +93,12 @@ def publish(fleet, *names):
 
 
 def test_a_host_that_cannot_forward_gives_up_the_address_until_it_can(fleet):
+    # The row of a removed application keeps its ports, but nobody answers them.
+    fleet["h3"].engine.add_image(image_of("web:1"))
+    run(fleet["h3"], "former", "8082")
+    fleet.run(15)
+    fleet["h3"].engine.remove_running("former")
+    fleet.run_until(lambda: not fleet.row("former").owner, 900)
     publish(fleet, "h2")
     fleet["h1"].tunnel.blocked.add("h2")
     fleet.run(10)

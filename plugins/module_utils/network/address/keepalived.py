@@ -44,7 +44,7 @@ class Keepalived:
 
         :raises FilesError: the file that keepalived tracks cannot be written.
         """
-        wanted = b'0' if is_eligible else b'1'
+        wanted = b'0\n' if is_eligible else b'1\n'
         try:
             if not _FAULT.exists() or _FAULT.read_bytes() != wanted:
                 # In place, so that it works on a full disk.

@@ -61,7 +61,7 @@ class KnownFleet:
         """The number of published ports that only these hosts answer. Silent ones do not count."""
         hosts = {row.host for row in self.hosts()
                  if row.host in closed and self._detector.judgement(row).alive}
-        rows = list(self._last_pass.view.rows.values()) if hosts else []
+        rows = [row for row in self._last_pass.view.rows.values() if row.owner] if hosts else []
         reached = {port for row in rows if row.owner not in hosts for port in row.ports}
         return len({port for row in rows for port in row.ports} - reached)
 
