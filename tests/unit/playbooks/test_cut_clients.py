@@ -9,9 +9,13 @@ from typing import Any
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.filter.cut_clients import cut_clients
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems import kinds
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems.heartbeat import encoded
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems.problem import Problem
 
 WELL = {"tunnel_key": "key", "problems": []}
-BLOCKED = {**WELL, "problems": ["the tunnel to h2 does not let packets of 1390 bytes pass"], "problem_fields": [{"code": "tunnel-blocked", "remedy_length": 0}]}
+TEXTS, FIELDS = encoded([Problem(kinds.TUNNEL_BLOCKED, "the tunnel to h2 does not let packets of 1390 bytes pass")])
+BLOCKED = {**WELL, "problems": TEXTS, "problem_fields": FIELDS}
 REFUSAL = "shop: h2 will not take it or pass its port on: it lacks the firewall rules that protect port 80/tcp for IPv6"
 
 
@@ -28,6 +32,7 @@ def reasons(load: dict[str, Any] = WELL, kind: str = "", **more: Any) -> list[st
      [{"kind": "limited"}, {"accept": "shop, c*"}, {"settings": {"mesh_sources": ["10.1.0.0/16", "fd00::/8"]}}]),
     ({"refusals": [REFUSAL]}, ("shop: h2", "ringfleet.ignore=firewall"), [{"accept": "shop"}]),
     ({"load": BLOCKED}, ("crm, shop: ", "ringfleet_tunnel_port"), [{"settings": {"tunnel_port": 0}}, {"accept": "*"}]),
+    ({"load": {**WELL, "problems": TEXTS}}, ("crm, shop: ", "ringfleet_tunnel_port"), [{"accept": "crm,shop"}]),
     ({"load": {"problems": []}}, ("crm, shop: ", "ringfleet_tunnel_port"), [{"settings": {"tunnel_port": 0}}]),
     ({"load": {**WELL, "tunnel_key": ""}}, ("h1 does not", "crm, shop", "ringfleet_tunnel_encryption_port"), [{"settings": {"tunnel_encryption_port": 0}}]),
 ])
