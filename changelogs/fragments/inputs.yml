@@ -4,7 +4,7 @@ breaking_changes:
     ``recover`` fails while an application runs without its former data. Restore a point or run ``ringfleet accept-data``, and run the playbook again.
   - >-
     By default, restore points take more than a fifth of a disk while a quarter of it, and room for a restore, stay free.
-    For a fixed limit, set ``history_percent`` to any other value than 20.
+    For a fixed limit, set ``history_percent`` below 20.
   - >-
     On a host that is not on UTC, a time or day without a zone is refused. Add ``UTC`` in your scripts to keep its meaning, or ``local``.
   - >-

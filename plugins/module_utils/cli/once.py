@@ -135,6 +135,8 @@ def _begin(client: Client, ident: str, arguments: Namespace) -> _RunLease | None
             if each['name'] == arguments.job and timer.is_served(calendars, each['began_at']):
                 return {'granted': False,
                         'reason': 'it has run on %s since its timer was due' % each['host']}
+        # If an answer to job.begin gets lost, the next try would find its own run.
+        calendars.clear()
         return {}
 
     def ask() -> _RunLease | None:

@@ -238,6 +238,16 @@ def test_points_outgrow_the_default_share_while_the_disk_has_room(shortage):
         assert ("h2" in backup(fleet)["places"], problems(fleet)) == (True, [])
 
 
+def test_neither_a_higher_share_nor_the_logs_themselves_lower_the_limit():
+    limits = []
+    for percent in (20, 30):
+        host = new_fleet(history_percent=percent)["h2"]
+        host.host_files.disk = Room(1, 70 << 20, 100 << 20)
+        limits.append(host.watcher.space.limit())
+    assert limits[0] == limits[1] > 40 << 20
+    assert host.watcher.space.limit(logs=10 << 20) == limits[1] + (10 << 20)
+
+
 def test_a_full_repository_gives_up_its_oldest_points_but_never_the_last():
     fleet = fleet_with_history(fleet=new_fleet(history_percent=10))
     made = [backup(fleet)["id"] for _number in range(3)]

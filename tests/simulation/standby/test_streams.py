@@ -205,7 +205,7 @@ def test_the_log_of_former_copies_stays_for_its_time_and_within_its_room(monkeyp
     # No margin, not even the period of the copies.
     monkeypatch.setattr(retention, '_BETWEEN_POINTS_S', -900)
     fleet = fleet_with(**{WAL + '.keep': keep})
-    fleet['h2'].watcher.space.limit = lambda: percent << 30
+    fleet['h2'].watcher.space.limit = lambda _logs=0: percent << 30
     commit(fleet, *MANY)
     fleet.run(65)
     fleet['h2'].watcher.log_retention.run()
@@ -223,7 +223,7 @@ def test_the_unused_rest_of_a_segment_takes_no_room():
     commit(fleet, *MANY)
     host, usage = fleet['h2'], fleet['h2'].host_files.disk_usage
     host.host_files.disk_usage = lambda path: 100 if path.startswith(host.watcher.stored_logs.root) else usage(path)
-    host.watcher.space.limit = lambda: host.watcher.space.used() + 1000
+    host.watcher.space.limit = lambda _logs=0: host.watcher.space.used() + 1000
     fleet['h1'].watcher.standby.ask(fleet.row('db'))
     fleet.run(7)
     fleet.time.pass_(61)

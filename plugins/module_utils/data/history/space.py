@@ -46,24 +46,24 @@ class Space:
 
     @property
     def is_fixed(self) -> bool:
-        """Whether a person has chosen the share. The default one gives way to the rules."""
-        return bool(self._settings.history_percent != KEYS['history_percent'].default)
+        """Whether a person has lowered the share. A higher one must not keep fewer points."""
+        return bool(self._settings.history_percent < KEYS['history_percent'].default)
 
     def share(self) -> int:
         """The part of the disk that the setting names."""
         disk = self._files.room(self._engine.about()['root'])
         return int(disk.total * self._settings.history_percent / 100) if disk is not None else 0
 
-    def limit(self) -> int:
+    def limit(self, logs: int = 0) -> int:
         """The share. By default more, while a quarter of the disk and room for a restore stay
-        free.
+        free. :param logs: the size of the streamed logs, for a limit that includes them.
         """
         disk = self._files.room(self._engine.about()['root'])
         if self.is_fixed or disk is None:
             return self.share()
         restore = max((each.size for each in self.copies.values()), default=0)
         surplus = min(int(disk.free - disk.total // 4), self.spare() - restore)
-        return max(self.share(), self.used() + surplus)
+        return max(self.share(), self.used() + logs + surplus)
 
     def is_full(self) -> bool:
         """Whether the repository must shrink before it takes a point."""

@@ -125,5 +125,5 @@ class LogRetention:
 
     def _room(self, segments: list[Segment]) -> int:
         # Half of what the disk has for logs stays free for those that arrive next.
-        return min(self._space.limit() - self._space.used(),
-                   (sum(each.size for each in segments) + self._space.spare()) // 2)
+        size = sum(each.size for each in segments)
+        return min(self._space.limit(size) - self._space.used(), (size + self._space.spare()) // 2)

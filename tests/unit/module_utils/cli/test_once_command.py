@@ -134,5 +134,8 @@ def test_a_timer_does_not_make_up_for_a_time_that_another_host_has_served(watche
     (tmp_path / "cgroup").write_text("0::/system.slice/dump.service\n")
     watcher.cgroup, watcher.programs = f"{tmp_path}/cgroup", f"{tmp_path}:/usr/bin:/bin"
     watcher.answers["job.info"] = [{"jobs": [{"name": "dump", "host": "h2", "began_at": int(time.time() - hours_ago * 3600) * 1000}]}]
+    # The first answer gets lost, and the job then has the run of this very command.
+    watcher.answers["job.info"].append({"jobs": [{"name": "dump", "host": "h1", "began_at": int(time.time()) * 1000}]})
+    watcher.answers["job.begin"] = [OutcomeUnknown("no answer"), GRANTED]
     assert result(watcher.start("--", "echo", "ran")) == (output, "", 0)
     assert ("job.begin" in watcher.calls) == bool(output)
