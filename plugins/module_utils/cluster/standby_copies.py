@@ -170,6 +170,8 @@ class StandbyCopies(FromDict):
         """Why a StandbyCopy of any age needs "ringfleet use-copy", or ''."""
         if copy.replay_loss:
             return copy.replay_loss
+        if any(each.replay_loss and _precedes(copy, each) for each in self.hosts.values()):
+            return 'it is from before the log whose replay has failed'
         if self.is_forced:
             return ''
         if copy.is_changed:
@@ -200,8 +202,10 @@ class StandbyCopies(FromDict):
         :param rows: the HostRows of the fleet. :param report: the last LoadReport of the workload, or None.
         """
         up = {row.host for row in rows if row.state not in (DOWN, LEFT) and WITNESS not in row.facts}
-        return {host: each for host, each in sorted(self.hosts.items(), key=lambda item: (item[1].is_changed, -item[1].number))
-                if host in up and _age_s(each, report) <= self.max_age_s and not self.flaw(each)}
+        found = {host: each for host, each in sorted(self.hosts.items(), key=lambda item: (item[1].is_changed, -item[1].number))
+                 if host in up and _age_s(each, report) <= self.max_age_s and not self.flaw(each)}
+        # The person has accepted the loss of the newer copy's log, and no more.
+        return {host: each for host, each in found.items() if not any(other.may_lack_log and _precedes(each, other) for other in found.values())}
 
     def why_unusable(self, rows, data, report):
         """Why a failover of the workload has to wait for its host, or ''. Arguments as in ``usable``.
@@ -225,6 +229,11 @@ class StandbyCopies(FromDict):
             return 'the hosts with copies of its data are down%s: %s' % (' or witnesses' if has_witness else '', ', '.join(sorted(self.hosts)))
         return 'the newest copy of its data is %d min old, and ringfleet.standby.max_age allows %d min (to start it anyway: ringfleet use-copy)' % (
             _age_s(newest, report) // 60, self.max_age_s // 60)
+
+
+def _precedes(copy, other):
+    """Whether a copy is older than another, and its log cannot reach that one."""
+    return copy.number < other.number and [each.id for each in copy.streams] != [each.id for each in other.streams]
 
 
 def _age_s(copy, report):

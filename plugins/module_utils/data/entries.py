@@ -46,6 +46,8 @@ class Replay(FromDict):
     failure: str = ''
     # The backup hosts that did not deliver their logs.
     silent: tuple[str, ...] = ()
+    # As in the StandbyCopy.
+    saved_at: Mapping[str, int] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)

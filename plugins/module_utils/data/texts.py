@@ -103,6 +103,9 @@ def left_behind(name: str, entry: Entry) -> list[Problem]:
     text = 'application %s lacks what it wrote on %s after %s, because %s' % (
         name, ' and '.join(hosts), lost_since(entry, *hosts),
         'of a failover' if is_replayed else 'a failover started its copy')
+    for container, at in sorted(one for each in hosts
+                                for one in entry.replay_of(each).saved_at.items()):
+        text += '. Its container %s had last saved at %s' % (container, time_of(at))
     if silent := sorted({name for each in hosts for name in entry.replay_of(each).silent}):
         text += '. %s did not answer then, and may have a longer log' % ' and '.join(silent)
     remedy = ('If the disk there has survived, "ringfleet data" shows that data. Once you have '

@@ -25,6 +25,9 @@ class KnownStops(Protocol):
     def has_just_ended(self, container: Inspected) -> bool:
         """Whether Docker's events may still tell who ended a container."""
 
+    def has_ended_by_itself(self, container: Inspected) -> bool:
+        """Whether neither a person, nor the fleet, nor a shutdown has stopped a container."""
+
     def awaits_start(self, container: Inspected) -> bool:
         """Whether a container ran until Docker or this host went away, once its end is noted."""
 

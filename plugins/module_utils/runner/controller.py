@@ -14,7 +14,7 @@ from ..cluster.last_pass import LastPass
 from ..cluster.scheduler.placement_labels import replaces
 from ..cluster.workload_status import OURS
 from ..engine.create_request import labels_of, name_of
-from ..engine.health import STARTING, failed_start, health_of
+from ..engine.health import STARTING, Health, failed_start, health_of
 from ..engine.interface import Inspected
 from ..engine.layer import ns_of
 from ..errors import NoSuchContainer, RingfleetError, StoreError
@@ -81,8 +81,6 @@ class Runner:
         # By application. The first pause lets Docker's events arrive, and Docker try it first.
         self._tries = Backoff(clock.boottime, SETTLED_S, _LONGEST_S)
         self._crashes = Backoff(clock.boottime, _AFTER_CRASH_S, _LONGEST_S)
-        # {id of an exclusive container: how often it was restarted after it had ended by itself}
-        self._restarts = Notes()
         # {id of a container that is down against its row: when it ended, or None}
         self._down: dict[str, float | None] = {}
         # {container: why it does not run}, {the same: what it waits for}, and the exclusive ones
@@ -116,6 +114,14 @@ class Runner:
     def explained(self) -> set[str]:
         """Names of the containers for which "docker start" would be bad advice."""
         return self.dependents().union(self._refused.all())
+
+    def has_failed(self, ident: str, health: Health) -> bool:
+        """Whether an exclusive container is down after a failure, even if its row has it stopped.
+        """
+        # Its row keeps the stop if a person's start fails before a pass sees it run.
+        is_own_end = self._stops.ended_at(ident) is not None and not self._stops.is_signalled(ident)
+        return self._workloads.restarts.has_failed(ident, health.started) or bool(
+            is_own_end and health.exit_code)
 
     def is_starting(self, name: str) -> bool:
         """Whether a job may be about to start containers of an application."""
@@ -154,7 +160,6 @@ class Runner:
         self._down, self._exclusive = down, exclusive
         present = {each.id for workload in ours for each in workload.containers}
         self._crashes.retain(present.__contains__)
-        self._restarts.retain(present)
         self._unstarted.retain(down)
         self._tries.retain(present.__contains__)
         for notes in (self._reasons, self._waiting, self._refused):
@@ -203,9 +208,10 @@ class Runner:
         containers, due = self._workloads.inspect(workload.id), {}
         may_be_stopping = any(self._stops.may_be_stopping(each['Id']) for each in containers)
         self._workloads.restarts.ask_compose(containers)
-        policies = self._workloads.restarts.in_force(containers)
+        done = self._workloads.restarts.done(containers)
         for each in containers:
-            down = self._down_of(each, containers, policies[name_of(each)])
+            down = self._down_of(each, containers,
+                                 name_of(each) in done or self._stops.is_killed(each['Id']))
             if self._awaits_compose(workload, each, containers):
                 down = replace(down, awaits_compose=True,
                                is_given_up=self._is_given_up(workload, each['Id'], containers))
@@ -214,11 +220,9 @@ class Runner:
                 self._log.warning('container %s stays down: Compose has not started it', down.name)
                 self._record_stop(workload, down.name)
             elif action is Action.RECORD_STOP:
-                self._log.info('container %s ended with exit code %d, and stays down by its '
-                               'restart policy %s', down.name, down.exit_code, down.policy)
-                if down.exit_code:
-                    self._workloads.restarts.keep({}, {each['Id']: each['State']['StartedAt']})
-                self._restarts.drop(each['Id'])
+                self._log.info('container %s ended with exit code %d, and Docker would not restart '
+                               'it either', down.name, down.exit_code)
+                self._workloads.restarts.left_down(each)
                 self._record_stop(workload, down.name)
             elif action is Action.START and not (may_be_stopping and self._waiting.get(down.name)):
                 due[each['Id']] = down
@@ -257,14 +261,14 @@ class Runner:
         self._unstarted.put(ident, since)
         return now >= since + SETTLED_S and not is_replica(workload.name)
 
-    def _down_of(self, container: Inspected, project: Sequence[Inspected], policy: str) -> Down:
+    def _down_of(self, container: Inspected, project: Sequence[Inspected], is_done: bool) -> Down:
         ident, state = container['Id'], container['State']
         # The loop has not seen this end yet, so the container may have crashed this moment.
         ended = self._stops.ended_at(ident)
         is_seen = ident in self._down and self._down.get(ident) == ended
         return Down(name_of(container), state['Status'] if is_seen else 'running',
-                    self._stops.stopper(container, project), policy, state.get('ExitCode', 0),
-                    bool(failed_start(container)), self._restarts.get(ident, 0),
+                    self._stops.stopper(container, project), is_done, state.get('ExitCode', 0),
+                    bool(failed_start(container)),
                     ended is None or self._clock.boottime() - ended >= SETTLED_S,
                     not self._crashes.ready(ident), self._stops.has_just_ended(container))
 
@@ -282,7 +286,8 @@ class Runner:
                 self._waiting.put(each.name, turns.waiting[each.name])
             elif each.name in turns.started:
                 self._waiting.drop(each.name)
-                self._restarts.put(ident, each.restarts + (ident in crashed))
+                if ident in crashed:
+                    self._workloads.restarts.restarted(ident)
                 self._log.warning('container %s has been started; %s', each.name, _why(each))
                 self._last_pass.dirty = True
             elif each.name in turns.failed:

@@ -14,7 +14,6 @@ from __future__ import annotations
 from dataclasses import dataclass
 from enum import Enum
 
-from ..engine.restart_policy import restarts
 from ..model import RUNNING, WorkloadRow
 
 
@@ -47,19 +46,17 @@ class Action(Enum):
 class Down:
     """A container that does not run.
 
-    ``policy``: the restart policy that counts under a lease. ``has_failed_start``: Docker could not
-    start it, and will not try again. ``restarts``: how often the fleet has restarted it.
-    ``is_settled``: its end is too long ago to be the begin of a shutdown. ``is_paced``: its pause
-    after a crash is not over.
+    ``is_done``: its restart policy under a lease would leave it down. ``has_failed_start``: Docker
+    could not start it, and will not try again. ``is_settled``: its end is too long ago to be the
+    begin of a shutdown. ``is_paced``: its pause after a crash is not over.
     """
 
     name: str
     state: str
     stopper: Stopper
-    policy: str
+    is_done: bool
     exit_code: int = 0
     has_failed_start: bool = False
-    restarts: int = 0
     is_settled: bool = True
     is_paced: bool = False
     # Docker's events may still tell that it has ended by itself.
@@ -87,10 +84,9 @@ def decide(row: WorkloadRow, host: str, down: Down) -> Action:
     if not row.exclusive:
         is_left_down = down.has_failed_start or down.stopper is Stopper.SHUTDOWN
         return Action.START if is_left_down else Action.LEAVE
-    is_done = not restarts(down.policy, down.exit_code, down.restarts)
     if down.stopper is not Stopper.ITSELF:
         is_unclear = down.stopper is Stopper.SHUTDOWN and down.has_just_ended
-        return Action.WAIT if is_done and is_unclear else Action.START
-    if is_done:
+        return Action.WAIT if down.is_done and is_unclear else Action.START
+    if down.is_done:
         return Action.RECORD_STOP if down.is_settled and not row.move else Action.WAIT
     return Action.WAIT if down.is_paced else Action.START

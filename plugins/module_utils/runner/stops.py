@@ -57,6 +57,7 @@ class _Run:
     stopping_until: float = 0.0
     is_signalled: bool = False
     has_stop_signal: bool = False
+    is_killed: bool = False
     # Its time in the record when it ended, in case that turns out to be a shutdown.
     seen: int | None = None
     # The run before it has ended by itself.
@@ -127,6 +128,7 @@ class Stops:
             run.stopping_until = now + _STOP_FOLLOWS_S[event.action]
         if event.action == 'kill':
             run.has_stop_signal = event.labels.get('signal') not in _RELOADS
+            run.is_killed = event.labels.get('signal') == '9'
         if event.action == 'die':
             run.ended_at = None if event.id in self._own else now
             run.seen = self._seen.pop(event.id, None)
@@ -280,6 +282,14 @@ class Stops:
     def is_signalled(self, ident: str) -> bool:
         """Whether somebody else than the fleet has sent a container a signal since its start."""
         return self._runs.get(ident, _Run()).is_signalled
+
+    def is_killed(self, ident: str) -> bool:
+        """Whether "docker kill" has ended a container. Docker does not restart it then."""
+        return self._runs.get(ident, _Run()).is_killed
+
+    def has_ended_by_itself(self, container: Inspected) -> bool:
+        """Whether neither a person, nor the fleet, nor a shutdown has stopped a container."""
+        return self.stopper(container) is Stopper.ITSELF
 
     def may_be_stopping(self, ident: str, grace_s: float = 0.0) -> bool:
         """Whether Docker may still report a stop of a container.

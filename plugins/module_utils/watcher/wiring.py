@@ -446,7 +446,7 @@ class Watcher:
             explained=lambda: {*self._more_problems(), *self.runner.explained(),
                                *self.supervisor.deploying()},
             missing_reasons=lambda: self.missing.reasons(), ran=lambda ident: self.stops.ran(ident),
-            has_failed=self.workloads.restarts.has_failed,
+            has_failed=lambda ident, health: self.runner.has_failed(ident, health),
             hint=lambda name: self.replacements.hint(name))
         self.lookups = Lookups(
             has_replicas=lambda name: name in self.sets.known, engine_watch=self.engine_watch,

@@ -26,8 +26,8 @@ from ..lib.files.record import RecordFiles
 from ..names import LABEL_EXCLUSIVE, LABEL_PROJECT, LABEL_SERVICE, LABEL_STANDBY
 from .start_order import jobs_of
 
-# In the creation request of a container.
-_POLICY, _HAS_FAILED = 'restart', 'has_failed'
+# In the record. The first two are also in the creation request of a container.
+_POLICY, _FAILED, _COUNT = 'restart', 'failed', 'restarts'
 _RECORD = 'restart-policies'
 Declared = Callable[[Sequence[Inspected]], Mapping[str, str]]
 
@@ -43,46 +43,66 @@ class Restarts:
         self._files = files
         self._declared = declared
         self._lock = lock()
-        known = files.read_record(_RECORD)
-        self._kept: dict[str, str] = known.get('policies', {})
-        # {id of a container: the start of its run that has failed}
-        self._failed: dict[str, str] = known.get('failed', {})
-        self._written = {'policies': self._kept, 'failed': self._failed}
+        self._written = files.read_record(_RECORD)
+        # By the id of a container. Never changed in place.
+        self._entries: dict[str, dict[str, Any]] = self._written
         # Ids of the containers for which Compose has not been able to tell.
         self._unknown: set[str] = set()
 
-    def keep(self, policies: Mapping[str, str], failed: Mapping[str, str] | None = None) -> None:
-        """Keep {id of a container: policy}, and {id: the start of a run that has failed}."""
+    def _note(self, changes: Mapping[str, Mapping[str, Any]]) -> None:
         with self._lock:
-            self._kept = {**self._kept, **policies}
-            self._failed = {**self._failed, **(failed or {})}
+            self._entries = {**self._entries, **{
+                ident: {**self._entries.get(ident, {}), **each} for ident, each in changes.items()}}
         # A full disk must not keep a lease from beginning. The runner saves again, and reports it.
         with suppress(FilesError):
             self.save()
 
+    def _of(self, ident: str, key: str, default: Any = None) -> Any:
+        return self._entries.get(ident, {}).get(key, default)
+
+    def keep(self, policies: Mapping[str, str]) -> None:
+        """Keep {id of a container: policy}."""
+        self._note({ident: {_POLICY: policy} for ident, policy in policies.items()})
+
     def created(self, requests: Mapping[str, Mapping[str, Any]]) -> None:
         """Keep what ``for_request`` has added. :param requests: by the ids of new containers."""
-        self.keep({ident: each[_POLICY] for ident, each in requests.items() if _POLICY in each},
-                  {ident: NEVER for ident, each in requests.items() if _HAS_FAILED in each})
+        self.keep({ident: each[_POLICY] for ident, each in requests.items() if _POLICY in each})
+        self._note({ident: {_FAILED: NEVER} for ident, each in requests.items() if _FAILED in each})
+
+    def restarted(self, ident: str) -> None:
+        """The fleet has restarted a container that had ended by itself."""
+        if ':' in self._of(ident, _POLICY, ''):
+            self._note({ident: {_COUNT: self._of(ident, _COUNT, 0) + 1}})
+
+    def left_down(self, container: Inspected) -> None:
+        """A container stays down by its policy. A person's start begins another count."""
+        state = container['State']
+        self._note({container['Id']: {_COUNT: 0,
+                                      _FAILED: state['StartedAt'] if state['ExitCode'] else ''}})
 
     def has_failed(self, ident: str, started: str) -> bool:
-        """Whether a container stays down after a failure. :param started: its last start."""
-        return self._failed.get(ident) == started
+        """Whether a container was left down after a failure. :param started: its last start."""
+        return bool(started and self._of(ident, _FAILED) == started)
+
+    def done(self, containers: Sequence[Inspected]) -> set[str]:
+        """Names of those that have ended, and that their policies do not restart."""
+        policies = self.in_force(containers)
+        return {name_of(each) for each in containers if each['State']['Status'] == 'exited'
+                if not restart_policy.restarts(policies[name_of(each)], each['State']['ExitCode'],
+                                               self._of(each['Id'], _COUNT, 0))}
 
     def forget(self, ident: str) -> None:
         """A container was removed."""
         with self._lock:
-            self._kept, self._failed = ({key: each for key, each in known.items() if key != ident}
-                                        for known in (self._kept, self._failed))
+            self._entries = {key: each for key, each in self._entries.items() if key != ident}
             self._unknown.discard(ident)
 
     def save(self) -> None:
         """Write the record if it has changed. :raises FilesError: it cannot be written."""
         with self._lock:
-            content = {'policies': self._kept, 'failed': self._failed}
-            if content != self._written:
-                self._files.write_record(_RECORD, content)
-                self._written = content
+            if self._entries != self._written:
+                self._files.write_record(_RECORD, self._entries)
+                self._written = self._entries
 
     def ask_compose(self, containers: Sequence[Inspected], again: bool = False) -> None:
         """Read the policies that Docker cannot tell from the Compose file. This may be slow.
@@ -90,7 +110,7 @@ class Restarts:
         :param again: also if that has failed before.
         """
         unknown = {each['Id']: labels_of(each).get(LABEL_SERVICE, '') for each in containers
-                   if LABEL_PROJECT in labels_of(each) and each['Id'] not in self._kept
+                   if LABEL_PROJECT in labels_of(each) and self._of(each['Id'], _POLICY) is None
                    if not self._given(each) and (again or each['Id'] not in self._unknown)}
         if not unknown or not _may_have_lease(containers):
             return
@@ -100,14 +120,13 @@ class Restarts:
             # The defaults hold until the next inspection.
             self._unknown.update(unknown)
             return
-        with self._lock:
-            found = {ident: declared.get(service, '') for ident, service in unknown.items()}
-            # Docker's policy may have been taken over meanwhile.
-            self._kept = {**found, **self._kept}
+        # Docker's policy may have been taken over meanwhile.
+        self.keep({ident: declared.get(service, '') for ident, service in unknown.items()
+                   if self._of(ident, _POLICY) is None})
 
     def _given(self, container: Inspected) -> str:
-        return restart_policy.in_docker(container['HostConfig']) or self._kept.get(
-            container['Id'], '')
+        return restart_policy.in_docker(container['HostConfig']) or str(
+            self._of(container['Id'], _POLICY, ''))
 
     def given(self, containers: Sequence[Inspected]) -> dict[str, str]:
         """{container: policy} of those whose user gave one."""
@@ -117,7 +136,7 @@ class Restarts:
         """{container: what to add to its creation request}."""
         found = {name_of(each): {
             _POLICY: self._given(each) if _may_have_lease(containers) else '',
-            _HAS_FAILED: self.has_failed(each['Id'], each['State'].get('StartedAt', NEVER)),
+            _FAILED: self.has_failed(each['Id'], each['State'].get('StartedAt', NEVER)),
         } for each in containers}
         return {name: {key: value for key, value in each.items() if value}
                 for name, each in found.items()}

@@ -63,6 +63,17 @@ def test_a_second_can_be_restored_after_both_backup_hosts_were_replaced_in_turn(
     assert story.restored_rows() == ["good"]
 
 
+def test_a_second_can_be_restored_after_both_backup_hosts_have_died_in_turn():
+    story = Story()
+    for name in story.backups:
+        power_off(story.fleet[name])
+        story.fleet.run(60)
+        story.fleet.tables.endpoints.pop(story.fleet[name].address, None)
+        story.host.call("exit.leave", host=name, by="ada", dead=True)
+        story.fleet.run(400)
+    assert story.restored_rows() == ["good"]
+
+
 def test_the_exit_waits_while_no_other_host_has_room_for_the_log():
     story = Story()
     for host in story.others:

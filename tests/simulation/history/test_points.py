@@ -248,6 +248,12 @@ def test_neither_a_higher_share_nor_the_logs_themselves_lower_the_limit():
     assert host.watcher.space.limit(logs=10 << 20) == limits[1] + (10 << 20)
 
 
+def test_the_script_of_a_point_gives_docker_the_policy_that_the_fleet_has_kept():
+    fleet = fleet_with_history()
+    script = [files for tags, files in stored(fleet["h2"]).snapshots.values() if tags.get("with") == "data"][-1]["application/start.sh"]
+    assert fleet.row("shop").exclusive and '"RestartPolicy": {"Name": "always"' in script
+
+
 def test_a_full_repository_gives_up_its_oldest_points_but_never_the_last():
     fleet = fleet_with_history(fleet=new_fleet(history_percent=10))
     made = [backup(fleet)["id"] for _number in range(3)]

@@ -144,7 +144,10 @@ def test_the_policy_decides_and_a_failure_that_stays_is_a_problem(policy, option
 def test_a_start_ends_the_problem_and_retries_are_counted_from_there():
     fleet = adopted("on-failure:2")
     for _round in range(2):
-        assert [returns_after(fleet, 1) for _try in range(3)] == [True, True, False]
+        assert returns_after(fleet, 1)
+        owner(fleet).boot()
+        fleet.run(10)
+        assert [returns_after(fleet, 1) for _try in range(2)] == [True, False]
         assert problems(fleet)
         owner(fleet).engine.start(WORKER)
         fleet.run(5)
@@ -173,6 +176,49 @@ def test_a_failed_migration_is_not_repeated_elsewhere(event):
     fleet.run(60)
     assert state(fleet) != "running" and owner(fleet).engine.inspect("shop-db-1")["State"]["Status"] == "running"
     assert WORKER in str(problems(fleet))
+    # docker compose up -d --no-deps db
+    owner(fleet).engine.remove_running("shop-db-1")
+    run_db(owner(fleet), STANDBY, "db:2", is_job=True)
+    assert WORKER in str(problems(fleet)) and state(fleet) != "running"
+
+
+@pytest.mark.parametrize("is_moving", [False, True])
+def test_a_move_does_not_repeat_a_migration_that_has_just_ended(is_moving):
+    fleet = adopted("no", is_job=True)
+    if not is_moving:
+        end(fleet["h1"], 1)
+        fleet.run(3)
+    fleet["h2"].call("move.ask", name="shop", target="h2")
+    if is_moving:
+        fleet.run_until(lambda: fleet.row("shop").move)
+        end(fleet["h1"], 1)
+    fleet.run(60)
+    assert state(fleet) != "running" and (is_moving or fleet.row("shop").owner == "h2")
+
+
+def test_a_start_by_hand_that_fails_at_once_keeps_the_problem():
+    fleet = adopted("no")
+    assert not returns_after(fleet, 1)
+    fleet["h1"].engine.start(WORKER)
+    end(fleet["h1"], 2)
+    assert "exit code 2" in str(problems(fleet))
+
+
+def test_docker_kill_is_not_undone():
+    fleet = adopted("unless-stopped")
+    engine = fleet["h1"].engine
+    engine._emit("kill", engine._box(WORKER))
+    engine.queue[-1].labels["signal"] = "9"
+    assert not returns_after(fleet, 137) and WORKER in str(problems(fleet))
+
+
+def test_docker_restarts_the_other_services_while_a_label_is_invalid():
+    fleet = adopted("always")
+    for period, policy in (("5mm", "always"), ("5m", "")):
+        fleet["h1"].engine.remove_running("shop-db-1")
+        run_db(fleet["h1"], {"ringfleet.standby": period})
+        fleet.run(40)
+        assert policy_of(fleet) == policy
 
 
 @pytest.mark.parametrize(("is_job", "code"), [(True, 0), (True, 1), (False, 1)])

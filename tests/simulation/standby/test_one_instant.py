@@ -9,6 +9,7 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.data.standby.redis import save_command
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.interface import summary_of
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.timestamps import time_of
 from simulator.fake_images import image_of
 from simulator.fixtures import history
 from simulator.fixtures.command_line import ringfleet
@@ -119,6 +120,7 @@ def cost(fleet):
 
 @pytest.mark.parametrize(("options", "counts"), [
     ({}, True), ({"file": "notes"}, True), ({"image": "own:1", "command": ["valkey-server", "--save", "60", "1"]}, True),
+    ({"file": "appendonly.aof", "command": ["redis-server", "--appendonly", "no"]}, True),
     ({"file": "appendonlydir/appendonly.aof.1.incr.aof"}, False), ({"command": ["redis-server", "--save", ""]}, False), ({"image": "db:1"}, False)])
 def test_the_age_of_the_file_counts_in_the_cost(options, counts):
     fleet = Fleet()
@@ -130,6 +132,7 @@ def test_a_save_lowers_the_cost_and_an_old_file_prevents_no_failover():
     fleet = Fleet()
     host = with_redis(fleet)
     host.host_files.write(ROWS + "/dump.rdb", "50 keys")
+    saved = time_of(host.clock.wall())
     fleet.run(70)
     assert cost(fleet)["lost_s"] < 80
     history.skip(fleet, 7200)
@@ -137,6 +140,21 @@ def test_a_save_lowers_the_cost_and_an_old_file_prevents_no_failover():
     assert cost(fleet)["lost_s"] > 7200
     power_off(host)
     assert fail_over(fleet).host_files.content[ROWS + "/dump.rdb"] == "50 keys"
+    fleet.run(70)
+    assert f"Its container db had last saved at {saved}" in str(fleet["h2"].call("fleet.status")["problems"])
+
+
+def test_the_file_counts_in_a_volume_that_is_a_mount_of_a_folder():
+    fleet = Fleet()
+    host = fleet["h1"]
+    host.engine.add_image(image_of("redis:7"))
+    host.host_files.write("/srv/rows/dump.rdb", "1")
+    host.engine.create_volume({"Name": "rows", "Driver": "local", "DriverOpts": {"type": "none", "o": "bind", "device": "/srv/rows"}, "Labels": {}})
+    host.engine.run("db", "redis:7", {**LABELS, "ringfleet.standby": "1m"}, Binds=["rows:/data"])
+    fleet.run(3)
+    host.host_files.write("/srv/rows/dump.rdb", "2")
+    fleet.run(300)
+    assert cost(fleet)["lost_s"] >= 290
 
 
 @pytest.mark.parametrize("answers", [True, False])

@@ -168,3 +168,22 @@ def test_use_copy_replays_too():
     fleet.run(20)
     ringfleet(fleet["h2"], "use-copy", "db")
     assert database(fail_over(fleet)).rows() == ROWS
+
+
+def test_a_failed_replay_starts_no_copy_from_before_its_log(monkeypatch):
+    fleet = fleet_with(**{"ringfleet.standby.failover": "fast"})
+    host, run = fleet["h1"], fake_replay.run
+    power_off(fleet["h2"])
+    fleet.run(20)
+    host.engine.stop("db", 1)
+    host.engine.start("db")
+    fleet.run(70)
+    database(host).commit(*ROWS)
+    fleet.run(3)
+    power_off(host)
+    power_on(fleet["h2"])
+    monkeypatch.setattr(fake_replay, "run", lambda where, box: run(where, box) if where.name == "h2" else fake_replay.finish(box, ["failure PANIC"]))
+    fleet.run(400)
+    assert fleet.row("db").owner == "h1" and "its replay has failed" in str(fleet["h2"].call("fleet.status")["problems"])
+    ringfleet(fleet["h2"], "use-copy", "db")
+    assert fail_over(fleet).name == "h3"

@@ -26,7 +26,7 @@ knows. Before an expired lease is regained, all these ids are blocked, and start
 from __future__ import annotations
 
 from ...engine.create_request import name_of
-from ...engine.labels import standby_s
+from ...engine.labels import NO, standby_s
 from ...engine.restart_policy import for_docker, in_docker
 from ...errors import Conflict, NoSuchContainer
 from ...model import WorkloadRow
@@ -95,12 +95,12 @@ class StartGate:
         """Let Docker restart the containers of a workload that was released."""
         self._give(workload, self._workloads.restarts.in_force(self._workloads.inspect(workload.id), are_alone=True))
 
-    def resume_restart(self, workload):
+    def resume_restart(self, workload, with_defaults=False):
         """Let Docker restart the containers whose lease ends. With copies, those whose user gave no policy keep the one that they had under the lease."""
         containers, restarts = self._workloads.inspect(workload.id), self._workloads.restarts
-        policies = restarts.in_force(containers) if standby_s(workload.labels) else restarts.given(containers)
+        policies = restarts.in_force(containers) if with_defaults or standby_s(workload.labels) else restarts.given(containers)
         without = {name_of(each) for each in containers if not in_docker(each['HostConfig'])}
-        self._give(workload, {name: policy for name, policy in policies.items() if name in without})
+        self._give(workload, {name: policy for name, policy in policies.items() if name in without and policy != NO})
 
     def _give(self, workload, policies):
         self._workloads.set_restart(workload.id, {name: for_docker(policy) for name, policy in policies.items()})

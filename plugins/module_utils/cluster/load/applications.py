@@ -43,7 +43,7 @@ class Applications:
     ``explained``: () to the names of applications and containers whose problem is reported
     elsewhere, with its reason. ``missing_reasons``: () to {application: why it is not recreated}.
     ``ran``: whether the container with an id runs, or ran when Docker or this host went away.
-    ``has_failed``: as in workloads.restarts.Restarts.
+    ``has_failed``: as in runner.controller.Runner.
     ``hint``: what else can be done about an application, to be added to its problem.
 
     :param view: () to the cluster.snapshot.Snapshot of this host.
@@ -55,7 +55,7 @@ class Applications:
                  health_of: Callable[[str], Health | None], clock: Any, *,
                  is_docker_silent: Callable[[], bool], explained: Callable[[], set[str]],
                  missing_reasons: Callable[[], dict[str, str]], ran: Callable[[str], bool],
-                 has_failed: Callable[[str, str], bool], hint: Callable[[str], str]) -> None:
+                 has_failed: Callable[[str, Health], bool], hint: Callable[[str], str]) -> None:
         self._has_failed = has_failed
         self._is_docker_silent = is_docker_silent
         self._explained = explained
@@ -87,8 +87,8 @@ class Applications:
             row = view.rows.get(workload.name)
             if row is None or view.statuses.get(workload.name) != _OURS:
                 continue
-            failed = [each for each in workload.containers if (
-                health := self._health_of(each.id)) and self._has_failed(each.id, health.started)]
+            failed = [each for each in workload.containers if row.exclusive and (
+                health := self._health_of(each.id)) and self._has_failed(each.id, health)]
             containers = workload.containers if row.desired_state == WANTED else failed
             if not containers:
                 continue

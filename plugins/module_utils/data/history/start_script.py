@@ -17,12 +17,15 @@ from urllib.parse import quote
 
 from ...cluster.spec_store import Spec
 from ...engine.create_request import with_endpoints, with_ids
+from ...engine.failover_label import has_lease
 from ...engine.images import alias_of
+from ...engine.restart_policy import for_docker
 from ...names import LABEL_IMAGE_NAME, LABEL_SERVICE
 from ...workloads import networks
 from ...workloads.data import LAYER, VOLUME, Data, data_in, project_in
 from ...workloads.file_versions import is_below
 from ...workloads.host_names import with_host_name
+from ...workloads.restarts import in_force_for
 from ...workloads.start_order import conditions
 from ..standby.received import name_of
 from ..version import mounted_by
@@ -204,8 +207,13 @@ def _creation(spec: Spec, paths: Sequence[str]) -> Commands:
     yield from (('place', name_of(each), each.path) for each in data if each.kind != VOLUME)
     for kind, found in (('network', networks.missing(request, {})), ('volume', request['volumes'])):
         yield from (('ensure', kind, each['Name'], json.dumps(each)) for each in found)
+    policies = in_force_for(request) if has_lease(spec.labels, None) else {}
     for each in request['containers']:
         named = with_host_name(each, spec.host_names.get(each['name'], ''))
+        if policy := policies.get(each['name']):
+            # Without a fleet, only Docker restarts it.
+            host = dict(named['config']['HostConfig'], RestartPolicy=for_docker(policy))
+            named = dict(named, config=dict(named['config'], HostConfig=host))
         yield from _container(with_ids(named, {}), aliases)
     for each in data:
         if each.kind == VOLUME:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import posixpath
+from functools import partial
 
 from ...engine.create_request import labels_of, name_of
 from ...engine.interface import Engine
@@ -15,6 +16,7 @@ from ...names import LABEL_STANDBY_AFTER, LABEL_STANDBY_BEFORE
 from ...notation import unquoted
 from ...settings import Settings
 from ...workloads.host_files import HostFiles
+from ...workloads.mounts import real_path
 from ...workloads.workloads import Workloads
 from . import redis
 from .received import now_ns
@@ -78,13 +80,14 @@ class Quiescer:
 
     def saved_at(self, containers, data, asks=False):
         """As redis.saved_at. :param asks: let the servers save first. The result shows whether that has worked."""
-        found = redis.saved_at(containers, data, self._records)
+        read = partial(redis.saved_at, containers, data, self._records, partial(real_path, host_files=self._records, engine=self._engine))
+        found = read()
         asked = [each for each in containers if asks and name_of(each) in found and each['State']['Status'] == 'running']
         for each in asked:
             # Its image may have no shell.
             with contextlib.suppress(EngineError):
                 self._engine.run_command(each['Id'], redis.save_command(each), _COMMAND_S)
-        return redis.saved_at(containers, data, self._records) if asked else found
+        return read() if asked else found
 
     def _keep_output(self, path, output):
         """Returns where to read it. It may have passwords, and errors reach the ring, the page and notifications."""

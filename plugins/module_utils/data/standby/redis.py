@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 from ...engine.create_request import image_name, name_of
 from ...engine.interface import Inspected
@@ -36,17 +36,22 @@ def save_command(container: Inspected) -> str:
     return _SAVE % (port.group(1) if port else 6379)
 
 
-def saved_at(containers: Sequence[Inspected], data: Sequence[Data],
-             files: HostFiles) -> dict[str, int]:
+def saved_at(containers: Sequence[Inspected], data: Sequence[Data], files: HostFiles,
+             real: Callable[[str], str]) -> dict[str, int]:
     """{container: the wall-clock millisecond up to which its file has its writes} of the servers
     that run, have a place in the data, and keep no log of their writes.
+
+    :param real: resolves links, and volumes that are mounts of a folder.
     """
-    paths, found = {each.on_host(containers) for each in data if not each.read_only}, {}
-    for each in filter(_is_server, containers):
-        folders = [mount['Source'] for mount in each.get('Mounts') or ()
-                   if mount.get('RW') and mount.get('Source') in paths]
+    servers, found = list(filter(_is_server, containers)), {}
+    paths = {real(each.on_host(containers)) for each in data if servers and not each.read_only}
+    for each in servers:
+        folders = sorted(paths.intersection(
+            real(mount['Source']) for mount in each.get('Mounts') or ()
+            if mount.get('RW') and mount.get('Source')))
         own = [path for folder in folders for path in _files_in(folder, files)]
-        if folders and not any(path.endswith('.aof') for path in own):
+        has_log = any(path.endswith('.aof') for path in own)
+        if folders and (not has_log or '--appendonly no' in _command_line(each)):
             saves = [files.modified_ns(path) for path in own if _is_dump(path)]
             found[name_of(each)] = max([ns_of(each['State']['StartedAt']), *saves]) // 10**6
     return found

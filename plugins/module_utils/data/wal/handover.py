@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Copies the logs of drained hosts to hosts that stay, so that an exit costs no second."""
+"""Keeps logs on two hosts that stay: before a drained host leaves, and after a dead one has."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from collections.abc import Callable
 from logging import Logger
 from typing import Any
 
-from ...cluster.host_states import DRAINED, NORMAL
+from ...cluster.host_states import DRAINED, LEFT, NORMAL
 from ...cluster.membership import Membership
 from ...cluster.standby_copies import all_copies, copies_of
 from ...cluster.streams import Span, covered_from
@@ -48,6 +48,7 @@ class LogHandover:
         self._transfer = transfer
         self._seen: object = None
         self._due = 0.0
+        self._is_complete = True
         self._problems: list[Problem] = []
 
     @method(_PROMISED)
@@ -61,8 +62,7 @@ class LogHandover:
         try:
             promised = self._promised_on(self._members.of(host))
         except RingfleetError as exc:
-            has_logs = must_answer and any(
-                each.newest.streams for each in all_copies(self._store).values())
+            has_logs = must_answer and self._has_logs()
             return 'database logs that are not listed (%s)' % exc.message if has_logs else ''
         leaving = tuple(row.host for row in self._members.hosts() if row.state != NORMAL)
         names = []
@@ -84,7 +84,12 @@ class LogHandover:
             return
         problems, is_complete = [], True
         staying = [row.host for row in rows if row.state == NORMAL and WITNESS not in row.facts]
-        for row in (each for each in rows if each.state == DRAINED and self._host in staying):
+        # What a dead host had is now on one other host only.
+        is_due = seen != self._seen or not self._is_complete
+        states = (DRAINED, NORMAL) if is_due and any(
+            row.state == LEFT for row in rows) and self._has_logs() else (DRAINED,)
+        for row in (each for each in rows if each.state in states and self._host in staying
+                    if each.host != self._host):
             try:
                 promised = self._promised_on(row)
             except RingfleetError as exc:
@@ -92,15 +97,19 @@ class LogHandover:
                 self._log.info('the database logs on %s are unknown: %s', row.host, exc)
                 promised, is_complete = {}, False
             for name, spans in promised.items():
-                if failure := self._take_over(name, spans, staying):
+                if failure := self._take_over(name, spans, staying, row.state == NORMAL):
                     problems.append(Problem(
-                        kinds.TOO_FEW_PLACES, 'the log of %s cannot be copied from the drained '
+                        kinds.TOO_FEW_PLACES, 'the log of %s cannot be copied from '
                         'host %s: %s' % (name, row.host, failure), application=name,
                         subject='log on %s' % row.host, peers=(row.host,)))
         self._seen, self._problems = seen, problems
-        self._due = now + _IDLE_S if is_complete and not problems else now
+        self._is_complete = is_complete and not problems
+        self._due = now + _IDLE_S if self._is_complete else now
 
-    def _take_over(self, name: str, spans: list[Span], staying: list[str]) -> str:
+    def _has_logs(self) -> bool:
+        return any(each.newest.streams for each in all_copies(self._store).values())
+
+    def _take_over(self, name: str, spans: list[Span], staying: list[str], may_grow: bool) -> str:
         """Copy the spans for which this host is one of the best two. Returns why that failed."""
         backups, stored = copies_of(self._store, name).hosts, self._logs.spans(name)
         hosts = [each for each in staying if each != self._owner_of(name)] or staying
@@ -108,6 +117,9 @@ class LogHandover:
         for span in sorted(spans, key=lambda each: -each.complete_at):
             has = {host: covered_from(span, [each for each in stored if each.host == host])
                    for host in hosts}
+            for each in (each for each in stored if may_grow and each.stream == span.stream):
+                # Both get the end from the database, but not in the same instant.
+                has[each.host] = min(has.get(each.host, each.first), each.first)
             heirs = sorted((has[host] > span.first, host not in backups, host) for host in hosts)
             if any(lacks and host == self._host for lacks, _is_other, host in heirs[:LANES]):
                 try:

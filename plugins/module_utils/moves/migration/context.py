@@ -15,6 +15,7 @@ from ...engine.health import failed_start, has_check, health_of
 from ...engine.interface import Engine
 from ...errors import NoSuchContainer
 from ...lib.clock import Clock
+from ...model import RUNNING
 from ...names import UP, is_replica
 from ...settings import Settings
 from ...store.recent_rows import RecentRows
@@ -40,6 +41,12 @@ class Requests:
 def awaits_start(stops, row, container):
     """Whether an inspected container is down although its host is about to start it. :param row: the WorkloadRow of its workload."""
     return bool(failed_start(container)) or name_of(container) not in row.stopped and stops.awaits_start(container)
+
+
+def unrecorded_ends(stops, workloads, row, containers):
+    """Names of the inspected containers that stay down under a lease, although their row does not say so yet. The target would run them again."""
+    done = workloads.restarts.done(containers).difference(row.stopped) if row.exclusive and row.desired_state == RUNNING else ()
+    return [name_of(each) for each in containers if name_of(each) in done and stops.has_ended_by_itself(each)]
 
 
 def idle_of(stops, row, containers):

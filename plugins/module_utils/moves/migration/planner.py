@@ -44,7 +44,7 @@ from ..giving_away import GivingAway
 from ..needs import KnownStops
 from . import state_machine
 from .cluster_snapshot import ClusterSnapshot, need_of
-from .context import Recorder, awaits_start, idle_of, to_run_again
+from .context import Recorder, awaits_start, idle_of, to_run_again, unrecorded_ends
 from .data.project_folder import ProjectFolders
 from .request import failover_plan, open_move_of, plan_from, replacement_of
 
@@ -128,7 +128,8 @@ class Planner:
                                                           'Recreate it there under the same name.') from exc
         if workload.name != name:
             raise MoveRefused('Application %s is called %s now' % (name, workload.name), 'Request the move again.')
-        if may_wait and any(self._stops.has_just_ended(each) or self._stops.is_stopping(name_of(each)) for each in containers):
+        is_unsettled = any(self._stops.has_just_ended(each) or self._stops.is_stopping(name_of(each)) for each in containers)
+        if may_wait and (is_unsettled or unrecorded_ends(self._stops, self._workloads, row, containers)):
             # Only the owner can record a stop, and not during a move.
             raise NotAdopted('A container of %s has just been stopped' % name)
         if workload.is_changing:

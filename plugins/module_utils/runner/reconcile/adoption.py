@@ -44,6 +44,8 @@ class LocalWorkload:
     has_failed: bool = False
     # It is exclusive only because its former version was.
     is_lease_ending: bool = False
+    # The containers that are down, and that its deployment has certainly not created.
+    untouched: tuple = ()
 
 
 def local_workload(summary, priority=0):
@@ -127,8 +129,10 @@ class Adoption:
 
     def new_version(self, local, row):
         """The user recreated a workload of this host."""
+        stopped = tuple(name for name in row.stopped if name in local.untouched)
         return self._swap(row, replace(row, instance=local.instance, image=local.image, spec_hash=local.spec_hash, moved_for='', priority=local.priority,
-                                       exclusive=local.exclusive, stopped=(), desired_state=RUNNING if local.running or local.has_failed else STOPPED))
+                                       exclusive=local.exclusive, stopped=stopped,
+                                       desired_state=RUNNING if local.running or local.has_failed else STOPPED))
 
     def take_over(self, local, row):
         """The user deployed a workload here: it replaces the one on another host."""

@@ -194,7 +194,9 @@ class Reconciler:
         if status in (ADOPT, VERSION, REPLACES):
             # Store the creation request before the row names the workload. If this host died in between, no other host could create it.
             found = self._inspector.of(summary)
-            local = replace(local, spec_hash=found.spec_hash if found is not None else None)
+            untouched = tuple(each.name for each in summary.containers
+                              if each.state not in UP and (LABEL_MOVE in each.labels or self._stops.is_signalled(each.id)))
+            local = replace(local, spec_hash=found.spec_hash if found is not None else None, untouched=untouched)
             if status != REPLACES and found is not None:
                 local = self._with_lease(local, summary, found, rows.get(name))
             if status == REPLACES:

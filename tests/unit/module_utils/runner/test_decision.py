@@ -13,8 +13,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.runner.decision imp
 ORDINARY = WorkloadRow('db', 'h1')
 EXCLUSIVE = replace(ORDINARY, exclusive=True)
 ARRIVING = replace(EXCLUSIVE, move='7-1', move_to='h1')
-CRASHED = Down('db', 'exited', Stopper.ITSELF, 'always', exit_code=1)
-NO, ON_FAILURE = 'no', 'on-failure'
+CRASHED = Down('db', 'exited', Stopper.ITSELF, False, exit_code=1)
 
 
 @pytest.mark.parametrize(('row', 'down', 'action'), [
@@ -27,22 +26,18 @@ NO, ON_FAILURE = 'no', 'on-failure'
     (EXCLUSIVE, {'is_paced': True}, Action.WAIT),
     (EXCLUSIVE, {'state': 'running'}, Action.LEAVE),
     (EXCLUSIVE, {'stopper': Stopper.PERSON}, Action.LEAVE),
-    (EXCLUSIVE, {'stopper': Stopper.GUARD, 'policy': NO, 'is_paced': True}, Action.START),
-    (EXCLUSIVE, {'policy': NO}, Action.RECORD_STOP),
-    (EXCLUSIVE, {'policy': NO, 'is_settled': False}, Action.WAIT),
-    (EXCLUSIVE, {'policy': ON_FAILURE}, Action.START),
-    (EXCLUSIVE, {'policy': ON_FAILURE, 'exit_code': 0}, Action.RECORD_STOP),
+    (EXCLUSIVE, {'stopper': Stopper.GUARD, 'is_done': True, 'is_paced': True}, Action.START),
+    (EXCLUSIVE, {'is_done': True}, Action.RECORD_STOP),
+    (EXCLUSIVE, {'is_done': True, 'is_settled': False}, Action.WAIT),
     (EXCLUSIVE, {'exit_code': 0}, Action.START),
-    (EXCLUSIVE, {'policy': 'on-failure:2', 'restarts': 1}, Action.START),
-    (EXCLUSIVE, {'policy': 'on-failure:2', 'restarts': 2}, Action.RECORD_STOP),
-    (EXCLUSIVE, {'policy': NO, 'stopper': Stopper.SHUTDOWN}, Action.START),
-    (EXCLUSIVE, {'policy': NO, 'stopper': Stopper.SHUTDOWN, 'has_just_ended': True}, Action.WAIT),
+    (EXCLUSIVE, {'is_done': True, 'stopper': Stopper.SHUTDOWN}, Action.START),
+    (EXCLUSIVE, {'is_done': True, 'stopper': Stopper.SHUTDOWN, 'has_just_ended': True}, Action.WAIT),
     (EXCLUSIVE, {'stopper': Stopper.SHUTDOWN, 'has_just_ended': True}, Action.START),
     (replace(EXCLUSIVE, desired_state=STOPPED), {}, Action.LEAVE),
     (replace(EXCLUSIVE, stopped=('db',)), {}, Action.LEAVE),
     (replace(ARRIVING, move_to='h2'), {}, Action.LEAVE),
     (ARRIVING, {}, Action.START),
     (ARRIVING, {'state': 'created'}, Action.LEAVE),
-    (ARRIVING, {'policy': NO}, Action.WAIT)])
+    (ARRIVING, {'is_done': True}, Action.WAIT)])
 def test_the_action_depends_on_the_row_the_policy_and_the_cause_of_the_stop(row, down, action):
     assert decide(row, 'h1', replace(CRASHED, **down)) is action

@@ -24,7 +24,7 @@ from ....names import UP
 from ....workloads.workloads import Workloads
 from ...needs import KnownStops
 from ..cluster_snapshot import ClusterSnapshot
-from ..context import Requests
+from ..context import Requests, unrecorded_ends
 from ..state_machine import ABORT, RECORD_STOPPED, STOP, WAIT, Action, Copy
 
 # Marks these aborts in MoveRow.source_times.
@@ -88,6 +88,8 @@ class LateChanges:
 
     def _of_containers(self, plan: MovePlan, row: WorkloadRow,
                        containers: list[dict[str, Any]]) -> Iterator[str]:
+        for name in unrecorded_ends(self._stops, self._workloads, row, containers):
+            yield '%s has ended during the move' % name
         policies = self._workloads.restart_policies(self._requests.of(plan))
         for each in containers:
             name, policy = name_of(each), each['HostConfig'].get('RestartPolicy')

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from ....cluster.standby_copies import StandbyCopy, copies_of
 from ....data.entries import Holding, Place, Replay
 from ....data.ledger import Ledger
@@ -86,6 +88,8 @@ class Creation:
         if is_copied(plan):
             return Holding(plan.lineage or instance, instance, places, plan.id,
                            history=(*plan.seals, plan.id))
+        if copy.saved_at:
+            replay = replace(replay or Replay(copy.taken_at), saved_at=copy.saved_at)
         identity = copy.lineage or self._ledger.entry(plan.name).identity or instance
         return Holding(identity, instance, places, plan.id, history=(*copy.seals, plan.id),
                        forks={plan.source: copy.taken_at},
