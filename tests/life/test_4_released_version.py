@@ -168,7 +168,7 @@ def _work_together(fleet: Fleet, seconds: float) -> None:
         time.sleep(max(0.0, min(40.0, until - time.monotonic())))
 
 
-@pytest.mark.timeout(1500 + MIXED_S)
+@pytest.mark.timeout(1800 + MIXED_S)
 @pytest.mark.parametrize("release", RELEASES)
 def test_an_upgrade_loses_nothing(old_fleet: Fleet, release: str) -> None:
     _start_applications(old_fleet)

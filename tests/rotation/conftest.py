@@ -47,6 +47,7 @@ def shop(operator, fleet):
     made.deploy(fleet[1])
     made.wait_for_copies()
     made.first = made.backup()
-    operator.run("upgrade")
+    assert f"{made.name}: other hosts would no longer pass its database port" in operator.run("upgrade", fails=True)
+    operator.run("upgrade", ringfleet_accept=made.name)
     operator.wait_until_outside(made, made.first)
     return made
