@@ -1,7 +1,7 @@
 ---
 namespace: ringfleet
 name: core
-version: 1.16.5
+version: 1.17.0
 readme: README.md
 authors:
   - the ringfleet.core authors

@@ -648,6 +648,147 @@ releases:
     fragments:
       - restore.yml
     release_date: '2027-01-04'
+  1.17.0:
+    changes:
+      breaking_changes:
+        - A failover whose replay of PostgreSQL's log fails no longer starts the plain
+          copy. The application waits, and ``ringfleet status`` says what the copy
+          lacks. Run ``ringfleet use-copy`` to accept that, and alert on applications
+          that wait for their failover.
+        - A firewall rule for IPv6 alone protects a port. A host with an IPv6 address
+          that lacks the rule neither passes the port on nor takes the application.
+          Before the upgrade, give all hosts the same rules, or set the label ``ringfleet.ignore=firewall``.
+        - All hosts get the Python package PyYAML. If you set ``ringfleet_wheels``
+          or ``member_packages``, add it there before you upgrade.
+        - An exact restore deletes logical replication slots, whose clients would
+          skip new rows. Create them again after the restore.
+        - An exact restore refuses times at which the clock of the database's host
+          differed from those of both backup hosts by more than 5 s. Keep the clocks
+          synchronised. ``--to latest`` needs no clock.
+        - By default, restore points take more than a fifth of a disk while a quarter
+          of it, and room for a restore, stay free. For a fixed limit, set ``history_percent``
+          below 20.
+        - Hosts no longer pass connections on outside of the tunnel. Before the upgrade,
+          mend what ``ringfleet status`` says about the tunnel, or set ``ringfleet_tunnel_port``
+          to 0 to keep the former forwarding. Connections of hosts and containers
+          now reach the application's host through the interface ``ringfleet``, so
+          repeat firewall rules that name an interface for it.
+        - On a host that is not on UTC, a time or day without a zone is refused. Add
+          ``UTC`` in your scripts to keep its meaning, or ``local``.
+        - Options, variables and settings refuse a duration such as ``1M``, which
+          could be a month. Write ``1min`` or ``30d`` before you upgrade. In a label
+          it is reported. It means months in ``ringfleet.standby.wal.keep``, and still
+          minutes in the others.
+        - Other hosts pass on the port of a known database server only for members
+          and private addresses, including 100.64.0.0/10. Before the upgrade, give
+          the service the label ``ringfleet.mesh.clients=all`` if it has public clients.
+          Otherwise set ``ringfleet.mesh.clients=private``, or name the application
+          in ``ringfleet_accept``.
+        - The live page needs its token on loopback too. Replace bookmarks with the
+          address that ``ringfleet page`` prints, and let a reverse proxy pass the
+          token on. The metrics need none.
+        - The playbooks ``join`` and ``upgrade`` refuse a host without WireGuard,
+          and a host that loses it closes its part of the tunnel. Install the kernel
+          module or ``wireguard-go``, or set ``ringfleet_tunnel_encryption_port``
+          to 0 for all hosts.
+        - '``failure_action: Rollback`` now goes back, as ``rollback`` does. ``ringfleet
+          compose up -d`` refuses an unknown action, which used to mean ``pause``.
+          Write ``pause`` to keep that.'
+        - '``recover`` fails while an application runs without its former data. Restore
+          a point or run ``ringfleet accept-data``, and run the playbook again.'
+        - 'restart policies - under a lease, the fleet follows the ``restart:`` policy
+          of each service. ``"no"`` now means no, unless the application has ``ringfleet.exclusive=true``,
+          and a service whose end others wait for is repeated only if its own policy
+          says so. Before the upgrade, replace ``restart: "no"`` by ``restart: unless-stopped``
+          in services with ``ringfleet.standby`` that must be restarted.'
+      bugfixes:
+        - A host that is rolled back to a snapshot counts as older if only the streamed
+          log has its later commits.
+        - A job whose host is silent but not marked down, as in a paused fleet, is
+          a problem instead of being skipped in silence.
+        - A long replay in the image of Supabase no longer counts as stalled, and
+          the log records of ParadeDB 0.24 no longer fail a replay.
+        - A run of ``ringfleet once`` without ``--every`` no longer ends the check
+          for an overdue job.
+        - A service with a ulimit of 0 starts first. One with a secret from the ``.env``
+          of an included file stops first instead of failing.
+        - A systemd timer that fires late, or makes up for a time with ``Persistent=true``,
+          does not repeat the run of another host.
+        - An exact restore no longer delivers another second than it announces after
+          a clock was wrong.
+        - Empty anonymous volumes of a PostgreSQL, as in the images of version 18
+          and of Bitnami, no longer prevent its stream. The message about a missing
+          ``PGDATA`` advises to set it.
+        - Exact restores and failovers begin a timeline that the database has never
+          had. Before, its own archive could refuse the new segments, and ``pg_wal``
+          filled the disk.
+        - Other hosts copy the streamed logs of a drained host, and ``exit`` waits
+          for that. They also replace those of a dead host after its exit.
+        - Requests, settings and durations past a limit of size or nesting are refused
+          at once.
+        - Services whose labels differ only in letter case no longer pin their application.
+        - The ``update_config`` in a Compose file over 4 MiB is followed.
+        - The bucket lock of Cloudflare R2 counts as a refusal for ``append_only``.
+        - The playbook ``join`` refuses a Python without ``os.pidfd_open``, ``os.memfd_create``
+          or ``signal.pidfd_send_signal``. The guard could not stop a container with
+          it.
+        - The point of data that does not change stays as long as any rule wants it,
+          also if ``ringfleet backup`` or a deployment has made it.
+        - The virtual address goes to the interface whose subnet contains it. On that
+          of ``ringfleet_address``, the router missed a takeover.
+        - '``ringfleet compose`` and the watch of deployments work with a path in
+          ``build.ssh``, and with Compose 2.25.0.'
+        - '``ringfleet status`` reports unknown values of the labels ``ringfleet.auto_rollback``,
+          ``ringfleet.mesh``, ``ringfleet.volumes``, ``ringfleet.docker``, ``ringfleet.standby.max_age``
+          and of ``update_config``, and placement terms that are probably misspelt.'
+        - '``start.sh`` in a new point refuses data that the application has begun
+          without its former data, and names the point that has that. ``--accept-data``
+          starts it all the same.'
+        - restart policies - a service that has failed and stays down under a lease
+          is a problem. Docker gets the policies back when a lease ends, while a label
+          is invalid, and from the ``start.sh`` of a new point.
+        - 'restart policies - with standby copies, a service with ``restart: always``
+          that ended with status 0 stayed down, and a failed migration was run again
+          and again. The upgrade reads lost policies from the Compose file. To start
+          a service that is down already, run ``ringfleet compose up -d``.'
+        - standby copies - ``ringfleet backup`` asks Redis to save first, or says
+          that the point lacks its latest writes. Without ``appendonly``, the cost
+          of a failure counts from its last save.
+        - standby copies - other containers that mount the data writable, such as
+          those of ``docker compose run``, are paused with the application.
+      minor_changes:
+        - A host whose tunnel is closed gives up the virtual address if another host
+          reaches more published ports. keepalived restarts once for this during the
+          upgrade, which moves the address.
+        - The label ``ringfleet.mesh.clients`` chooses whether other hosts pass on
+          the ports of a service for ``all`` clients or for ``private`` addresses.
+        - The manual shows the mount of PostgreSQL 18.
+        - The playbook ``upgrade`` refuses beforehand if it would cut clients off,
+          and names each application with its label or variable. ``ringfleet_accept``
+          names applications to upgrade as they are.
+        - The problem ``repair-needed`` names the logical slots, and the indexes of
+          pgvecto.rs and of ParadeDB before 0.24, that a replay leaves outdated.
+      release_summary: Safe defaults. The fleet follows each service's restart policy,
+        pauses all writers for a copy, passes connections on only encrypted, keeps
+        the promises of history, and refuses unclear input. Read the porting guide
+        before you upgrade. The tables keep version 10.
+      security_fixes:
+        - Connections of hosts and containers to published ports, and those that a
+          host passes on again after a move, are encrypted.
+        - The members end the open SSH sessions of a host that ``exit`` has removed.
+        - The playbook ``join`` refuses an inventory whose keys a rotation has replaced,
+          if a member, the disk of a host or the repository outside knows of it.
+    fragments:
+      - inputs.yml
+      - net.yml
+      - pg.yml
+      - restarts.yml
+    plugins:
+      filter:
+        - description: Say which clients an upgrade would cut off
+          name: cut_clients
+          namespace: null
+    release_date: '2027-01-05'
   1.2.0:
     changes:
       breaking_changes:
