@@ -18,8 +18,6 @@ from ...workloads.host_files import FOLDER, HostFiles
 
 _SERVER = re.compile(r'\b(redis|valkey|keydb)-(stack-)?server\b')
 _IMAGES = re.compile(r'(^|/)(redis(-stack(-server)?)?|valkey|keydb)(:[^/]*|@.*)?$')
-_CACHE = re.compile(r"""--save (""|''| |$)""")
-_PORT = re.compile(r'--port (\d+)')
 _MOST_FOLDERS = 50
 # Without a password, the first answer is an error. A cache must not get a file, which it would
 # load at each start. A save that is under way lacks the latest writes. SAVE would block clients.
@@ -32,8 +30,8 @@ finish; ask bgsave; finish'''
 
 def save_command(container: Inspected) -> str:
     """The shell command with which an inspected server writes its file."""
-    port = _PORT.search(_command_line(container))
-    return _SAVE % (port.group(1) if port else 6379)
+    port = _option(container, '--port') or ''
+    return _SAVE % (port if port.isdecimal() else 6379)
 
 
 def saved_at(containers: Sequence[Inspected], data: Sequence[Data], files: HostFiles,
@@ -51,21 +49,30 @@ def saved_at(containers: Sequence[Inspected], data: Sequence[Data], files: HostF
             if mount.get('RW') and mount.get('Source')))
         own = [path for folder in folders for path in _files_in(folder, files)]
         has_log = any(path.endswith('.aof') for path in own)
-        if folders and (not has_log or '--appendonly no' in _command_line(each)):
+        if folders and (not has_log or _option(each, '--appendonly') == 'no'):
             saves = [files.modified_ns(path) for path in own if _is_dump(path)]
             found[name_of(each)] = max([ns_of(each['State']['StartedAt']), *saves]) // 10**6
     return found
 
 
-def _command_line(container: Inspected) -> str:
+def _words(container: Inspected) -> list[str]:
+    """Of its command, also if a shell gets that as one argument."""
     config = container['Config']
-    return ' '.join([*(config.get('Entrypoint') or ()), *(config.get('Cmd') or ())])
+    return [word.strip('"\'') for each in (*(config.get('Entrypoint') or ()),
+                                           *(config.get('Cmd') or ()))
+            for word in each.split() or ('',)]
+
+
+def _option(container: Inspected, name: str) -> str | None:
+    words = _words(container)
+    return dict(zip(words, [*words[1:], ''])).get(name)
 
 
 def _is_server(container: Inspected) -> bool:
-    line = _command_line(container)
-    is_redis = _SERVER.search(line) or _IMAGES.search(image_name(container))
-    return bool(is_redis) and container['State']['Status'] in UP and not _CACHE.search(line)
+    is_redis = any(map(_SERVER.search, _words(container))) or _IMAGES.search(image_name(container))
+    # A cache never saves.
+    return bool(is_redis) and container['State']['Status'] in UP and (
+        _option(container, '--save') != '')
 
 
 def _files_in(folder: str, files: HostFiles) -> list[str]:
