@@ -745,8 +745,7 @@ releases:
           without its former data, and names the point that has that. ``--accept-data``
           starts it all the same.'
         - restart policies - a service that has failed and stays down under a lease
-          is a problem. Docker gets the policies back when a lease ends, while a label
-          is invalid, and from the ``start.sh`` of a new point.
+          is a problem. Docker gets the policies back when a lease ends, and from the ``start.sh`` of a new point.
         - 'restart policies - with standby copies, a service with ``restart: always``
           that ended with status 0 stayed down, and a failed migration was run again
           and again. The upgrade reads lost policies from the Compose file. To start

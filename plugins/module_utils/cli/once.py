@@ -132,11 +132,11 @@ def _begin(client: Client, ident: str, arguments: Namespace) -> _RunLease | None
 
     def served() -> dict[str, Any]:
         for each in client.call('job.info')['jobs'] if calendars else ():
-            if each['name'] == arguments.job and timer.is_served(calendars, each['began_at']):
+            # A timer fires once on each host, so a run of this host means that this is a retry.
+            if each['name'] == arguments.job and timer.is_served(calendars, each['began_at']) and (
+                    each['host'] != client.call('watcher.status')['host']):
                 return {'granted': False,
                         'reason': 'it has run on %s since its timer was due' % each['host']}
-        # If an answer to job.begin gets lost, the next try would find its own run.
-        calendars.clear()
         return {}
 
     def ask() -> _RunLease | None:

@@ -8,7 +8,6 @@ Docker's restart policy of these containers is "no". runner/controller.py restar
 from __future__ import annotations
 
 from contextlib import suppress
-from functools import partial
 
 from ..cluster.events import RELEASED
 from ..cluster.last_pass import LastPass
@@ -123,11 +122,6 @@ class LeaseController:
         for workload in exclusive:
             if view.statuses.get(workload.name) == RELEASED:
                 self._try(workload, self.release)
-        # Nothing restarts these while their label is invalid, and they do not fail over meanwhile.
-        mislabelled = [name for name in view.mislabelled if view.rows[name].exclusive]
-        for workload in self._workloads.list() if mislabelled else ():
-            if workload.name in mislabelled:
-                self._try(workload, partial(self._gate.resume_restart, with_defaults=True))
         for workload in mine.values():
             self._try(workload, self._manage)
         if self._time.is_cut:

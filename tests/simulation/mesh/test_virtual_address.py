@@ -3,9 +3,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Who claims the virtual address, and when. tests/integration/proxies has the real keepalived."""
 
+from unittest.mock import Mock
+
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils import settings
-from ansible_collections.ringfleet.core.plugins.module_utils.errors import ConfigError
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import ConfigError, NetworkError
 from simulator.fake_images import image_of
 from simulator.fixtures.surroundings import run
 from simulator.fleet import Fleet
@@ -90,6 +92,13 @@ def publish(fleet, *names):
         fleet[name].engine.add_image(image_of("web:1"))
         run(fleet[name], f"web-{name}", f"808{name[1]}")
     fleet.run(15)
+
+
+def test_one_failed_command_is_tried_again_before_it_would_move_the_address(fleet):
+    publish(fleet, "h2")
+    fleet["h1"].tunnel.answered = Mock(side_effect=NetworkError("timed out"))
+    first, second = (fleet["h1"].watcher.tunnel.run() for _try in range(2))
+    assert first < 5 < second
 
 
 def test_a_host_that_cannot_forward_gives_up_the_address_until_it_can(fleet):

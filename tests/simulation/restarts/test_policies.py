@@ -212,13 +212,11 @@ def test_docker_kill_is_not_undone():
     assert not returns_after(fleet, 137) and WORKER in str(problems(fleet))
 
 
-def test_docker_restarts_the_other_services_while_a_label_is_invalid():
+def test_an_invalid_label_gives_docker_no_policy_because_use_copy_could_then_run_it_twice():
     fleet = adopted("always")
-    for period, policy in (("5mm", "always"), ("5m", "")):
-        fleet["h1"].engine.remove_running("shop-db-1")
-        run_db(fleet["h1"], {"ringfleet.standby": period})
-        fleet.run(40)
-        assert policy_of(fleet) == policy
+    fleet["h1"].engine.remove_running("shop-db-1")
+    run_db(fleet["h1"], {"ringfleet.standby": "5mm"})
+    assert "5mm" in str(problems(fleet)) and policy_of(fleet) == ""
 
 
 @pytest.mark.parametrize(("is_job", "code"), [(True, 0), (True, 1), (False, 1)])

@@ -217,6 +217,21 @@ def test_the_log_of_former_copies_stays_for_its_time_and_within_its_room(monkeyp
     assert stored(fleet['h2']) == left and protected_on(fleet['h1']) == ['h2', 'h3']
 
 
+def test_only_a_lasting_shortage_of_the_default_room_deletes_the_log(monkeypatch):
+    fleet = fleet_with()
+    commit(fleet, *MANY)
+    fleet['h1'].watcher.standby.ask(fleet.row('db'))
+    fleet.run(7)
+    host, left = fleet['h2'], []
+    monkeypatch.setattr(type(host.watcher.space), 'is_fixed', False)
+    host.watcher.space.limit = lambda _logs=0: 0
+    for seconds in (61, 500, 101):
+        fleet.time.pass_(seconds)
+        host.watcher.log_retention.run()
+        left.append(stored(host))
+    assert left == [4, 4, 1]
+
+
 def test_the_unused_rest_of_a_segment_takes_no_room():
     """With archive_timeout, an almost idle server begins a new segment every minute."""
     fleet = fleet_with()

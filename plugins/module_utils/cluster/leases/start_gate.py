@@ -95,10 +95,10 @@ class StartGate:
         """Let Docker restart the containers of a workload that was released."""
         self._give(workload, self._workloads.restarts.in_force(self._workloads.inspect(workload.id), are_alone=True))
 
-    def resume_restart(self, workload, with_defaults=False):
+    def resume_restart(self, workload):
         """Let Docker restart the containers whose lease ends. With copies, those whose user gave no policy keep the one that they had under the lease."""
         containers, restarts = self._workloads.inspect(workload.id), self._workloads.restarts
-        policies = restarts.in_force(containers) if with_defaults or standby_s(workload.labels) else restarts.given(containers)
+        policies = restarts.in_force(containers) if standby_s(workload.labels) else restarts.given(containers)
         without = {name_of(each) for each in containers if not in_docker(each['HostConfig'])}
         self._give(workload, {name: policy for name, policy in policies.items() if name in without and policy != NO})
 

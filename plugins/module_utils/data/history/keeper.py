@@ -38,13 +38,13 @@ from .holds import Hold, Holds, point_id, reason_to_keep
 from .points import MANUAL, PERIODIC, REMOVAL, Point, image_key, is_due, tags_of
 from .restic import Folder, Restic
 from .saved_image import checked
-from .space import Space
+from .space import SHORTAGE_S, Space
 from .timelines import Step, Timelines
 from .writer import MORE_ROOM, Writer
 
 # The keys of problems that concern no single application. No application has such a name.
 _REPOSITORY, _FULL = ' repository', ' full'
-_ATTENTIVE_S, _SHORTAGE_S, _RETENTION_S, _SHOWN_S = 6.0, 600.0, 3600.0, 86400.0
+_ATTENTIVE_S, _RETENTION_S, _SHOWN_S = 6.0, 3600.0, 86400.0
 # Enough for two more tries after a restart of Docker.
 _RESTART_S = 120.0
 _NOT_OPENED = Problem(kinds.REPOSITORY_FAILED, 'its repository of restore points cannot be opened')
@@ -280,7 +280,7 @@ class Keeper:
         # The default limit follows the free room, which a build or a restore takes for a while.
         is_short = lacking > 0 or over > 0 and not self._space.is_fixed
         self._short_since = (self._short_since or now) if is_short else None
-        if now - (self._short_since or now) < _SHORTAGE_S:
+        if now - (self._short_since or now) < SHORTAGE_S:
             return over if self._space.is_fixed else 0
         return max(over, lacking if lacking < used else 0)
 

@@ -14,6 +14,9 @@ from ...workloads.host_files import MISSING, HostFiles
 from ..standby.received import folder_of, next_slot
 from .access import Access
 
+# A build or a restore takes room for a while, so only a shortage of this length deletes history.
+SHORTAGE_S = 600.0
+
 
 class Space:
     """All figures are bytes. ``copies``: the standby copies of the applications that run here or

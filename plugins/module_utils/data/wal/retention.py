@@ -15,7 +15,7 @@ from ...cluster.standby_copies import StandbyCopies, copies_of
 from ...cluster.streams import Span
 from ...lib.clock import Clock
 from ...store.interface import Store
-from ..history.space import Space
+from ..history.space import SHORTAGE_S, Space
 from .stored import Note, StoredLogs
 
 # A segment that was written this recently may be growing, or belong to a copy under way.
@@ -84,6 +84,8 @@ class LogRetention:
         self._log = log
         self._space = space
         self._store = store
+        # The monotonic second since which the logs are above the limit of history.
+        self._short_since: float | None = None
 
     def run(self) -> None:
         """Deletes nothing while the ring does not answer."""
@@ -126,4 +128,8 @@ class LogRetention:
     def _room(self, segments: list[Segment]) -> int:
         # Half of what the disk has for logs stays free for those that arrive next.
         size = sum(each.size for each in segments)
-        return min(self._space.limit(size) - self._space.used(), (size + self._space.spare()) // 2)
+        allowed, now = self._space.limit(size) - self._space.used(), self._clock.monotonic()
+        self._short_since = (self._short_since or now) if allowed < size else None
+        if now - (self._short_since or now) < SHORTAGE_S and not self._space.is_fixed:
+            allowed = max(allowed, size)
+        return min(allowed, (size + self._space.spare()) // 2)

@@ -136,8 +136,9 @@ class Tunnel:
             self._error = ''
         except NetworkError as exc:
             # The method problems reports it.
-            self._error, self._done = str(exc), None
-            return _AGAIN_S
+            is_first, self._error, self._done = not self._error, str(exc), None
+            # One timeout on a busy host must not move the virtual address.
+            return _PERIOD_S if is_first else _AGAIN_S
         return _PERIOD_S
 
     def problems(self) -> Iterable[Problem]:

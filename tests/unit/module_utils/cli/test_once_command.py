@@ -119,7 +119,7 @@ def test_a_job_that_outlives_the_command_is_found(watcher):
 
 
 @pytest.mark.parametrize("hours_ago, timer, output", [
-    (1, "SubState=running", ""), (25, "SubState=running", "ran\n"), (-25, "SubState=running", "ran\n"),
+    pytest.param(0, "SubState=running", "ran\n", id="a retry on the same host"), (1, "SubState=running", ""), (25, "SubState=running", "ran\n"), (-25, "SubState=running", "ran\n"),
     pytest.param(1, "SubState=waiting", "ran\n", id="started by hand"),
     pytest.param(1, "SubState=running\nTimersMonotonic={ OnBootUSec=5min ; next_elapse=0 }", "ran\n", id="not only by the calendar")])
 @pytest.mark.skipif(not shutil.which("systemd-analyze"), reason="needs systemd's calendar")
@@ -133,7 +133,9 @@ def test_a_timer_does_not_make_up_for_a_time_that_another_host_has_served(watche
     (tmp_path / "systemctl").chmod(0o755)
     (tmp_path / "cgroup").write_text("0::/system.slice/dump.service\n")
     watcher.cgroup, watcher.programs = f"{tmp_path}/cgroup", f"{tmp_path}:/usr/bin:/bin"
-    watcher.answers["job.info"] = [{"jobs": [{"name": "dump", "host": "h2", "began_at": int(time.time() - hours_ago * 3600) * 1000}]}]
+    watcher.answers["job.info"] = [{"jobs": [{"name": "dump", "host": "h2" if hours_ago else "h1",
+                                              "began_at": int(time.time() - hours_ago * 3600) * 1000}]}]
+    watcher.answers["watcher.status"] = [{"host": "h1"}]
     # The first answer gets lost, and the job then has the run of this very command.
     watcher.answers["job.info"].append({"jobs": [{"name": "dump", "host": "h1", "began_at": int(time.time()) * 1000}]})
     watcher.answers["job.begin"] = [OutcomeUnknown("no answer"), GRANTED]
