@@ -32,6 +32,7 @@ from ..names import (
     LABEL_STANDBY,
     LABEL_STANDBY_MAX_AGE,
     LABEL_VOLUMES,
+    LABEL_WAL,
     LABEL_WAL_KEEP,
     USER_LABELS,
 )
@@ -218,6 +219,8 @@ def _unclear(labels):
     for label, (known, suggested) in _CHOICES.items():
         if word(labels.get(label, '')) not in known:
             yield label, 'Use %s.' % suggested
+    if LABEL_WAL_KEEP in labels and LABEL_WAL not in labels:
+        yield LABEL_WAL_KEEP, 'It counts only on the service that has the label %s.' % LABEL_WAL
     for label in (LABEL_STANDBY, LABEL_STANDBY_MAX_AGE, LABEL_WAL_KEEP):
         if doubt := ambiguity(labels.get(label, '')):
             yield label, '%s. Until then it means %s.' % (doubt, 'months' if label == LABEL_WAL_KEEP else 'minutes')

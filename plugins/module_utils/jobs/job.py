@@ -25,6 +25,8 @@ OPEN = RUNNING, UNKNOWN = 'running', 'unknown'
 SUCCEEDED, FAILED, INTERRUPTED, CLEARED = 'succeeded', 'failed', 'interrupted', 'cleared'
 # A tenth of a day also covers the end of daylight saving time.
 _LATE_PARTS, _LATE_S = 10, 60
+# Without --every, a run of this length counts as hanging. It turns all later runs away.
+_LONGEST_S = 86400
 
 
 @dataclass(frozen=True)
@@ -147,3 +149,7 @@ def problems_of(name: str, job: Job, now_at: int) -> Iterator[Problem]:
             remedy = 'Check cron. If it is no longer scheduled: ringfleet jobs %s --forget' % name
         yield Problem(kinds.JOB_OVERDUE, 'job %s is expected every %s, but %s %s' % (
             name, age(job.every_s), described(job.run), fact), remedy, subject=name)
+    elif not job.every_s and job.run.state == RUNNING and (
+            now_at - job.run.began_at > _LONGEST_S * 1000):
+        yield Problem(kinds.JOB_OVERDUE, 'job %s: %s has not ended' % (name, described(job.run)),
+                      'Check whether it hangs. If it needs that long, set --every.', subject=name)

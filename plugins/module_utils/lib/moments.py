@@ -19,7 +19,7 @@ _DAYS = ('monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday', 'su
 _TIME = re.compile(
     r'(?:^|(?<=[0-9])t|\s)(?:at )?([0-9]{1,2})(?=:|\s?[ap]m)(?::([0-9]{2}))?(?::([0-9]{2}))?'
     r'(?:[.,][0-9]+)?\s?([ap]m)?\s?(z|utc|gmt)?\s?(?:([+-][0-9]{2}):?([0-9]{2})?)?$')
-_LOCAL = re.compile(r'^local(?: time)? | ?local(?: time)?$')
+_LOCAL = re.compile(r'^local(?: time)? | ?local(?: time)?$', re.IGNORECASE)
 _UTC = re.compile(r'(?:utc|gmt)$')
 _ZONES = 'Add "UTC", "local" or an offset such as +01:00 to choose the time zone.'
 _REMEDY = ('Write a point of "ringfleet history", or a time such as "2 hours ago", "yesterday '
@@ -35,7 +35,7 @@ def moment_of(text: str, now: int, zone: tzinfo = timezone.utc) -> int:
     :raises HistoryError: it is no moment, could be two, or is in the future.
     """
     typed = ' '.join(unquoted(text).split())
-    if doubt := ambiguity(re.sub(r'(?i)^-| ago$', '', typed)):
+    if doubt := ambiguity(re.sub(r'(?i)^-| ago$', '', _LOCAL.sub('', typed))):
         raise HistoryError('%r is unclear' % text[:80], doubt + '.')
     words, is_local = _LOCAL.subn('', typed.lower())
     ago_s = duration_s(re.sub(r'^an? ', '1 ', re.sub(r'^-| ago$', '', words)))

@@ -63,7 +63,7 @@ def exception_of(found: Answer, named: Collection[str]) -> Result | None:
     if found['exists']:
         remedy = ('Nothing was replaced. "ringfleet history %s" shows its points, and "ringfleet '
                   'restore %s --to POINT" brings one back.' % (name, name))
-        outcome = IN_DOUBT if found.get('doubt') and (name in named or not named) else PRESENT
+        outcome = IN_DOUBT if found.get('doubt') else PRESENT
         return Result(name, outcome, 'The fleet has it already. ' + (found.get('doubt') or remedy))
     if named:
         return None if name in named else Result(name, LEFT_OUT, 'It was not named.')

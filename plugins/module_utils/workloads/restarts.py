@@ -11,7 +11,7 @@ and stay down by their policy: a row cannot tell that from a person's stop.
 from __future__ import annotations
 
 import threading
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Container, Mapping, Sequence
 from contextlib import suppress
 from typing import Any
 
@@ -141,10 +141,11 @@ class Restarts:
         return {name: {key: value for key, value in each.items() if value}
                 for name, each in found.items()}
 
-    def in_force(self, containers: Sequence[Inspected], are_alone: bool = False) -> dict[str, str]:
-        """{container: the policy that counts}. :param are_alone: as for single containers."""
+    def in_force(self, containers: Sequence[Inspected],
+                 alone: Container[str] = ()) -> dict[str, str]:
+        """{container: the policy that counts}. :param alone: those that count as in no project."""
         return _in_force({name_of(each): labels_of(each) for each in containers},
-                         self.given(containers), are_alone)
+                         self.given(containers), alone)
 
 
 def in_force_for(request: Mapping[str, Any]) -> dict[str, str]:
@@ -156,11 +157,11 @@ def in_force_for(request: Mapping[str, Any]) -> dict[str, str]:
 
 
 def _in_force(labels: Mapping[str, Mapping[str, str]], given: Mapping[str, str],
-              are_alone: bool = False) -> dict[str, str]:
+              alone: Container[str] = ()) -> dict[str, str]:
     jobs = jobs_of({'Config': {'Labels': each}} for each in labels.values())
     is_exclusive = any(is_true(each.get(LABEL_EXCLUSIVE, '')) for each in labels.values())
     return {name: restart_policy.in_force(each, given.get(name, ''), Role(
-        len(labels) > 1 and not are_alone, each.get(LABEL_SERVICE) in jobs, is_exclusive))
+        len(labels) > 1 and name not in alone, each.get(LABEL_SERVICE) in jobs, is_exclusive))
         for name, each in labels.items()}
 
 

@@ -115,6 +115,7 @@ def test_it_fails_until_the_data_of_an_application_that_was_deployed_empty_is_ch
         fleet.run_until(lambda: fleet.row("shop") and fleet.row("shop").owner)
     found = recovered(*names)["shop"]
     assert (found.outcome, "accept-data" in found.reason, read(fleet["h1"])) == ("in doubt", True, "empty"), found
+    assert recovery.exception_of({"name": "shop", "exists": True, "doubt": "It is empty."}, ["wiki"]).outcome == "in doubt"
     restore(fleet, to=re.search(r"--to (\w+)", found.reason)[1])
     assert (recovered(*names)["shop"].outcome, read(fleet["h1"])) == ("present", "first")
 

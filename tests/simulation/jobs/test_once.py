@@ -11,6 +11,7 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cli.completion import words
 from ansible_collections.ringfleet.core.plugins.module_utils.cli.main import ALIASES, COMMANDS
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError, InvalidName, JobRefused, NotPermitted, OutcomeUnknown, StoreError
+from ansible_collections.ringfleet.core.plugins.module_utils.jobs import job
 from ansible_collections.ringfleet.core.plugins.module_utils.jobs.rows import JobRows
 from ansible_collections.ringfleet.core.plugins.module_utils.lib import job_processes
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
@@ -45,6 +46,15 @@ def work(host, ident, seconds):
 
 def codes(fleet):
     return [each["code"] for each in fleet["h3"].call("fleet.status")["problem_details"] if each["subject"] == "dump"]
+
+
+def test_a_run_that_hangs_for_a_day_is_a_problem_without_every(fleet, monkeypatch):
+    monkeypatch.setattr(job, "_LONGEST_S", 50)
+    assert begin(fleet["h1"], "a")
+    work(fleet["h1"], "a", 30)
+    assert codes(fleet) == []
+    work(fleet["h1"], "a", 60)
+    assert codes(fleet) == ["job-overdue"]
 
 
 def mark_down(fleet):

@@ -26,7 +26,8 @@ def run(host, service, policy, labels, image="db:1", **options):
     compose = {"com.docker.compose.project": "shop", "com.docker.compose.service": service, "com.docker.compose.depends_on": "",
                "com.docker.compose.project.working_dir": "/srv/shop", "com.docker.compose.project.config_files": FILE}
     host.engine.add_image(image_of(image))
-    host.engine.run(f"shop-{service}-1", image, {**compose, **labels}, restart=for_docker(policy), **options)
+    ident = host.engine.run(f"shop-{service}-1", image, {**compose, **labels}, restart=for_docker(policy), **options)
+    host.engine.boxes[ident]["Created"] = host.engine.boxes[ident]["State"]["StartedAt"]
 
 
 def run_db(host, labels, image="db:1", is_job=False):
@@ -194,6 +195,27 @@ def test_a_move_does_not_repeat_a_migration_that_has_just_ended(is_moving):
         end(fleet["h1"], 1)
     fleet.run(60)
     assert state(fleet) != "running" and (is_moving or fleet.row("shop").owner == "h2")
+
+
+@pytest.mark.parametrize("code", [0, None])
+def test_deploying_another_service_after_a_reboot_starts_none_that_had_ended(code):
+    fleet = adopted("no")
+    fleet["h1"].engine.stop(WORKER, 1) if code is None else end(fleet["h1"], code)
+    fleet.run(30)
+    reboot(fleet)
+    fleet.run(40)
+    fleet["h1"].engine.remove_running("shop-db-1")
+    run_db(fleet["h1"], STANDBY, "db:2")
+    fleet.run(40)
+    assert state(fleet) == "exited"
+
+
+def test_a_release_does_not_let_docker_repeat_a_service_that_has_finished():
+    fleet = adopted("")
+    assert not returns_after(fleet, 0)
+    ringfleet(fleet["h1"], "release", "shop")
+    fleet.run(20)
+    assert in_docker(fleet["h1"].engine.inspect(WORKER)["HostConfig"]) == "on-failure"
 
 
 def test_a_start_by_hand_that_fails_at_once_keeps_the_problem():

@@ -14,6 +14,7 @@ from simulator.fake_images import image_of
 from simulator.fixtures import history
 from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.exclusive import power_off
+from simulator.fixtures.project import up
 from simulator.fixtures.standby import LABELS, copies, fail_over, fleet_with, state, write
 from simulator.fleet import Fleet
 
@@ -142,6 +143,21 @@ def test_a_save_lowers_the_cost_and_an_old_file_prevents_no_failover():
     assert fail_over(fleet).host_files.content[ROWS + "/dump.rdb"] == "50 keys"
     fleet.run(70)
     assert f"Its container db had last saved at {saved}" in str(fleet["h2"].call("fleet.status")["problems"])
+
+
+def test_the_file_counts_in_a_folder_below_another_mount():
+    fleet = Fleet()
+    host, files = fleet["h1"], ("/srv/data/redis/dump.rdb", "/srv/data/picture")
+    host.engine.add_image(image_of("redis:7"))
+    for text in "12":
+        for path in files:
+            host.host_files.write(path, text)
+        if text == "1":
+            up(host, {"cache": ("redis:7", "", {"Binds": ["/srv/data/redis:/data"]}), "web": ("web:1", "", {"Binds": ["/srv/data:/files"]})},
+               {"cache": {"ringfleet.standby": "1m"}})
+        fleet.run(3)
+    fleet.run(250)
+    assert cost(fleet)["lost_s"] > 200
 
 
 def test_the_file_counts_in_a_volume_that_is_a_mount_of_a_folder():

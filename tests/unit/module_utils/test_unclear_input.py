@@ -51,10 +51,15 @@ def test_options_and_settings_refuse_a_capital_m() -> None:
     ("auto_rollback", "ture", "true or false"), ("mesh", "flase", "true or false"),
     ("volumes", "emtpy", "empty"), ("docker", "true", "any")])
 def test_a_label_is_reported(label: str, value: str, spelling: str) -> None:
-    written = {"ringfleet.managed": "true", f"ringfleet.{label}": value}
+    written = {"ringfleet.managed": "true", "ringfleet.standby.wal": "true", f"ringfleet.{label}": value}
     (text,) = labels.unknown("web", written)
     assert value in text and spelling in text
     assert labels.parse(written).managed
+
+
+def test_a_retention_on_a_service_that_does_not_stream_is_reported() -> None:
+    (text,) = labels.unknown("web", {"ringfleet.standby.wal.keep": "7d"})
+    assert "only on the service that has the label ringfleet.standby.wal" in text
 
 
 def test_clear_labels_are_not_reported() -> None:

@@ -92,8 +92,9 @@ class StartGate:
                           name, ', '.join(sorted(set(policies.values()))))
 
     def restore_restart(self, workload):
-        """Let Docker restart the containers of a workload that was released."""
-        self._give(workload, self._workloads.restarts.in_force(self._workloads.inspect(workload.id), are_alone=True))
+        """Let Docker restart the containers of a workload that was released. One that runs and has no policy must also return after a reboot."""
+        running = {each.name for each in workload.containers if each.state in UP}
+        self._give(workload, self._workloads.restarts.in_force(self._workloads.inspect(workload.id), alone=running))
 
     def resume_restart(self, workload):
         """Let Docker restart the containers whose lease ends. With copies, those whose user gave no policy keep the one that they had under the lease."""

@@ -14,6 +14,7 @@ from ...engine.interface import Inspected
 from ...engine.layer import ns_of
 from ...names import UP
 from ...workloads.data import Data
+from ...workloads.file_versions import is_below
 from ...workloads.host_files import FOLDER, HostFiles
 
 _SERVER = re.compile(r'\b(redis|valkey|keydb)-(stack-)?server\b')
@@ -44,9 +45,9 @@ def saved_at(containers: Sequence[Inspected], data: Sequence[Data], files: HostF
     servers, found = list(filter(_is_server, containers)), {}
     paths = {real(each.on_host(containers)) for each in data if servers and not each.read_only}
     for each in servers:
-        folders = sorted(paths.intersection(
-            real(mount['Source']) for mount in each.get('Mounts') or ()
-            if mount.get('RW') and mount.get('Source')))
+        mounted = (real(mount['Source']) for mount in each.get('Mounts') or ()
+                   if mount.get('RW') and mount.get('Source'))
+        folders = [folder for folder in mounted if is_below(folder, paths)]
         own = [path for folder in folders for path in _files_in(folder, files)]
         has_log = any(path.endswith('.aof') for path in own)
         if folders and (not has_log or _option(each, '--appendonly') == 'no'):

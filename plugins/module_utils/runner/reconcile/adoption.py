@@ -44,7 +44,7 @@ class LocalWorkload:
     has_failed: bool = False
     # It is exclusive only because its former version was.
     is_lease_ending: bool = False
-    # The containers that are down, and that its deployment has certainly not created.
+    # As workloads.idle.untouched_by.
     untouched: tuple = ()
 
 

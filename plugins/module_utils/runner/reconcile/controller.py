@@ -28,6 +28,7 @@ from ...lib.time_slice import TimeSlice
 from ...model import RELEASED, RUNNING, STOPPED, HostRow, Placement, WorkloadRow
 from ...moves.migration.state_machine import took_effect
 from ...names import LABEL_MANAGED, LABEL_MOVE, LABEL_PROJECT, UP, container_of, has_leftover_name, selects, workload_of
+from ...workloads.idle import untouched_by
 from ..decision import is_wanted
 from . import adoption
 from .adoption import DesiredState
@@ -194,8 +195,7 @@ class Reconciler:
         if status in (ADOPT, VERSION, REPLACES):
             # Store the creation request before the row names the workload. If this host died in between, no other host could create it.
             found = self._inspector.of(summary)
-            untouched = tuple(each.name for each in summary.containers
-                              if each.state not in UP and (LABEL_MOVE in each.labels or self._stops.is_signalled(each.id)))
+            untouched = untouched_by(summary.id, self._workloads.inspect(summary.id)) if status == VERSION and rows[name].stopped else ()
             local = replace(local, spec_hash=found.spec_hash if found is not None else None, untouched=untouched)
             if status != REPLACES and found is not None:
                 local = self._with_lease(local, summary, found, rows.get(name))

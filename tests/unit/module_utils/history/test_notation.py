@@ -73,7 +73,7 @@ def test_a_zone_matters_only_where_it_changes_the_moment():
         moment_of("2026-07-01 12:00", NOW, london)
 
 
-@pytest.mark.parametrize("text", ["1M ago", "-1M", "1 M Ago"])
+@pytest.mark.parametrize("text", ["1M ago", "-1M", "1 M Ago", "1M ago Local"])
 def test_a_capital_m_may_be_a_month(text):
     with pytest.raises(HistoryError, match="1min.*30d"):
         moment_of(text, NOW)
