@@ -100,7 +100,7 @@ KEYS = {
     'leftover_grace_s': Key(float, 3600.0, 60.0, 'seconds for which a stopped leftover copy is kept before it is removed'),
     'data_grace_s': Key(float, 604800.0, 60.0, 'seconds for which the data of an application that has moved away is kept'),
     'history_percent': Key(float, 20.0, 0.0,
-                           "share of the disk with Docker's volumes that restore points may take, 0 for no history; from 20 on, it grows while the disk has room"),
+                           "share of the disk with Docker's volumes that restore points may take, 0 for no history; from 20 on, it grows with free room"),
     'ring': Key(str, 'ringfleet', about='name of the ring, by which fleets that share a repository of restore points tell theirs apart'),
     'copy_kib_s': Key(int, 0, 0, 'bandwidth limit in KiB/s for copying data to another host, 0 for none'),
     'event_ttl_s': Key(int, 7200, 60, 'seconds for which events are kept'),

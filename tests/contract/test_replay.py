@@ -275,7 +275,8 @@ def test_logical_slots_are_named_and_an_exact_restore_deletes_them(database, ste
         assert database.sql("select slot_name from pg_replication_slots order by 1").split() == slots.split()
 
 
-@pytest.mark.parametrize(("name", "version", "indexes"), [("vectors", "0.4.0", ["by_vector"]), ("pg_search", "0.23.5", ["by_text"]), ("pg_search", "0.24.0", [])])
+@pytest.mark.parametrize(("name", "version", "indexes"), [
+    ("vectors", "0.4.0", ["by_vector"]), ("pg_search", "0.23.5", ["by_text"]), ("pg_search", "0.24.0", [])])
 def test_indexes_that_the_log_does_not_cover_are_named(database, monkeypatch, name, version, indexes):
     monkeypatch.setattr(script, "SCRIPT", EXTENSION.format(name=name, version=version) + script.SCRIPT)
     attempt = Attempt(database)

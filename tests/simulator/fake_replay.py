@@ -36,5 +36,6 @@ def replay(files, box):
     for at, path in zip(range(0, reached, size), files.children(log), strict=False):
         files.edit(wal + path[len(log):], text[at:min(reached, at + size)].ljust(size, '\0'))
     if files.children(mounts[variables['PGDATA']] + '/pg_vectors'):
-        files.write('%s/%s' % (mounts[variables['PGDATA']], variables['REPAIRS']), 'The log does not cover an index. Run REINDEX INDEX public.v in the database db.\n')
+        files.write('%s/%s' % (mounts[variables['PGDATA']], variables['REPAIRS']),
+                    'The log does not cover an index. Run REINDEX INDEX public.v in the database db.\n')
     return ['cut %d' % (first + reached)] * (reached < end) + ['reached %d' % (first + reached)]

@@ -142,6 +142,10 @@ class Runner:
         names, due = set[str](), []
         for workload in ours:
             row = view.rows[workload.name]
+            if any(self._stops.is_listed_late(each.id) for each in workload.containers
+                   if each.state == 'running'):
+                # No further event would cause a pass.
+                self._last_pass.dirty = True
             # "docker compose stop" causes no event for a container that is down already.
             if any(self._stops.is_stopping(each.name) for each in workload.containers):
                 names.update(each.name for each in workload.containers

@@ -159,10 +159,8 @@ class Stops:
         """
         with self._lock:
             self._seen = {ident: at for ident, at in self._seen.items() if ident in present}
-            # Docker may list a container as running for a moment after its end.
-            since = self._clock.boottime() - SETTLED_S
             self._seen.update((ident, self._clock.wall()) for ident in running
-                              if (self.ended_at(ident) or since) <= since)
+                              if not self.is_listed_late(ident))
             self._interrupted = {ident: at for ident, at in self._interrupted.items()
                                  if ident in present}
             # The former watcher's stop has been undone, and no event may tell that any more.
@@ -282,6 +280,11 @@ class Stops:
     def is_signalled(self, ident: str) -> bool:
         """Whether somebody else than the fleet has sent a container a signal since its start."""
         return self._runs.get(ident, _Run()).is_signalled
+
+    def is_listed_late(self, ident: str) -> bool:
+        """Whether a container has just ended. Docker may list it as running for a moment."""
+        since = self._clock.boottime() - SETTLED_S
+        return (self.ended_at(ident) or since) > since
 
     def is_killed(self, ident: str) -> bool:
         """Whether "docker kill" has ended a container. Docker does not restart it then."""

@@ -41,7 +41,7 @@ def test_a_point_has_what_redis_has_not_saved_and_pauses_another_writer(fleet, s
     host.docker("exec", f"{shop}-cache-1", "redis-cli", "-p", "6380", "set", "order", "only-in-memory")
     # At every instant, the first file has the number of the second one, or the next.
     host.run(f"{shop}-writer", "-v", f"{shop}_rows:/rows", command=(
-        "sh", "-c", "while echo >> /rows/a && head -c 2000000 /dev/urandom > /rows/m && echo >> /rows/z; do :; done"))
+        "sh", "-c", "while echo >> /rows/a && dd if=/dev/urandom of=/rows/m bs=1M count=2 conv=notrunc && echo >> /rows/z; do :; done"))
     try:
         said = host.sh("ringfleet", "backup", shop)
     finally:

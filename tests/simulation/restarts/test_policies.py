@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+from types import MappingProxyType
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.restart_policy import (
@@ -19,7 +20,7 @@ from simulator.fixtures.exclusive import cut_off, power_off, power_on, reconnect
 from simulator.fleet import Fleet
 
 FILE, WORKER = "/srv/shop/compose.yaml", "shop-worker-1"
-STANDBY = {"ringfleet.standby": "5m"}
+STANDBY = MappingProxyType({"ringfleet.standby": "5m"})
 
 
 def run(host, service, policy, labels, image="db:1", **options):
@@ -224,6 +225,18 @@ def test_a_start_by_hand_that_fails_at_once_keeps_the_problem():
     fleet["h1"].engine.start(WORKER)
     end(fleet["h1"], 2)
     assert "exit code 2" in str(problems(fleet))
+
+
+def test_a_worker_returns_although_docker_lists_it_as_running_after_its_end():
+    fleet = adopted("always")
+    engine = fleet["h1"].engine
+    before, listing = engine.containers(), engine.containers
+    engine.containers = lambda: before
+    end(fleet["h1"], 0)
+    fleet.run(2)
+    engine.containers = listing
+    fleet.run(5)
+    assert state(fleet) == "running"
 
 
 def test_docker_kill_is_not_undone():

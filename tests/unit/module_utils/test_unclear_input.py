@@ -107,7 +107,11 @@ def test_deep_settings_are_refused(tmp_path: Path) -> None:
 
 def answer(value: str) -> Any:
     registry = Registry()
-    registry.add("size", lambda value: len(value), {"value": list})
+
+    def size(value: list[object]) -> int:
+        return len(value)
+
+    registry.add("size", size, {"value": list})
     text = envelope.request("size", {"value": "VALUE"}).replace('"VALUE"', value)
     return json.loads(registry.answer(text, pytest.fail))
 

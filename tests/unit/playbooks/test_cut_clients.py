@@ -19,7 +19,8 @@ BLOCKED = {**WELL, "problems": TEXTS, "problem_fields": FIELDS}
 REFUSAL = "shop: h2 will not take it or pass its port on: it lacks the firewall rules that protect port 80/tcp for IPv6"
 
 
-def reasons(load: dict[str, Any] = WELL, kind: str = "", **more: Any) -> list[str]:
+def reasons(load: dict[str, Any] | None = None, kind: str = "", **more: Any) -> list[str]:
+    load = WELL if load is None else load
     hosts = [{"host": "h1", "state": "normal", "load": load}, {"host": "h2", "state": "normal", "load": WELL}, {"host": "h3", "state": "left", "load": {}}]
     workloads = [{"name": "shop@h1", "owner": "h1", "ports": ["80/tcp"]}, {"name": "crm", "owner": "h2", "ports": ["5432/tcp"]},
                  {"name": "worker", "owner": "h2", "ports": []}]

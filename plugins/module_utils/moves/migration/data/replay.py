@@ -109,6 +109,7 @@ class FailoverData:
                 if isinstance(step := next(steps), Wait):
                     self._sleep(step.seconds)
         except StopIteration as end:
-            if end.value:
-                note_timeline(self._store, stream, timeline)
-            return int(end.value)
+            reached_at = int(end.value)
+        if reached_at:
+            note_timeline(self._store, stream, timeline)
+        return reached_at
