@@ -710,6 +710,7 @@ releases:
           the log records of ParadeDB 0.24 no longer fail a replay.
         - A run of ``ringfleet once`` without ``--every`` no longer ends the check
           for an overdue job.
+        - A run of a job without ``--every`` is overdue after a day.
         - A service with a ulimit of 0 starts first. One with a secret from the ``.env``
           of an included file stops first instead of failing.
         - A systemd timer that fires late, or makes up for a time with ``Persistent=true``,
@@ -738,14 +739,21 @@ releases:
           of ``ringfleet_address``, the router missed a takeover.
         - '``ringfleet compose`` and the watch of deployments work with a path in
           ``build.ssh``, and with Compose 2.25.0.'
+        - '``ringfleet status`` reports the label ``ringfleet.standby.wal.keep`` on
+          a service that does not stream.'
         - '``ringfleet status`` reports unknown values of the labels ``ringfleet.auto_rollback``,
           ``ringfleet.mesh``, ``ringfleet.volumes``, ``ringfleet.docker``, ``ringfleet.standby.max_age``
           and of ``update_config``, and placement terms that are probably misspelt.'
         - '``start.sh`` in a new point refuses data that the application has begun
           without its former data, and names the point that has that. ``--accept-data``
           starts it all the same.'
+        - restart policies - a move, or the deployment of another service, no longer
+          repeats a one-time service under a lease. ``docker kill`` is not undone.
         - restart policies - a service that has failed and stays down under a lease
-          is a problem. Docker gets the policies back when a lease ends, and from the ``start.sh`` of a new point.
+          is a problem. Docker gets the policies back when a lease ends, and from
+          the ``start.sh`` of a new point.
+        - restart policies - under a lease, a container could stay down for a minute
+          after its end, because Docker still listed it as running.
         - 'restart policies - with standby copies, a service with ``restart: always``
           that ended with status 0 stayed down, and a failed migration was run again
           and again. The upgrade reads lost policies from the Compose file. To start
@@ -779,6 +787,7 @@ releases:
           if a member, the disk of a host or the repository outside knows of it.
     fragments:
       - inputs.yml
+      - more.yml
       - net.yml
       - pg.yml
       - restarts.yml

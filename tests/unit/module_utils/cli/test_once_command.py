@@ -119,7 +119,8 @@ def test_a_job_that_outlives_the_command_is_found(watcher):
 
 
 @pytest.mark.parametrize("hours_ago, timer, output", [
-    pytest.param(0, "SubState=running", "ran\n", id="a retry on the same host"), (1, "SubState=running", ""), (25, "SubState=running", "ran\n"), (-25, "SubState=running", "ran\n"),
+    pytest.param(0, "SubState=running", "ran\n", id="a retry on the same host"),
+    (1, "SubState=running", ""), (25, "SubState=running", "ran\n"), (-25, "SubState=running", "ran\n"),
     pytest.param(1, "SubState=waiting", "ran\n", id="started by hand"),
     pytest.param(1, "SubState=running\nTimersMonotonic={ OnBootUSec=5min ; next_elapse=0 }", "ran\n", id="not only by the calendar")])
 @pytest.mark.skipif(not shutil.which("systemd-analyze"), reason="needs systemd's calendar")
