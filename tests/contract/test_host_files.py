@@ -279,5 +279,6 @@ def test_only_names_and_content_of_the_source_change_its_digest(host, tmp_path, 
 
 
 def test_a_file_has_the_time_of_its_last_write(host, folder):
+    assert host.files.modified_ns(folder + '/gone') == 0
     at_ns = host.files.modified_ns(folder + '/compose.yaml')
     assert (host.files.changed_since(folder + '/compose.yaml', at_ns - 1), host.files.changed_since(folder + '/compose.yaml', at_ns + 10 ** 9)) == (True, False)

@@ -165,9 +165,6 @@ class FakeHostFiles:
     def changed_since(self, path, at_ns):
         return any(self._changed[each] > at_ns for each in self._below(path))
 
-    def modified_ns(self, path):
-        return self._changed[path]
-
     def changed_here_since(self, path, at_ns, most=None):
         return any(at_ns < self._changed[each] <= (self._clock.wall() + 1000) * _NS for each in self._below(path)[:most])
 

@@ -91,8 +91,11 @@ class HostFiles(DataFiles):
 
     @staticmethod
     def modified_ns(path):
-        """When a file was last written, in nanoseconds since the epoch. :raises OSError: it is gone."""
-        return os.stat(path).st_mtime_ns
+        """When a file was last written, in nanoseconds since the epoch; 0 if it is missing."""
+        try:
+            return os.stat(path).st_mtime_ns
+        except FileNotFoundError:
+            return 0
 
     def has_database(self, path):
         """Whether a file is a database, or a folder contains one."""

@@ -20,7 +20,8 @@ def policy(fleet):
     return fleet['h1'].engine.inspect('db')['HostConfig']['RestartPolicy']['Name']
 
 
-@pytest.mark.parametrize('labels, wanted', [(None, 'unless-stopped'), ({'ringfleet.restart': 'always'}, 'always'), ({'ringfleet.restart': 'no'}, 'no')])
+@pytest.mark.parametrize('labels, wanted', [
+    (None, 'always'), ({'ringfleet.restart': 'unless-stopped'}, 'unless-stopped'), ({'ringfleet.restart': 'no'}, 'no')])
 def test_a_released_container_has_its_restart_policy_again_and_no_lease(labels, wanted):
     fleet = watched(labels)
     assert policy(fleet) == 'no'
@@ -43,7 +44,7 @@ def test_a_crash_during_a_release_leaves_no_lease_behind(monkeypatch):
     monkeypatch.undo()
     fleet['h1'].boot()
     fleet.run(5)
-    assert policy(fleet) == 'unless-stopped'
+    assert policy(fleet) == 'always'
     assert fleet.ident not in fleet['h1'].guard.files.orders().deadlines
 
 
