@@ -109,7 +109,6 @@ class FailoverData:
                 if isinstance(step := next(steps), Wait):
                     self._sleep(step.seconds)
         except StopIteration as end:
-            reached_at = int(end.value)
-        if reached_at:
-            note_timeline(self._store, stream, timeline)
-        return reached_at
+            if reached_at := int(end.value):
+                note_timeline(self._store, stream, timeline)
+            return reached_at
