@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A copy is of one instant, whoever writes, and its cost counts what a program has not saved."""
+"""All writers are paused for a copy, and its cost counts what a program has not saved."""
 
 from __future__ import annotations
 
