@@ -88,13 +88,17 @@ def cut_clients(hosts: Entries, *, workloads: Entries, checked: Entries, refusal
                  if each.get('owner') and each.get('ports') and sources}
     names = ', '.join(sorted(filter(matters, published)))
     found = list(_tunnels(members, names, bool(int(encryption)))) if int(port) else []
+    dependent = [(each['name'], one) for each in checked for one in each['dependencies']
+                 if each['name'] in published and matters(each['name'])]
+    found += ['%s: its %s would not come through the tunnel, because firewall rules name an '
+              'interface. Repeat them for the interface ringfleet' % (name, one['subject'])
+              for name, one in dependent if one.get('closes_tunnel') and int(port)]
     if not all(map(_is_private, sources)):
         found += [
             '%s: other hosts would no longer pass its database %s on for public addresses. Give '
             'the service the label %s=all, or %s=private' % (
-                each['name'], one['subject'], LABEL_MESH_CLIENTS, LABEL_MESH_CLIENTS)
-            for each in checked if each['name'] in published and matters(each['name'])
-            for one in each['dependencies'] if one['kind'] == DATABASE]
+                name, one['subject'], LABEL_MESH_CLIENTS, LABEL_MESH_CLIENTS)
+            for name, one in dependent if one['kind'] == DATABASE]
     # Each begins with the name of its application.
     found += ['%s. Add the same rules there, or set the label ringfleet.ignore=firewall' % each
               for each in refusals if matters(each.partition(':')[0])]

@@ -51,6 +51,8 @@ class WorkloadRow(FromDict):
     locked_for: str = ''
     locked_until: int = 0
     stopped: tuple = ()
+    # Names of the containers that stay down because they have failed, and not because somebody has stopped them.
+    failed: tuple = ()
     ports: tuple = ()
     nonce: str = ''
 

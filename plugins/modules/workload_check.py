@@ -66,7 +66,9 @@ workloads:
       description: Why it cannot move.
       type: list
     dependencies:
-      description: What it takes from its host. Each has a C(kind), a C(subject), a C(text), and C(pins), whether it keeps the application there.
+      description:
+        - What it takes from its host. Each has a C(kind), a C(subject), a C(text), and C(pins), whether it keeps the application there.
+        - C(closes_tunnel) is true for firewall rules that keep a port from coming through the tunnel.
       type: list
       elements: dict
       version_added: 1.7.0

@@ -43,7 +43,6 @@ PARSERS = {
     "module_utils/network/surroundings/firewall/nftables.py": "nft",
     "module_utils/network/surroundings/host.py": "iptables",
     "module_utils/network/surroundings/starters.py": "systemd, shell scripts",
-    "module_utils/network/tunnel/device.py": "iptables, nft",
     "module_utils/ringadmin/session.py": "Cassandra",
     "module_utils/ringadmin/status.py": "Cassandra's driver",
     "module_utils/ringadmin/unit.py": "Cassandra's log",

@@ -31,7 +31,6 @@ class FakeTunnel:
         self._host = host
         self.loaded: Plan | None = None
         self.peers: tuple[Peer, ...] | None = None
-        self.filters: set[str] = set()
         self.blocked: set[str] = set()
         self.lacks = ""
         self._pinged: Collection[str] | None = None
@@ -39,9 +38,6 @@ class FakeTunnel:
     def interfaces(self) -> list[Interface]:
         own = [Interface(DEVICE, self.loaded.mtu, (), "vxlan")] if self.loaded else []
         return [Interface("eth0", 1500, (self._host.address,)), *own]
-
-    def filtered(self) -> set[str]:
-        return self.filters
 
     def numbers(self) -> dict[str, int]:
         return {hop: each.number for each in self.peers or () for hop in map(each.next_hop, (4, 6)) if hop}

@@ -43,6 +43,9 @@ def managed_of(summaries, placements):
                     problems[summary.name] = Problem(kinds.LABEL_INVALID, problem)
         except LabelError as exc:
             problems[summary.name] = Problem(kinds.LABEL_INVALID, exc.message, exc.remedy)
+            # A typing error must not take the lease and the restarts from what the fleet has.
+            if placement is not None:
+                found.append(summary)
     return found, problems
 
 
@@ -85,8 +88,6 @@ class Snapshot:
     lacks_data: dict = field(default_factory=dict)
     # The workloads whose label ringfleet.standby.failover does not count.
     refused_modes: frozenset = frozenset()
-    # The workloads that this host owns, and cannot manage because of an invalid label.
-    mislabelled: tuple = ()
 
 
 def inspected_in(before, inspector, managed, statuses, rows):

@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from ..model import WorkloadRow
 from ..names import LABEL_EXCLUSIVE, LABEL_STANDBY, LABEL_STANDBY_FAILOVER
 from ..notation import word
-from .labels import is_exclusive, is_true, standby_s
+from .labels import is_exclusive, says_exclusive, standby_s
 
 MODES = MANUAL, WAIT, FAST, IMMEDIATE = 'manual', 'wait', 'fast', 'immediate'
 SINCE = '1.15.0'
@@ -37,12 +37,12 @@ def asked(labels: Labels) -> str:
 
 
 def choose(labels: Labels, hazard: str = '', older_hosts: str = '') -> Choice:
-    """The mode that counts. :raises LabelError: another label is invalid.
+    """The mode that counts.
 
     :param hazard: why the application must not run twice, or ''.
     :param older_hosts: the names of those that do not know the label, or ''.
     """
-    mode, keeps_lease = asked(labels), is_true(labels.get(LABEL_EXCLUSIVE, ''))
+    mode, keeps_lease = asked(labels), says_exclusive(labels)
     if not standby_s(labels):
         refusal = 'it has no copies' if LABEL_STANDBY_FAILOVER in labels else ''
         return Choice('', is_exclusive(labels), refusal, 'Add the label %s=15m' % LABEL_STANDBY)
@@ -58,7 +58,7 @@ def choose(labels: Labels, hazard: str = '', older_hosts: str = '') -> Choice:
 
 
 def has_lease(labels: Labels, row: WorkloadRow | None) -> bool:
-    """Whether containers with these labels run only under a lease. Raises as ``choose``.
+    """Whether containers with these labels run only under a lease.
 
     If they ask for none, they keep it until their owner has changed the row.
     """

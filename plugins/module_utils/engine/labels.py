@@ -111,31 +111,29 @@ def is_managed(labels):
 
 
 def is_exclusive(labels):
-    """Whether at most one copy of the container may run at any time. With standby copies too: another host may start it without asking its host.
+    """Whether at most one copy of the container may run at any time. With standby copies too: another host may start it without asking its host."""
+    return says_exclusive(labels) or standby_s(labels) > 0
 
-    :raises LabelError: if a value is invalid.
-    """
-    return _truth(labels, LABEL_EXCLUSIVE) or standby_s(labels) > 0
+
+def says_exclusive(labels):
+    """The label ``ringfleet.exclusive``. An invalid value, which ``parse`` refuses, counts as true."""
+    return not is_false(labels.get(LABEL_EXCLUSIVE, ''))
 
 
 def standby_s(labels):
-    """Seconds between two copies of the data on other hosts, 0 for no copies. The value ``true`` stands for 15 minutes.
+    """Seconds between two copies of the data on other hosts, 0 for no copies. ``true`` stands for 15 minutes, and so does a value that ``parse`` refuses."""
+    try:
+        return _standby_s(labels)
+    except LabelError:
+        return _USUAL_STANDBY_S
 
-    :raises LabelError: if the value is no duration of at least 10 s.
-    """
+
+def _standby_s(labels):
     text = str(labels.get(LABEL_STANDBY, ''))
     period_s = _USUAL_STANDBY_S if is_true(text) else 0 if unquoted(text).lower() in _FALSE else _seconds(labels, LABEL_STANDBY)
     if 0 < period_s < _LEAST_STANDBY_S:
         raise LabelError('Label %s=%s asks for too many copies' % (LABEL_STANDBY, labels[LABEL_STANDBY]), 'The shortest time is 10s.')
     return period_s
-
-
-def has_standby(labels):
-    """Whether the labels ask for copies. An invalid value does not; the reconciler reports it."""
-    try:
-        return bool(standby_s(labels))
-    except LabelError:
-        return False
 
 
 def standby_max_age_s(labels):
@@ -184,10 +182,7 @@ def replaces(labels):
 
 
 def wanted_mode(labels):
-    """The mode that the labels ask for. An exclusive container always moves stop-first.
-
-    :raises LabelError: if it is unclear whether the container is exclusive.
-    """
+    """The mode that the labels ask for. An exclusive container always moves stop-first."""
     return START_FIRST if _mode(labels) == START_FIRST and not is_exclusive(labels) else STOP_FIRST
 
 
@@ -293,5 +288,7 @@ def parse(labels):
         raise LabelError('Label %s=%r is invalid' % (LABEL_MODE, mode), 'Use %s or %s.' % (START_FIRST, STOP_FIRST))
     standard, exclusive = labels.get(LABEL_LOG_ERRORS), is_exclusive(labels)
     restarts_unhealthy(labels)
+    _truth(labels, LABEL_EXCLUSIVE)
+    _standby_s(labels)
     return Labels(is_managed(labels), wanted_mode(labels), parse_log_standard(standard) if standard else None,
                   _truth(labels, LABEL_REBALANCE), exclusive, restart_of(labels), priority_of(labels), replaces(labels))

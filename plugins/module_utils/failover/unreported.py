@@ -13,7 +13,7 @@ from dataclasses import replace
 
 from ..cluster.spec_store import kept_if_any
 from ..cluster.standby_copies import StandbyCopies
-from ..engine.labels import has_standby
+from ..engine.labels import standby_s
 from ..errors import SealError
 from ..model import LoadReport, WorkloadRow
 from ..store.interface import Store
@@ -40,4 +40,5 @@ def with_obstacles(store: Store, key: bytes, row: WorkloadRow, report: LoadRepor
     # As in the planner, "ringfleet use-copy" overrides a pin.
     pins = () if copies.is_forced or not is_pinned(spec.request) else ('it is pinned to its host',)
     return replace(known, data=known.data or bound_to_host(spec.request, row.exclusive),
-                   pinned=known.pinned or pins, standby=has_standby(spec.labels), inspected=True)
+                   pinned=known.pinned or pins, standby=standby_s(spec.labels) > 0,
+                   inspected=True)

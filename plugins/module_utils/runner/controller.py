@@ -14,7 +14,7 @@ from ..cluster.last_pass import LastPass
 from ..cluster.scheduler.placement_labels import replaces
 from ..cluster.workload_status import OURS
 from ..engine.create_request import labels_of, name_of
-from ..engine.health import STARTING, Health, failed_start, health_of
+from ..engine.health import STARTING, failed_start, health_of
 from ..engine.interface import Inspected
 from ..engine.layer import ns_of
 from ..errors import NoSuchContainer, RingfleetError, StoreError
@@ -51,14 +51,15 @@ _STEADY_S = 10.0
 class Runner:
     """Each application starts in a job of its own, because a start may take long.
 
-    :param record_stop: writes to its row that a container, by name, stays stopped.
+    :param record_stop: writes to its row that a container, by name, stays stopped, and whether it
+        has failed.
     :param is_member: whether this host has registered with the fleet.
     :param deploying: returns the applications that "ringfleet compose" is deploying.
     :param switching: returns those whose containers a restore is replacing.
     """
 
     def __init__(self, host: str, last_pass: LastPass, workloads: Workloads, starter: Starter,
-                 stops: Stops, record_stop: Callable[[Workload, str], None],
+                 stops: Stops, record_stop: Callable[[Workload, str, bool], None],
                  is_member: Callable[[], bool], clock: Clock, jobs: Workers, log: Logger,
                  deploying: Callable[[], Collection[str]] = tuple,
                  switching: Callable[[], Collection[str]] = tuple) -> None:
@@ -114,14 +115,6 @@ class Runner:
     def explained(self) -> set[str]:
         """Names of the containers for which "docker start" would be bad advice."""
         return self.dependents().union(self._refused.all())
-
-    def has_failed(self, ident: str, health: Health) -> bool:
-        """Whether an exclusive container is down after a failure, even if its row has it stopped.
-        """
-        # Its row keeps the stop if a person's start fails before a pass sees it run.
-        is_own_end = self._stops.ended_at(ident) is not None and not self._stops.is_signalled(ident)
-        return self._workloads.restarts.has_failed(ident, health.started) or bool(
-            is_own_end and health.exit_code)
 
     def is_starting(self, name: str) -> bool:
         """Whether a job may be about to start containers of an application."""
@@ -222,12 +215,12 @@ class Runner:
             action = decide(row, self._host, down)
             if action is Action.RECORD_STOP and down.awaits_compose:
                 self._log.warning('container %s stays down: Compose has not started it', down.name)
-                self._record_stop(workload, down.name)
+                self._record_stop(workload, down.name, True)
             elif action is Action.RECORD_STOP:
                 self._log.info('container %s ended with exit code %d, and Docker would not restart '
                                'it either', down.name, down.exit_code)
-                self._workloads.restarts.left_down(each)
-                self._record_stop(workload, down.name)
+                self._workloads.restarts.left_down(each['Id'])
+                self._record_stop(workload, down.name, bool(down.exit_code))
             elif action is Action.START and not (may_be_stopping and self._waiting.get(down.name)):
                 due[each['Id']] = down
             elif action is Action.LEAVE:

@@ -16,7 +16,7 @@ from ..cluster.leases.start_gate import StartGate
 from ..cluster.workload_status import COPY, LEFTOVER, OURS, REPLACES
 from ..engine.failover_label import has_lease
 from ..engine.interface import Engine
-from ..errors import ContainerLocked, EngineError, EngineUnavailable, LabelError, NoSuchContainer
+from ..errors import ContainerLocked, EngineError, EngineUnavailable, NoSuchContainer
 from ..lib.clock import Clock
 from ..lib.observability.hooks import FENCED, Hooks
 from ..lib.problems import kinds
@@ -76,8 +76,8 @@ class LeaseController:
             return
         for workload in self._workloads.list():
             new = self._new.intersection(_ids([workload]))
-            # The next pass reports both errors.
-            with suppress(LabelError, ContainerLocked):
+            # The next pass reports that.
+            with suppress(ContainerLocked):
                 if new and self._is_guarded(workload.name) and has_lease(workload.labels, self._last_pass.view.rows[workload.name]):
                     for each in new:
                         self._fencing.arm(each, term)

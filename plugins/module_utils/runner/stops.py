@@ -62,6 +62,8 @@ class _Run:
     seen: int | None = None
     # The run before it has ended by itself.
     follows_crash: bool = False
+    # Its row may still say that it is stopped.
+    is_unrecorded: bool = False
 
 
 class Stops:
@@ -91,6 +93,8 @@ class Stops:
         self._inherited = set(self._own)
         self.before_boot = {ident for ident, at in self._seen.items() if at < self.booted_at()}
         self._runs: dict[str, _Run] = {}
+        # Older starts are repeated events.
+        self._recorded_until = clock.wall()
         # {name of a container that a person may have stopped: (its id, when that is certain)}
         self._stopping: dict[str, tuple[str, float]] = {}
 
@@ -114,7 +118,8 @@ class Stops:
             is_fenced = ended is not None and event.id in self._fenced()
             follows_crash = ended is not None and began < ended + SETTLED_S and not (
                 last.is_signalled or is_fenced)
-            self._runs[event.id] = _Run(began, follows_crash=follows_crash)
+            self._runs[event.id] = _Run(began, follows_crash=follows_crash, is_unrecorded=(
+                not is_before(event.at_ms, self._recorded_until, now)))
             self._seen[event.id] = now
             self._stopping.pop(event.name, None)
         # The event may be older than the stop: events wait in a queue, and are repeated.
@@ -314,7 +319,15 @@ class Stops:
         """When this host booted, in wall-clock milliseconds."""
         return self._clock.wall() - round(self._clock.boottime() * 1000)
 
-    # -- stops by a person ------------------------------------------------------------------------
+    # -- starts and stops by a person --------------------------------------------------------------
+
+    def has_started(self, ident: str) -> bool:
+        """Whether a container was started since ``start_recorded``, however short it has run."""
+        return self._runs.get(ident, _Run()).is_unrecorded
+
+    def start_recorded(self, ident: str) -> None:
+        """The row of a container lets it run."""
+        self._runs.get(ident, _Run()).is_unrecorded = False
 
     def is_stopping(self, name: str) -> bool:
         """Whether a person may have stopped the container with this name, and no row has that."""

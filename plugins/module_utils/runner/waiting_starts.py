@@ -12,7 +12,7 @@ from collections.abc import Callable
 from typing import Any
 
 from ..engine.failover_label import has_lease
-from ..errors import ContainerLocked, LabelError, NoSuchContainer
+from ..errors import ContainerLocked, NoSuchContainer
 from ..lib.problems import kinds
 from ..lib.problems.problem import Problem
 from ..names import LABEL_MANAGED, LABEL_MOVE, has_leftover_name, is_one_off
@@ -71,7 +71,4 @@ def _is_ours(workload: Any) -> bool:
     labels = workload.labels
     if LABEL_MANAGED not in labels and LABEL_MOVE not in labels or is_one_off(labels):
         return False
-    try:
-        return not has_leftover_name(workload.name, workload.id) and not has_lease(labels, None)
-    except LabelError:
-        return False
+    return not has_leftover_name(workload.name, workload.id) and not has_lease(labels, None)

@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 
-SCHEMA_VERSION = 10
+SCHEMA_VERSION = 11
 # Key of the row in table fleet that holds the version of the tables.
 VERSION_KEY = 'schema'
 # Keys in the same table that start with this text end with the address of a host that has left for good. No member accepts its ring node.
@@ -59,7 +59,7 @@ TABLES = (
     Table('workloads', _columns(
         '''name text, owner text, epoch int, instance text, spec_hash text, image text, desired_state text, stopped text, move text, move_to text,
            previous text, moved_at bigint, moved_for text, automatic_moves int, exclusive boolean, priority int, locked_by text, locked_for text,
-           locked_until bigint, ports text, nonce text'''), 'name'),
+           locked_until bigint, failed text, ports text, nonce text'''), 'name'),
     Table('hosts', _columns(
         '''host text, state text, generation int, since_at bigint, by text, boot_id text, address text, more_addresses text, ssh_port int,
            ssh_host_key text, ssh_user_key text, coordinator text, failover_epoch int, facts text, maintenance_until bigint, maintenance_for_s int,

@@ -446,7 +446,6 @@ class Watcher:
             explained=lambda: {*self._more_problems(), *self.runner.explained(),
                                *self.supervisor.deploying()},
             missing_reasons=lambda: self.missing.reasons(), ran=lambda ident: self.stops.ran(ident),
-            has_failed=lambda ident, health: self.runner.has_failed(ident, health),
             hint=lambda name: self.replacements.hint(name))
         self.lookups = Lookups(
             has_replicas=lambda name: name in self.sets.known, engine_watch=self.engine_watch,
@@ -503,7 +502,8 @@ class Watcher:
             last_pass=self.last_pass, members=self.members, settings=self.settings,
             surroundings=self.surroundings)
         self.tunnel: Tunnel = Tunnel(
-            self.me, self.settings, known, self.clock, outside.tunnel_device)
+            self.me, self.settings, known, self.clock, outside.tunnel_device,
+            lambda *names: outside.local_host.firewall().bypassed(*names))
         self.eligibility = Eligibility(
             outside.keepalived, clock=self.clock, fleet=known, tunnel=self.tunnel)
         self.removed_hosts = RemovedHosts(self.netfilter.end_sessions, known)
@@ -1450,7 +1450,7 @@ class Watcher:
             self.disks.problems, self.rehearsal.creations.problems, self.replicas.problems,
             self.dead_docker.problems, self.power.problems, self.renewed.problems,
             self.virtual_address.problems, self.lost_data.problems, self.log_handover.problems,
-            self.standings.problems, self.streamer.problems,
+            self.standings.problems, self.streamer.problems, self.log_retention.problems,
             self.recorder.problems, self.doubts.problems, self.restorer.problems,
             self.drills.problems, self.keeper.problems, self.offsite.problems, self.trials.problems,
             self.auditor.problems, self.replenisher.problems, self.notifier.problems,

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from ..engine.failover_label import MANUAL, choose
+from ..engine.labels import parse
 from ..errors import LabelError
 from ..lib.clock import SystemClock
 from ..names import is_one_off
@@ -37,6 +38,7 @@ def _examine(workloads, workload, pins, notes):
     containers = workloads.inspect(workload.id)
     mounts, reasons = workloads.mounts(containers), [*workloads.blocking_reasons(workload, containers), *pins]
     try:
+        parse(workload.labels)
         failover = _failover(mounts, choose(workload.labels, ', '.join(mounts.shared)))
     except LabelError as exc:
         failover = ''

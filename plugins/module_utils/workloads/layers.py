@@ -12,7 +12,7 @@ from __future__ import annotations
 from typing import Any
 
 from ..engine.create_request import name_of
-from ..errors import FilesError, LabelError
+from ..errors import FilesError
 from ..model import START_FIRST
 from .data import layer_of, mode_of
 
@@ -26,7 +26,7 @@ def keep(workloads: Any, ident: str) -> str:
     """
     try:
         return _keep(workloads, ident)
-    except (FilesError, LabelError) as exc:
+    except FilesError as exc:
         return str(exc)
 
 

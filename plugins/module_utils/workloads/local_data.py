@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import posixpath
 import threading
+from contextlib import suppress
 from dataclasses import replace
 
 from ..engine.create_request import name_of
@@ -17,7 +18,7 @@ from .aside import Aside
 from .data import LAYER, LOG, VOLUME
 from .file_versions import is_below
 from .host_files import FILE, FOLDER, MISSING
-from .mounts import FOR_DATA, WIDE, real_path, sort_mounts
+from .mounts import ANONYMOUS, FOR_DATA, WIDE, real_path, sort_mounts
 from .placeholders import Placeholders, is_placeholder
 from .tracking.network_storage import NetworkStorage
 from .tracking.written import Written
@@ -255,11 +256,15 @@ class LocalData:
     def may_write(self, summary, path):
         """The same without its read-only mounts."""
         mounts = self._engine.inspect(summary.id).get('Mounts') or ()
-        return self.mounts(replace(summary, mounts=tuple(each['Source'] for each in mounts if each.get('RW') and each.get('Source'))), path)
+        return self.mounts(replace(summary, has_unlisted_mounts=False, mounts=tuple(each['Source'] for each in mounts if each.get('RW') and each.get('Source'))), path)
 
     def _mounts(self, summary, path):
         """Whether a container mounts a real path, or something above or below it, under whatever name. A monitoring tool mounts the whole disk."""
-        return any(overlap(path, self._real(each)) for each in summary.mounts if each not in WIDE)
+        sources = summary.mounts
+        if summary.has_unlisted_mounts and ANONYMOUS.search(path):
+            with suppress(NoSuchContainer):
+                sources = [each['Source'] for each in self._engine.inspect(summary.id).get('Mounts') or () if each.get('Source')]
+        return any(overlap(path, self._real(each)) for each in sources if each not in WIDE)
 
     def _real(self, path):
         return real_path(path, self._files, self._engine)

@@ -4,8 +4,7 @@
 """Keeps the restart policies that users gave to containers under a lease.
 
 Docker has "no" for these. So this host has each policy in a record, by the id of its container,
-and other hosts get it with the creation request. The same goes for the containers that have failed
-and stay down by their policy: a row cannot tell that from a person's stop.
+and other hosts get it with the creation request.
 """
 
 from __future__ import annotations
@@ -18,16 +17,15 @@ from typing import Any
 from ..engine import restart_policy
 from ..engine.create_request import labels_of, name_of
 from ..engine.interface import Inspected
-from ..engine.labels import is_true
-from ..engine.layer import NEVER
+from ..engine.labels import says_exclusive
 from ..engine.restart_policy import Role
 from ..errors import FilesError
 from ..lib.files.record import RecordFiles
 from ..names import LABEL_EXCLUSIVE, LABEL_PROJECT, LABEL_SERVICE, LABEL_STANDBY
 from .start_order import jobs_of
 
-# In the record. The first two are also in the creation request of a container.
-_POLICY, _FAILED, _COUNT = 'restart', 'failed', 'restarts'
+# In the record. The first is also in the creation request of a container.
+_POLICY, _COUNT = 'restart', 'restarts'
 _RECORD = 'restart-policies'
 Declared = Callable[[Sequence[Inspected]], Mapping[str, str]]
 
@@ -49,10 +47,11 @@ class Restarts:
         # Ids of the containers for which Compose has not been able to tell.
         self._unknown: set[str] = set()
 
-    def _note(self, changes: Mapping[str, Mapping[str, Any]]) -> None:
+    def _note(self, key: str, values: Mapping[str, Any], replaces: bool = True) -> None:
         with self._lock:
             self._entries = {**self._entries, **{
-                ident: {**self._entries.get(ident, {}), **each} for ident, each in changes.items()}}
+                ident: {**self._entries.get(ident, {}), key: value}
+                for ident, value in values.items() if replaces or self._of(ident, key) is None}}
         # A full disk must not keep a lease from beginning. The runner saves again, and reports it.
         with suppress(FilesError):
             self.save()
@@ -62,27 +61,21 @@ class Restarts:
 
     def keep(self, policies: Mapping[str, str]) -> None:
         """Keep {id of a container: policy}."""
-        self._note({ident: {_POLICY: policy} for ident, policy in policies.items()})
+        self._note(_POLICY, policies)
 
     def created(self, requests: Mapping[str, Mapping[str, Any]]) -> None:
         """Keep what ``for_request`` has added. :param requests: by the ids of new containers."""
         self.keep({ident: each[_POLICY] for ident, each in requests.items() if _POLICY in each})
-        self._note({ident: {_FAILED: NEVER} for ident, each in requests.items() if _FAILED in each})
 
     def restarted(self, ident: str) -> None:
         """The fleet has restarted a container that had ended by itself."""
         if ':' in self._of(ident, _POLICY, ''):
-            self._note({ident: {_COUNT: self._of(ident, _COUNT, 0) + 1}})
+            self._note(_COUNT, {ident: self._of(ident, _COUNT, 0) + 1})
 
-    def left_down(self, container: Inspected) -> None:
+    def left_down(self, ident: str) -> None:
         """A container stays down by its policy. A person's start begins another count."""
-        state = container['State']
-        self._note({container['Id']: {_COUNT: 0,
-                                      _FAILED: state['StartedAt'] if state['ExitCode'] else ''}})
-
-    def has_failed(self, ident: str, started: str) -> bool:
-        """Whether a container was left down after a failure. :param started: its last start."""
-        return bool(started and self._of(ident, _FAILED) == started)
+        if self._of(ident, _COUNT):
+            self._note(_COUNT, {ident: 0})
 
     def done(self, containers: Sequence[Inspected]) -> set[str]:
         """Names of those that have ended, and that their policies do not restart."""
@@ -121,8 +114,8 @@ class Restarts:
             self._unknown.update(unknown)
             return
         # Docker's policy may have been taken over meanwhile.
-        self.keep({ident: declared.get(service, '') for ident, service in unknown.items()
-                   if self._of(ident, _POLICY) is None})
+        self._note(_POLICY, {ident: declared.get(service, '')
+                             for ident, service in unknown.items()}, replaces=False)
 
     def _given(self, container: Inspected) -> str:
         return restart_policy.in_docker(container['HostConfig']) or str(
@@ -134,12 +127,8 @@ class Restarts:
 
     def for_request(self, containers: Sequence[Inspected]) -> dict[str, dict[str, Any]]:
         """{container: what to add to its creation request}."""
-        found = {name_of(each): {
-            _POLICY: self._given(each) if _may_have_lease(containers) else '',
-            _FAILED: self.has_failed(each['Id'], each['State'].get('StartedAt', NEVER)),
-        } for each in containers}
-        return {name: {key: value for key, value in each.items() if value}
-                for name, each in found.items()}
+        given = self.given(containers) if _may_have_lease(containers) else {}
+        return {name: {_POLICY: policy} for name, policy in given.items()}
 
     def in_force(self, containers: Sequence[Inspected],
                  alone: Container[str] = ()) -> dict[str, str]:
@@ -159,7 +148,7 @@ def in_force_for(request: Mapping[str, Any]) -> dict[str, str]:
 def _in_force(labels: Mapping[str, Mapping[str, str]], given: Mapping[str, str],
               alone: Container[str] = ()) -> dict[str, str]:
     jobs = jobs_of({'Config': {'Labels': each}} for each in labels.values())
-    is_exclusive = any(is_true(each.get(LABEL_EXCLUSIVE, '')) for each in labels.values())
+    is_exclusive = any(map(says_exclusive, labels.values()))
     return {name: restart_policy.in_force(each, given.get(name, ''), Role(
         len(labels) > 1 and name not in alone, each.get(LABEL_SERVICE) in jobs, is_exclusive))
         for name, each in labels.items()}

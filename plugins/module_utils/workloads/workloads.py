@@ -158,7 +158,7 @@ class Workloads:
         policies = self.restarts.for_request(containers)
         return {
             'name': workload.name, **mark,
-            'containers': [dict(each, copied=copied[each['name']], **policies[each['name']]) for each in self.container_requests(containers)],
+            'containers': [dict(each, copied=copied[each['name']], **policies.get(each['name'], {})) for each in self.container_requests(containers)],
             'networks': [networks.request_of(each, containers) for each in found if networks.is_own(each, project)],
             'external_networks': [each['Name'] for each in found if not networks.is_own(each, project)],
             'creatable_networks': [networks.request_of(each, containers) for each in found if networks.can_be_created(each, project)],

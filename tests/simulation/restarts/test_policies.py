@@ -247,11 +247,38 @@ def test_docker_kill_is_not_undone():
     assert not returns_after(fleet, 137) and WORKER in str(problems(fleet))
 
 
-def test_an_invalid_label_gives_docker_no_policy_because_use_copy_could_then_run_it_twice():
+@pytest.mark.parametrize("typo", [{"ringfleet.standby": "5mm"}, {"ringfleet.exclusive": "ture"}, {**STANDBY, "ringfleet.managed": "ture"}])
+def test_an_invalid_label_ends_neither_the_restarts_nor_the_lease(typo):
     fleet = adopted("always")
     fleet["h1"].engine.remove_running("shop-db-1")
-    run_db(fleet["h1"], {"ringfleet.standby": "5mm"})
-    assert "5mm" in str(problems(fleet)) and policy_of(fleet) == ""
+    run_db(fleet["h1"], typo)
+    assert list(typo.values())[-1] in str(problems(fleet)) and policy_of(fleet) == ""
+    assert returns_after(fleet, 0)
+    cut_off(fleet["h1"])
+    fleet.run(25)
+    assert fleet["h1"].engine.inspect("shop-db-1")["State"]["Status"] == state(fleet) == "exited"
+
+
+def test_a_failure_just_before_the_host_dies_is_a_problem_on_the_next_one():
+    fleet = adopted("no")
+    fleet.run(90)
+    end(fleet["h1"], 1)
+    fleet.run_until(lambda: fleet.row("shop").stopped)
+    fail_over(fleet)
+    assert WORKER in str(problems(fleet)) and state(fleet) != "running"
+    owner(fleet).engine.start(WORKER)
+    assert WORKER not in str(problems(fleet))
+
+
+@pytest.mark.parametrize(("policy", "code", "returns"), [("always", 1, True), ("no", 0, False)])
+def test_the_policy_decides_about_a_start_by_hand_that_ends_at_once(policy, code, returns):
+    fleet = adopted(policy)
+    fleet["h1"].engine.stop(WORKER, 1) if returns else end(fleet["h1"], 1)
+    fleet.run(30)
+    fleet["h1"].engine.start(WORKER)
+    assert returns_after(fleet, code) == returns
+    move(fleet)
+    assert problems(fleet) == []
 
 
 @pytest.mark.parametrize(("is_job", "code"), [(True, 0), (True, 1), (False, 1)])

@@ -51,7 +51,7 @@ def test_an_application_does_not_leave_its_database_behind_a_blocked_tunnel(flee
     assert owner_after_request(fleet, "wiki", "h2") == "h3"
     fleet["h2"].tunnel.blocked = set()
     # Such firewall rules close the tunnel only for published ports.
-    fleet["h1"].tunnel.filters = {"eth0"}
+    fleet["h1"].local_host.set_rules("-i eth0 -p tcp --dport 23 -j DROP")
     fleet.run(45)
     assert owner_after_request(fleet, "wiki", "h2") == "h2"
 

@@ -36,13 +36,12 @@ def test_an_exclusive_application_with_an_invalid_label_waits_for_its_host(typo)
     deploy(fleet, typo)
     fleet.run(20)
     assert next(iter(typo)) in ringfleet(fleet["h2"], "why", "db")
-    listed = ringfleet(fleet["h2"], "ps", code=1)
-    assert "db" in listed and "unknown" in listed and "missing" not in listed + str(fleet["h2"].call("fleet.status")["problems"])
+    assert "running" in ringfleet(fleet["h2"], "ps") and next(iter(typo)) in str(fleet["h2"].call("fleet.status")["problems"])
     cut_off(fleet["h1"])
     fleet.run(70)
-    assert running(fleet, "db") == ["h1"]
+    assert running(fleet, "db") == []
     power_off(fleet["h1"])
-    assert "may still run" in fleet["h2"].call("standby.use", name="db")["warning"]
+    fleet["h2"].call("standby.use", name="db")
     assert read(fail_over(fleet)) == "row 1"
 
 
@@ -79,7 +78,7 @@ def test_services_that_disagree_get_the_default():
     fleet.run_until(lambda: fleet.row("shop").owner != "h1", 100)
 
 
-@pytest.mark.parametrize(("period", "binds"), [("false", ()), ("15", ()), ("false", ("/srv/gone:/conf",))])
+@pytest.mark.parametrize(("period", "binds"), [("false", ()), ("false", ("/srv/gone:/conf",))])
 def test_data_without_copies_is_always_at_risk(period, binds):
     fleet = new_fleet(**{STANDBY: "false"})
     fleet.run(15)

@@ -88,6 +88,15 @@ def test_a_writer_is_found_although_docker_lists_its_volume_without_a_path():
     assert copy_now(host, lambda: seen.add(is_paused(host, "import"))) and seen == {True}
 
 
+def test_a_move_leaves_no_writer_behind_that_has_an_anonymous_volume_by_volumes_from():
+    host, volume = fleet_with()["h1"], "a" * 64
+    ident = host.engine.run("import", "db:1", Binds=[f"{volume}:/rows"])
+    unlisted = summary_of({"Id": ident, "Names": ["/import"], "State": "running", "Mounts": [{"Type": "volume", "Name": volume, "Source": ""}]})
+    owner = host.engine.inspect(host.engine.run("files", "db:1", Binds=[f"{volume}:/rows"]))
+    workloads = host.watcher.workloads
+    assert "shared with container import" in str(list(workloads.data.blocking_reasons(workloads.mounts([owner]).data, [owner], [unlisted])))
+
+
 def test_the_copy_waits_for_a_writer_that_cannot_be_paused():
     host = fleet_with()["h1"]
     host.freezer.works, pause = False, host.engine.pause

@@ -206,6 +206,7 @@ def test_the_log_of_former_copies_stays_for_its_time_and_within_its_room(monkeyp
     monkeypatch.setattr(retention, '_BETWEEN_POINTS_S', -900)
     fleet = fleet_with(**{WAL + '.keep': keep})
     fleet['h2'].watcher.space.limit = lambda _logs=0: percent << 30
+    fleet['h2'].watcher.space.share = lambda: 1
     commit(fleet, *MANY)
     fleet.run(65)
     fleet['h2'].watcher.log_retention.run()
@@ -215,6 +216,7 @@ def test_the_log_of_former_copies_stays_for_its_time_and_within_its_room(monkeyp
     fleet['h2'].watcher.log_retention.run()
     commit(fleet, 'last')
     assert stored(fleet['h2']) == left and protected_on(fleet['h1']) == ['h2', 'h3']
+    assert ('the log of db was shortened' in str(fleet['h2'].watcher.log_retention.problems())) == (percent == 0)
 
 
 def test_only_a_lasting_shortage_of_the_default_room_deletes_the_log(monkeypatch):
@@ -224,12 +226,14 @@ def test_only_a_lasting_shortage_of_the_default_room_deletes_the_log(monkeypatch
     fleet.run(7)
     host, left = fleet['h2'], []
     monkeypatch.setattr(type(host.watcher.space), 'is_fixed', False)
-    host.watcher.space.limit = lambda _logs=0: 0
+    host.watcher.space.limit, host.watcher.space.share = lambda _logs=0: 0, lambda: 1
     for seconds in (61, 500, 101):
         fleet.time.pass_(seconds)
         host.watcher.log_retention.run()
         left.append(stored(host))
     assert left == [4, 4, 1]
+    fleet.run(10)
+    assert 'the log of db was shortened' in str(fleet['h3'].call('fleet.status')['problems'])
 
 
 def test_the_unused_rest_of_a_segment_takes_no_room():

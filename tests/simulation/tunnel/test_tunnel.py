@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.check import Check
 from simulator.fake_images import image_of
 from simulator.fixtures.exclusive import power_off
 from simulator.fixtures.images import fleet_with_image
@@ -76,15 +77,17 @@ def test_a_restart_of_the_watcher_changes_nothing(fleet: Fleet) -> None:
 
 def test_a_firewall_that_names_interfaces_closes_the_tunnel_for_the_ports_that_it_protects(fleet: Fleet) -> None:
     """Its rules would not apply to what comes out of the tunnel."""
-    fleet["h1"].tunnel.filters = {"docker0", "eth+"}
-    fleet["h1"].local_host.set_rules("-i eth+ ! -s 192.0.2.0/24 -p tcp -m conntrack --ctorigdstport 8081 -j DROP")
+    rule = "-i eth+ ! -s 192.0.2.0/24 -p tcp -m conntrack --ctorigdstport 8081 -j DROP"
+    fleet["h1"].local_host.set_rules(rule)
     run(fleet["h1"], "admin", "8081")
     fleet.run(100)
     found = problems(fleet)
     assert (led(fleet, "h2"), fleet["h1"].tunnel.loaded.guarded) == ({"h1", "h3"}, {"8081/tcp"})
     assert (found["h2"], found["h3"]) == ([], [])
     assert "closed for 8081/tcp: the firewall has rules for packets that come in through eth0. Add the same rules for the interface ringfleet" in found["h1"][0]
-    fleet["h1"].tunnel.filters.add("ringfleet")
+    check = Check(fleet["h1"].local_host, [fleet["h1"].address], fleet["h1"].host_files)
+    assert [one["closes_tunnel"] for each in check.workloads(fleet["h1"].engine) for one in each["dependencies"]] == [True]
+    fleet["h1"].local_host.set_rules(rule, rule.replace("eth+", "ringfleet"))
     fleet.run(30)
     assert (fleet["h1"].tunnel.loaded.guarded, problems(fleet)["h1"]) == (set(), [])
 

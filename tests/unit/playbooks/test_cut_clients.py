@@ -31,6 +31,8 @@ def reasons(load: dict[str, Any] | None = None, kind: str = "", **more: Any) -> 
 @pytest.mark.parametrize(("case", "words", "choices"), [
     ({"kind": "database"}, ("crm: ", "port 5432/tcp", "ringfleet.mesh.clients=all"),
      [{"kind": "limited"}, {"accept": "shop, c*"}, {"settings": {"mesh_sources": ["10.1.0.0/16", "fd00::/8"]}}]),
+    ({"checked": [{"name": "crm", "dependencies": [{"kind": "firewall", "subject": "port 5432/tcp", "closes_tunnel": True}]}]},
+     ("crm: ", "port 5432/tcp", "interface ringfleet"), [{"accept": "crm"}, {"settings": {"tunnel_port": 0}}]),
     ({"refusals": [REFUSAL]}, ("shop: h2", "ringfleet.ignore=firewall"), [{"accept": "shop"}]),
     ({"load": BLOCKED}, ("crm, shop: ", "ringfleet_tunnel_port"), [{"settings": {"tunnel_port": 0}}, {"accept": "*"}]),
     ({"load": {**WELL, "problems": TEXTS}}, ("crm, shop: ", "ringfleet_tunnel_port"), [{"accept": "crm,shop"}]),

@@ -43,7 +43,6 @@ class Applications:
     ``explained``: () to the names of applications and containers whose problem is reported
     elsewhere, with its reason. ``missing_reasons``: () to {application: why it is not recreated}.
     ``ran``: whether the container with an id runs, or ran when Docker or this host went away.
-    ``has_failed``: as in runner.controller.Runner.
     ``hint``: what else can be done about an application, to be added to its problem.
 
     :param view: () to the cluster.snapshot.Snapshot of this host.
@@ -55,8 +54,7 @@ class Applications:
                  health_of: Callable[[str], Health | None], clock: Any, *,
                  is_docker_silent: Callable[[], bool], explained: Callable[[], set[str]],
                  missing_reasons: Callable[[], dict[str, str]], ran: Callable[[str], bool],
-                 has_failed: Callable[[str, Health], bool], hint: Callable[[str], str]) -> None:
-        self._has_failed = has_failed
+                 hint: Callable[[str], str]) -> None:
         self._is_docker_silent = is_docker_silent
         self._explained = explained
         self._missing_reasons = missing_reasons
@@ -87,16 +85,15 @@ class Applications:
             row = view.rows.get(workload.name)
             if row is None or view.statuses.get(workload.name) != _OURS:
                 continue
-            failed = [each for each in workload.containers if row.exclusive and (
-                health := self._health_of(each.id)) and self._has_failed(each.id, health)]
-            containers = workload.containers if row.desired_state == WANTED else failed
+            containers = [each for each in workload.containers
+                          if row.desired_state == WANTED or each.name in row.failed]
             if not containers:
                 continue
             wanted[workload.name] = {}
             for each in containers:
                 health, before = self._health_of(each.id), self._conditions.get(each.id)
-                # The row also has the containers that Compose has given up.
-                is_given_up = each in failed or (
+                # Rows from before the column "failed" also have those that Compose has given up.
+                is_given_up = each.name in row.failed or (
                     each.state == CREATED and LABEL_MOVE not in each.labels)
                 if each.name in row.stopped and not is_given_up or health is None:
                     continue
@@ -126,8 +123,7 @@ class Applications:
         """The same for the heartbeat, limited in number. ``*`` stands for all applications."""
         if self._is_docker_silent():
             return {'*': UNKNOWN}
-        found = {**dict.fromkeys(self._view().mislabelled, UNKNOWN), **self.states()}
-        return dict(list(found.items())[:_MOST_STATES])
+        return dict(list(self.states().items())[:_MOST_STATES])
 
     def troubled(self) -> dict[str, str]:
         """{application: its state} of those that are a problem."""

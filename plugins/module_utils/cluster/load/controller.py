@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections import deque
 from dataclasses import replace
 
-from ...engine.labels import has_standby
+from ...engine.labels import standby_s
 from ...model import STOPPED, HostLoad, LoadReport
 from ...names import is_replica
 from ..scheduler.cooldown import ANOMALY
@@ -77,7 +77,7 @@ class LoadMonitor:
         self._incomplete = view.uninspected | {workload.name for workload, parts in found if not all(each.started for each in parts)}
         self._since = {ids: self._since.get(ids, now) for ids in map(_ids, own)}
         self._reports = tuple(replace(combine(workload, parts), pinned=view.pinned.get(workload.name, ()), data=view.data.get(workload.name, ()),
-                                      deployed_s=self._deployed_s(workload, now), standby=has_standby(workload.labels),
+                                      deployed_s=self._deployed_s(workload, now), standby=bool(standby_s(workload.labels)),
                                       inspected=_is_inspected(view, workload.name),
                                       **move_options(workload.labels, view.devices.get(workload.name, ()), is_replica(workload.name)))
                               for workload, parts in found if parts)

@@ -38,13 +38,13 @@ from .holds import Hold, Holds, point_id, reason_to_keep
 from .points import MANUAL, PERIODIC, REMOVAL, Point, image_key, is_due, tags_of
 from .restic import Folder, Restic
 from .saved_image import checked
-from .space import SHORTAGE_S, Space
+from .space import MORE_ROOM, SHORTAGE_S, SHOWN_S, Space
 from .timelines import Step, Timelines
-from .writer import MORE_ROOM, Writer
+from .writer import Writer
 
 # The keys of problems that concern no single application. No application has such a name.
 _REPOSITORY, _FULL = ' repository', ' full'
-_ATTENTIVE_S, _RETENTION_S, _SHOWN_S = 6.0, 3600.0, 86400.0
+_ATTENTIVE_S, _RETENTION_S = 6.0, 3600.0
 # Enough for two more tries after a restart of Docker.
 _RESTART_S = 120.0
 _NOT_OPENED = Problem(kinds.REPOSITORY_FAILED, 'its repository of restore points cannot be opened')
@@ -149,11 +149,11 @@ class Keeper:
             found.append(Problem(kinds.REPOSITORY_FAILED,
                                  'it keeps no restore points: %s' % self._lacks,
                                  'Run the playbook ringfleet.core.upgrade, or install restic'))
-        if self._shrunk_at is not None and self._clock.monotonic() < self._shrunk_at + _SHOWN_S:
+        if self._shrunk_at is not None and self._clock.monotonic() < self._shrunk_at + SHOWN_S:
             found.append(Problem(kinds.REPOSITORY_FULL,
                                  'restore points were removed early to make room', MORE_ROOM))
         for name, each in sorted(self._holds.lost.copy().items()):
-            if self._clock.wall() < each.taken_at + _SHOWN_S * 1000:
+            if self._clock.wall() < each.taken_at + SHOWN_S * 1000:
                 text = 'the data of %s from %s did not become a restore point' % (
                     name, time_of(each.taken_at))
                 found.append(Problem(kinds.REPOSITORY_FULL, text, MORE_ROOM, name))

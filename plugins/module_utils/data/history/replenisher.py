@@ -30,7 +30,8 @@ from .placement import Gap
 from .points import OFFSITE
 from .timeline import SINCE
 from .timelines import Timelines
-from .writer import MORE_ROOM, Writer
+from .space import MORE_ROOM
+from .writer import Writer
 
 _LOOK = 'history.look'
 _OPEN_S, _IDLE_S = 60.0, 900.0

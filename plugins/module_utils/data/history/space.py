@@ -16,6 +16,9 @@ from .access import Access
 
 # A build or a restore takes room for a while, so only a shortage of this length deletes history.
 SHORTAGE_S = 600.0
+# What was deleted for lack of room is a problem for so long.
+SHOWN_S = 86400.0
+MORE_ROOM = 'Free some room on its disk, or set history_percent to more than the history takes now'
 
 
 class Space:

@@ -17,9 +17,7 @@ from ...workloads.host_files import MISSING, HostFiles
 from .access import Access
 from .repository import Repository
 from .restic import Restic
-from .space import Space
-
-MORE_ROOM = 'Free some room on its disk, or set history_percent to more than the points take now'
+from .space import MORE_ROOM, Space
 
 
 class Writer:

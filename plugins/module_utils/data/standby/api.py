@@ -109,7 +109,7 @@ class StandbyApi:
         """Let a workload run that was stopped when its host failed. Nobody can start it there any more."""
         row = self._store.read(WorkloadRow, name)
         if (row.owner, row.desired_state) == (owner, STOPPED):
-            self._store.swap(row, replace(row, desired_state=RUNNING, stopped=()))
+            self._store.swap(row, replace(row, desired_state=RUNNING, stopped=(), failed=()))
 
     def _witnesses(self):
         return {each.host for each in self._members.hosts() if WITNESS in each.facts}

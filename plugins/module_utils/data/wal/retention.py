@@ -14,8 +14,11 @@ from logging import Logger
 from ...cluster.standby_copies import StandbyCopies, copies_of
 from ...cluster.streams import Span
 from ...lib.clock import Clock
+from ...lib.notes import Notes
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...store.interface import Store
-from ..history.space import SHORTAGE_S, Space
+from ..history.space import MORE_ROOM, SHORTAGE_S, SHOWN_S, Space
 from .stored import Note, StoredLogs
 
 # A segment that was written this recently may be growing, or belong to a copy under way.
@@ -34,6 +37,11 @@ class Segment:
     is_replaceable: bool
     # Bytes on the disk.
     size: int
+
+    @property
+    def keep_ms(self) -> int:
+        """How long it is promised."""
+        return (self.note.keep_s + _BETWEEN_POINTS_S) * 1000
 
 
 def is_needed(note: Note, copies: StandbyCopies, host: str) -> bool:
@@ -59,7 +67,7 @@ def to_delete(segments: list[Segment], now: int, room: int, lacking: int) -> lis
     doomed, kept, kept_spans = [], [], set()
     for each in sorted(segments, key=stored_at.__getitem__):
         span, age = posixpath.dirname(each.path), now - stored_at[each]
-        keep_ms = (each.note.keep_s + _BETWEEN_POINTS_S) * 1000 if excess <= 0 else _RECENT_MS
+        keep_ms = each.keep_ms if excess <= 0 else _RECENT_MS
         if each.is_needed or age < keep_ms or span in kept_spans:
             kept.append(each)
             kept_spans.add(span)
@@ -86,15 +94,25 @@ class LogRetention:
         self._store = store
         # The monotonic second since which the logs are above the limit of history.
         self._short_since: float | None = None
+        # {application: the monotonic second at which a part of its log was deleted early}
+        self._shortened = Notes()
+
+    def problems(self) -> list[Problem]:
+        """The logs that no longer reach back as far as their label says."""
+        return [Problem(kinds.REPOSITORY_FULL, 'the log of %s was shortened to make room, so an '
+                        'exact restore reaches less far back' % name, MORE_ROOM, name, 'log')
+                for name, at in sorted(self._shortened.all().items())
+                if self._clock.monotonic() < at + SHOWN_S]
 
     def run(self) -> None:
         """Deletes nothing while the ring does not answer."""
-        segments = []
+        segments, name_of = [], {}
         for name in self._stored.names():
             copies, is_served = copies_of(self._store, name), self._is_served(name)
-            segments += [Segment(path, note, is_needed(note, copies, self._host), is_served,
-                                 self._stored.size(path))
-                         for path, note in self._stored.segments(name).items()]
+            for path, note in self._stored.segments(name).items():
+                name_of[path] = name
+                segments.append(Segment(path, note, is_needed(note, copies, self._host), is_served,
+                                        self._stored.size(path)))
         if not segments:
             return
         doomed = to_delete(segments, self._clock.wall(), self._room(segments), self._lacking())
@@ -102,6 +120,10 @@ class LogRetention:
             self._log.warning('the disk is full: deleting logs that continue standby copies')
         for each in doomed:
             self._stored.delete(each.path, each.note)
+            is_early = self._clock.wall() < each.note.stored_at + each.keep_ms
+            # Without history, the log is kept only for a failover.
+            if is_early and self._space.share():
+                self._shortened.put(name_of[each.path], self._clock.monotonic())
 
     def promised(self) -> dict[str, list[Span]]:
         """By application, what this host keeps for restores, and not only for a failover."""

@@ -186,7 +186,7 @@ class WayBack:
         if unstarted:
             row = yield from self._adopted(name)
             for each in unstarted:
-                self._reconciler.record_stop(self._workloads.find(row.instance), each)
+                self._reconciler.record_stop(self._workloads.find(row.instance), each, True)
 
     def _spec(self, name: str, target: Baseline, keeps_tags: bool) -> Spec:
         spec: Spec = kept(self._store, self._key, name, target.spec_hash)

@@ -111,9 +111,9 @@ JOB_OVERDUE = _kind('job-overdue', WARNING)
 PORT_CONFLICT = _kind('port-conflict', WARNING)
 ADDRESS_UNCLAIMED = _kind('address-unclaimed', CRITICAL)
 ADDRESS_CONFLICT = _kind('address-conflict', WARNING)
-TUNNEL_FAILED = _kind('tunnel-failed', WARNING)
-TUNNEL_BLOCKED = _kind('tunnel-blocked', WARNING)
-NOT_ENCRYPTED = _kind('not-encrypted', WARNING)
+TUNNEL_FAILED = _kind('tunnel-failed', CRITICAL)
+TUNNEL_BLOCKED = _kind('tunnel-blocked', CRITICAL)
+NOT_ENCRYPTED = _kind('not-encrypted', CRITICAL)
 SHARED_NETWORK_FAILED = _kind('shared-network-failed', WARNING)
 
 # Data

@@ -13,6 +13,7 @@ from ...errors import NetworkError
 from ...names import LABEL_MESH
 from ...workloads.check import examine, workloads_of
 from ...workloads.host_files import HostFiles
+from ..tunnel.peers import DEVICE
 from . import dependencies
 from .dependencies import FIREWALL_V6, FIREWALLS, OWNER, Dependency
 from .firewall.rules import Firewall
@@ -39,7 +40,7 @@ class Check:
 
     def workloads(self, engine: Any, ports: Collection[str] = ()) -> list[dict[str, Any]]:
         """As workloads.check.examine, with ``dependencies``: dictionaries of Dependency with its
-        ``text``, and with ``pins``, whether it keeps the workload here.
+        ``text``, and with ``pins``, whether it keeps the workload here, and ``closes_tunnel``.
 
         :param ports: those that the fleet passes on. Without any, those of this host will be.
         """
@@ -58,8 +59,12 @@ class Check:
             return dependencies.pins(its, ()), [
                 each.text for each in its if not dependencies.is_pin(each)]
 
+        facts, firewall, members = self._here
+        own = [name for name, its in facts.interfaces.items() if not set(its).isdisjoint(members)]
+        is_bypassed = bool(firewall.bypassed(own, DEVICE))
         return [dict(each, dependencies=[
-            dict(one.to_dict(), text=one.text, pins=dependencies.is_pin(one))
+            dict(one.to_dict(), text=one.text, pins=dependencies.is_pin(one),
+                 closes_tunnel=is_bypassed and one.kind in FIREWALLS)
             for one in found.get(each['name'], ())]) for each in examine(workloads, texts)]
 
     def refusals(self, others: Sequence[Mapping[str, Any]]) -> Iterator[str]:

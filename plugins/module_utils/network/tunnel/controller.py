@@ -9,9 +9,8 @@ address.
 """
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import replace
-from fnmatch import fnmatch
 from ipaddress import ip_address
 from typing import Any, Protocol
 
@@ -78,10 +77,12 @@ class Tunnel:
     """The tunnel of one host.
 
     :param settings: settings.Settings. :param clock: ``monotonic()`` seconds.
-    :param device: network.tunnel.device.Device.
+    :param device: network.tunnel.device.Device. :param bypassed: as Firewall.bypassed.
     """
 
-    def __init__(self, me: HostRow, settings: Any, fleet: Fleet, clock: Any, device: Any) -> None:
+    def __init__(self, me: HostRow, settings: Any, fleet: Fleet, clock: Any, device: Any,
+                 bypassed: Callable[[Iterable[str], str], tuple[str, ...]]) -> None:
+        self._bypassed = bypassed
         self._me = me
         self._own = (me.address, *me.more_addresses)
         self._port: int = settings.tunnel_port
@@ -269,9 +270,7 @@ class Tunnel:
         self.addresses = tuple(sorted(
             address for each in found if each in own or each.kind not in _OF_CONTAINERS
             for address in each.addresses if address not in self._own))
-        named = [each.replace('+', '*') for each in self._device.filtered()]
-        self._filtered = () if any(fnmatch(DEVICE, each) for each in named) else tuple(
-            each for each in self._interfaces if any(fnmatch(each, pattern) for pattern in named))
+        self._filtered = self._bypassed(self._interfaces, DEVICE)
         self.is_known = True
 
     def _measure(self, outside: int) -> None:

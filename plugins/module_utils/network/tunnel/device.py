@@ -7,7 +7,6 @@ Everything stays there while the watcher restarts, and the watcher reads it agai
 """
 from __future__ import annotations
 
-import re
 from dataclasses import dataclass
 
 from ..kernel.commands import Commands
@@ -27,8 +26,6 @@ _ADDRESS = '127.72.53.1/32'
 _PREFERENCE = 5200
 _PROGRAMS = Commands('nftables, conntrack, iptables and iproute2')
 _execute, _run = _PROGRAMS.execute, _PROGRAMS.run
-_NFT_RULE = re.compile(r'\biif(?:name)? (?:!= )?("[^"]+"|{[^}]+})'
-                       r'.*(accept|drop|reject|return|jump|goto|queue)\b', re.IGNORECASE)
 
 # What belongs to the tunnel in the kernel, in the words of ip and bridge.
 _FORWARDING = '{mac} dev %s dst {dst}' % DEVICE
@@ -76,13 +73,6 @@ class Device:
             kind = kinds.get(each['ifname'], '')
             found.append(Interface(each['ifname'], each['mtu'], tuple(addresses), kind))
         return found
-
-    def filtered(self) -> set[str]:
-        """The interfaces that rules for forwarded packets name, such as ``eth0`` or ``eth+``."""
-        found = self._cache.result_of('rules', None, lambda: _named('ip') + _named('ip6'))
-        # Marks and logs, for example of Tailscale, stop no packet.
-        return {interface for chain, interface, target in found
-                if 'input' not in chain.lower() and target not in ('MARK', 'LOG')}
 
     @staticmethod
     def numbers() -> dict[str, int]:
@@ -143,21 +133,6 @@ class Device:
             change(('ip', '-%d' % version), 'rule', 'add', _RULE, (), _rules(version))
         self._encryption.remove()
         _run('nft', '-f', '-', text=REMOVE)
-
-
-def _named(family: str) -> list[tuple[str, str, str]]:
-    """(chain, incoming interface, target) of the rules in the table filter of ``ip`` or ``ip6``."""
-    argv = (family + 'tables', '-w', '-S')
-    done = _execute(*argv)
-    if not re.search("Parsing nftables rule|incompatible.* use 'nft'", done.stderr + done.stdout):
-        text = _run(*argv) if done.returncode else done.stdout
-        return re.findall(r'(?m)^-A (\S+) .*-i (\S+).* -j (\S+)', text)
-    # nft has written into the table, as Tailscale does. It shows the interfaces of all rules.
-    table = _run('nft', '--terse', 'list', 'table', family, 'filter')
-    return [(chain, name.replace('*', '+'), target)
-            for chain, rules in re.findall(r'(?ms)^\tchain (\S+) {(.*?)^\t}', table)
-            for names, target in _NFT_RULE.findall(rules)
-            for name in re.findall('"([^"]+)"', names)]
 
 
 def _create(address: str, port: int, mtu: int) -> None:

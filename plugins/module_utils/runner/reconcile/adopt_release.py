@@ -11,7 +11,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from ...cluster.locks.lock import lock_of
-from ...engine.labels import is_managed
+from ...engine.labels import is_managed, parse
 from ...errors import LabelError
 from ...model import GIVEN_UP, RELEASED, Placement, WorkloadRow
 from ...names import LABEL_MANAGED, check_workload_name, has_leftover_name
@@ -142,7 +142,7 @@ class AdoptRelease:
         if summary is None:
             return 'there is no application of that name on %s' % self._host
         try:
-            self._reconciler.local(summary)
+            parse(summary.labels)
             if LABEL_MANAGED in summary.labels and not is_managed(summary.labels):
                 return 'its label %s=%s excludes it from the fleet' % (LABEL_MANAGED, summary.labels[LABEL_MANAGED])
         except LabelError as exc:

@@ -131,7 +131,7 @@ class Adoption:
         """The user recreated a workload of this host."""
         stopped = tuple(name for name in row.stopped if name in local.untouched)
         return self._swap(row, replace(row, instance=local.instance, image=local.image, spec_hash=local.spec_hash, moved_for='', priority=local.priority,
-                                       exclusive=local.exclusive, stopped=stopped,
+                                       exclusive=local.exclusive, stopped=stopped, failed=tuple(name for name in row.failed if name in stopped),
                                        desired_state=RUNNING if local.running or local.has_failed else STOPPED))
 
     def take_over(self, local, row):
@@ -153,9 +153,9 @@ class Adoption:
         """Name the stored creation request of a workload."""
         return self._swap(row, replace(row, spec_hash=spec_hash))
 
-    def set_desired_state(self, row, desired_state, stopped):
+    def set_desired_state(self, row, desired_state, stopped, failed=()):
         """The user stopped or started a workload or some of its containers. They keep that state on every host."""
-        return self._swap(row, replace(row, desired_state=desired_state, stopped=stopped))
+        return self._swap(row, replace(row, desired_state=desired_state, stopped=stopped, failed=failed))
 
     def release(self, row, detail=''):
         """The user removed a workload. Its row and epoch stay, without an owner. Its last host may still have its volumes."""
@@ -204,24 +204,27 @@ class DesiredState:
         self._adoption = adoption
         self._host = host
 
-    def write(self, rows, workload, stopped=(), waiting=frozenset()):
+    def write(self, rows, workload, stopped=(), waiting=frozenset(), failed=(), started=()):
         """Write the desired state of a Workload and its containers, by their present states. Returns False if the next pass must try again.
 
         :param rows: {workload: WorkloadRow}, updated with the new row. :param stopped: names of containers that their user has stopped.
         :param waiting: names of containers that are down only because they wait for others of their project.
+        :param failed: those of ``stopped`` that have failed. :param started: those that count as up, because they were started.
         """
         row = self._store.read(WorkloadRow, workload.name)
         if row is None or (row.owner, row.instance) != (self._host, workload.id):
             return True
         known = {*row.stopped, *stopped} if len(workload.containers) > 1 else set()
-        down = tuple(each.name for each in workload.containers if each.name in known and each.state not in UP)
+        ended = [each.name for each in workload.containers if each.state not in UP and each.name not in started]
+        down = tuple(name for name in ended if name in known)
+        failed = tuple(name for name in ended if name in (failed if name in stopped else row.failed))
         # The guard stops all containers of an exclusive project if the lease runs out. That is not the wish of its user.
         fenced = row.exclusive and known and {each.name for each in workload.containers} - known - waiting
-        desired_state = RUNNING if workload.state in UP or fenced else STOPPED
-        if (row.desired_state, row.stopped) == (desired_state, down):
+        desired_state = RUNNING if workload.state in UP or started or fenced else STOPPED
+        if (row.desired_state, row.stopped, row.failed) == (desired_state, down, failed):
             return True
         # Wait for the end of a move: after a restart the watcher cannot tell its own stop for the move from a user's.
         moving = row.move or stopped and open_move_of(self._store, self._host, workload.name)
-        made = self._adoption.set_desired_state(row, desired_state, down) if not moving else None
+        made = self._adoption.set_desired_state(row, desired_state, down, failed) if not moving else None
         rows[workload.name] = made or row
         return made is not None

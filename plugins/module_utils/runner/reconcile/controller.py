@@ -15,7 +15,6 @@ from ...cluster.host_states import DRAINED, LEFT
 from ...cluster.name_conflict import advice, has_own_data, is_stray, stray_advice
 from ...cluster.scheduler.placement_labels import priority, replaces
 from ...cluster.snapshot import Snapshot, inspected_in, managed_of, missing_in, with_unknown
-from ...cluster.standby_copies import copies_of
 from ...cluster.workload_status import ADOPT, COPY, DUPLICATE, LEFTOVER, OURS, REFUSED, REPLACES, STRAY, VERSION
 from ...data import texts
 from ...engine.failover_label import has_lease
@@ -157,18 +156,13 @@ class Reconciler:
         self._confirm_stops(rows, managed)
         self._confirm_removals(rows, {each.name for each in managed} | set(problems) | switching)
         self._confirm_released(rows, summaries)
-        mislabelled = tuple(name for name, each in problems.items() if each.kind == kinds.LABEL_INVALID
-                            if name not in statuses and name not in self._arriving and name in rows and rows[name].owner == self._host)
-        explained = {*switching, *self._deploying(), *mislabelled}
+        explained = {*switching, *self._deploying()}
         missing = tuple(name for name in missing_in(rows, summaries, self._host) if name not in explained)
         self._inspector.retain(managed)
         self._inspector.services.retain({name for name, row in rows.items() if row.owner == self._host}.union(self._arriving))
         inspected = inspected_in(self._last_pass.view, self._inspector, managed, statuses, rows)
-        # Neither the guard nor the copies know their containers, so a failover could run them twice, or with old data.
-        inspected['pinned'].update({name: (str(problems[name]).rstrip('.'),) for name in mislabelled
-                                    if rows[name].exclusive or copies_of(self._store, name).failover})
         self._last_pass.view = Snapshot(rows, statuses, tuple(managed), with_unknown(problems, summaries), missing, arriving=tuple(self._arriving),
-                                        refused_modes=frozenset(self._refused_modes), mislabelled=mislabelled, **inspected)
+                                        refused_modes=frozenset(self._refused_modes), **inspected)
 
     def _reconcile_one(self, summary, rows, placements, statuses, problems):
         """Bring one workload and its row together. Updates ``rows``, ``statuses`` and ``problems``."""
@@ -235,18 +229,31 @@ class Reconciler:
             text = 'Application %s gets no copies and no restore points of its present version: %s' % (local.name, found.unstored)
             problems.setdefault(local.name, Problem(kinds.COPY_IMPOSSIBLE, text))
         local = self._follow_mode(local, summary, found, row, problems)
-        started = (row.desired_state == STOPPED and local.running) or any(each.name in row.stopped and each.state in UP for each in summary.containers)
+        started = self._started(summary, row)
         is_new = found is not None and found.spec_hash not in ('', row.spec_hash) and not self._is_unproven(local, summary, row)
         if not (started or is_new or local.exclusive != row.exclusive) or not self.time.take():
             return
         if local.exclusive != row.exclusive:
             self._update_exclusive(local, summary, rows, problems)
         elif started:
-            self._desired_state.write(rows, summary)
+            self._desired_state.write(rows, summary, started=started)
         else:
             now = self._store.read(WorkloadRow, local.name)
             if now is not None and (now.owner, now.instance, now.move) == (self._host, local.instance, ''):
                 rows[local.name] = self._adoption.set_spec(now, found.spec_hash) or now
+
+    def _started(self, summary, row):
+        """Names of the containers that were started although their row has them stopped.
+
+        Under a lease, so is one that has ended again at once: its policy must decide about it, and Docker has none.
+        """
+        found = []
+        for each in summary.containers:
+            if row.desired_state != STOPPED and each.name not in row.stopped:
+                self._stops.start_recorded(each.id)
+            elif each.state in UP or row.exclusive and self._stops.has_started(each.id):
+                found.append(each.name)
+        return found
 
     def _with_lease(self, local, summary, found, row):
         """The LocalWorkload with which new containers enter their row."""
@@ -278,7 +285,7 @@ class Reconciler:
 
     @staticmethod
     def local(summary, row=None):
-        """LocalWorkload of a managed workload's Summary and its row. :raises LabelError: a label does not parse."""
+        """LocalWorkload of a managed workload's Summary and its row."""
         return replace(adoption.local_workload(summary, priority(summary.labels)), exclusive=has_lease(summary.labels, row),
                        replaces=replaces(summary.labels))
 
@@ -388,11 +395,9 @@ class Reconciler:
         own = self._store.read(HostRow, self._host)
         return own.state if own is not None else ''
 
-    def record_stop(self, workload, name):
+    def record_stop(self, workload, name, has_failed):
         """Record that a container of a Workload stays stopped."""
-        self._desired_state.write(self._last_pass.view.rows, workload, (name,))
-        # Its creation request says whether it has failed.
-        self._inspector.forget(workload.id)
+        self._desired_state.write(self._last_pass.view.rows, workload, (name,), failed=(name,) * has_failed)
         self._last_pass.dirty = True
 
     def _confirm_stops(self, rows, managed):

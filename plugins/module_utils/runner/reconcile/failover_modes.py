@@ -33,7 +33,7 @@ class FailoverModes:
 
     def choose(self, workload: Workload, found: Inspection | None,
                row: WorkloadRow | None) -> Choice | None:
-        """None while that is unknown; then nothing must change. Raises as failover_label.choose."""
+        """None while that is unknown; then nothing must change."""
         labels = workload.labels
         wish = failover_label.choose(labels)
         if len({asked(each.labels) for each in workload.containers

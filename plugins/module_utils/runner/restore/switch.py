@@ -63,8 +63,8 @@ _BY, _LOCK_S = 'ringfleet restore', 1800
 # Without the ring or Docker for so long, the former application is brought back.
 _PATIENCE_S = 60.0
 # What a restore changes in a row.
-_DEPLOYED = ('owner', 'instance', 'spec_hash', 'image', 'desired_state', 'stopped', 'exclusive',
-             'priority', 'moved_for', 'previous')
+_DEPLOYED = ('owner', 'instance', 'spec_hash', 'image', 'desired_state', 'stopped', 'failed',
+             'exclusive', 'priority', 'moved_for', 'previous')
 
 
 class Switch:
@@ -287,6 +287,7 @@ class Switch:
             row, owner=self._host, epoch=row.epoch + (not row.owner), instance=entry.instance,
             spec_hash=spec.digest, image=self._workloads.find(entry.instance).image, moved_for='',
             desired_state=RUNNING, stopped=entry.idle, exclusive=has_lease(spec.labels, row),
+            failed=tuple(each for each in row.failed if each in entry.idle),
             priority=priority(spec.labels))
         self._store.put_placement(Placement(self._host, entry.name, entry.instance, after.epoch))
         self._store.swap(self._store.read(WorkloadRow, entry.name) and row, after)

@@ -47,7 +47,6 @@ class Watcher:
         self.netfilter.accept_forwarded("198.18.0.0/15")
         self.netfilter.load(ruleset(self.routes, (ADDRESS,), {"h2": ("10.0.0.2",)}, ()))
         self.netfilter.release(self.routes.held)
-        self.device.filtered()
         self.device.load(self.plan)
         return list(self.programs)
 

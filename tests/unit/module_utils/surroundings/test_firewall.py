@@ -14,7 +14,6 @@ from ansible_collections.ringfleet.core.plugins.module_utils.network.surrounding
 from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.firewall.protection import Path, fingerprint, protects_alike
 from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.host import Host
 from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.survey import has_same_rules
-from ansible_collections.ringfleet.core.plugins.module_utils.network.tunnel.device import Device
 from lab.namespaces import Network
 
 HOST, STRANGER, CONTAINER = "10.213.98.1", "10.213.98.9", "172.17.0.2"
@@ -276,7 +275,22 @@ def test_the_tunnel_finds_filtered_interfaces_beside_rules_of_nft(network, famil
     {TAILSCALE.replace(" ip ", f" {family} ")}
     nft 'add rule {family} filter ts-forward iifname != "ens*" drop'""")
     with network.inside("host"):
-        assert Device().filtered() - {"docker0"} == {"eth0", "eth1", "ens+"}
+        assert Host().firewall().named() - {"docker0"} == {"eth0", "eth1", "ens*"}
+
+
+@pytest.mark.parametrize(("rules", "expected"), [
+    (f"{USER} ! -i eth+ -j DROP", ("eth0",)),
+    (f"iptables -A INPUT -i eth0 -j DROP; {USER} -i eth0 -j MARK --set-mark 1; {USER} -o eth0 -j DROP", ()),
+    ("""nft 'add chain inet mine forward { type filter hook forward priority 0; }; add rule inet mine forward jump wan'""", ("eth0",)),
+    ("""nft 'add chain inet mine forward { type filter hook forward priority 0; }; add rule inet mine forward iifname vmap { "eth0" : jump wan }'""", ("eth0",)),
+    ("""nft 'add chain inet mine forward { type filter hook forward priority 0; }; add rule inet mine forward iifname { "eth0", "ringfleet" } jump wan'""", ()),
+    ("""nft 'add chain inet mine input { type filter hook input priority 0; }; add rule inet mine input jump wan'""", ())])
+def test_the_tunnel_bypasses_rules_for_forwarded_packets_that_name_another_interface(network, rules, expected):
+    network.on("host", "sh", "-ec", DOCKER + """
+    nft 'add table inet mine; add chain inet mine wan; add rule inet mine wan iifname "eth0" tcp dport 5432 drop'
+    """ + rules)
+    with network.inside("host"):
+        assert Host().firewall().bypassed(["eth0"], "ringfleet") == expected
 
 
 HOST_V6, STRANGER_V6, CONTAINER_V6 = "fd98::1", "fd98::9", "fd17::2"

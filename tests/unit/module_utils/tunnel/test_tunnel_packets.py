@@ -331,14 +331,6 @@ def test_connections_wait_while_the_tunnel_is_blocked(fleet: Fleet) -> None:
     assert [ask(each) for each in (waiting, settled)] == [CLIENT[0]] * 2
 
 
-def test_rules_for_forwarded_packets_that_name_an_interface_are_found(fleet: Fleet) -> None:
-    for rule in ("INPUT -i eth1 -j DROP", "FORWARD -i eth2 -j MARK --set-mark 1", "DOCKER-USER -i eth0 ! -s 10.0.0.0/8 -j DROP", "FORWARD -o eth3 -j DROP"):
-        chain, *match = rule.split()
-        fleet.network.on("h1", "sh", "-c", f"iptables -N {chain} 2>/dev/null; iptables -A {chain} {' '.join(match)}")
-    fleet.network.on("h1", "ip6tables", "-A", "FORWARD", "!", "-i", "eth+", "-j", "DROP")
-    with fleet.network.inside("h1"):
-        assert fleet.devices["h1"].filtered() == {"eth0", "eth+"}
-
 
 def test_pings_of_full_size_show_whether_the_tunnel_passes(fleet: Fleet) -> None:
     addresses = {address for host in ("h2", "h3") for address in (ROWS[host].address, *ROWS[host].more_addresses)}
@@ -358,3 +350,4 @@ def test_pings_of_full_size_show_whether_the_tunnel_passes(fleet: Fleet) -> None
     # A firewall that lets small packets through.
     fleet.network.on("h2", "nft", f"table inet firewall {{ chain closed {{ type filter hook input priority 0; udp dport {PORT} meta length > 1000 drop; }}; }}")
     assert answered() == {ROWS["h3"].address, *ROWS["h3"].more_addresses}
+
