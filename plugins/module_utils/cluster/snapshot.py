@@ -57,7 +57,7 @@ def with_unknown(problems, summaries):
     found = dict(problems)
     for summary in summaries:
         containers = () if has_leftover_name(summary.name, summary.id) else summary.containers
-        sentences = tuple(each for container in containers for each in unknown(container.name, container.labels))
+        sentences = tuple(each for container in containers for each in unknown(container.name, container.labels, summary.labels))
         if sentences:
             before, text = problems.get(summary.name), '; '.join(sentences)
             found[summary.name] = Problem(before.kind, '%s; %s' % (str(before).rstrip('.'), text)) if before else Problem(kinds.LABEL_INVALID, text)

@@ -9,7 +9,7 @@ Positions are LSNs as numbers. Times are wall-clock milliseconds of the database
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ..from_dict import FromDict
 
@@ -93,9 +93,15 @@ def confirmed_times(stream: Stream, spans: Iterable[Span]) -> tuple[int, int]:
             max((each.timed_until or each.complete_at for each in own), default=0))
 
 
-def covered_from(span: Span, others: Iterable[Span]) -> int:
-    """From which position on other spans have all of a span; its end if they lack its last page."""
+def covered_from(span: Span, others: Iterable[Span], is_growing: bool = False) -> int:
+    """From which position on other spans have all of a span; its end if they lack its last page.
+
+    :param is_growing: they get its end from the database too, only not in the same instant.
+    """
     own = [each for each in others if each.stream == span.stream]
+    if is_growing and own:
+        end, complete_at = min(span.reach, max(each.reach for each in own))
+        span = replace(span, end=end, complete_at=complete_at)
     first = min([span.end, *(each.first for each in own if each.reach >= span.reach)])
     while first < span.end and (
             earlier := [each.first for each in own if each.first < first < each.end]):

@@ -198,11 +198,18 @@ def contradiction(labels):
     return ''
 
 
-def unknown(name, labels):
-    """A message for each ``ringfleet.*`` label of the container ``name`` whose name or value ringfleet does not know, as a tuple."""
+def unknown(name, labels, of_project=None):
+    """A message for each ``ringfleet.*`` label of the container ``name`` whose name or value ringfleet does not know, as a tuple.
+
+    :param of_project: the labels of its application, which ``parse`` checks elsewhere. They may have the value of another service.
+    """
     found = ['Container %s has the unknown label %s, which has no effect. %s' % (name, label, _advice(label))
              for label in sorted(labels) if _OURS.match(label) or history_label.is_misspelt(label)
              if label not in (*USER_LABELS, LABEL_MOVE, LABEL_IMAGE_NAME, LABEL_HOST_NAME)]
+    try:
+        parse({label: value for label, value in labels.items() if value != (of_project or labels).get(label)})
+    except LabelError as exc:
+        found.append('Container %s: %s' % (name, exc))
     return (*found, *history_label.problems(labels),
             *('Container %s has the unclear label %s=%r. %s' % (name, label, labels[label][:80], remedy) for label, remedy in _unclear(labels)),
             *('Container %s has %r in its label %s, which has no effect. Use %s.' % (name, each, LABEL_IGNORE, ', '.join(IGNORABLE))

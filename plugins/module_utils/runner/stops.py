@@ -93,8 +93,8 @@ class Stops:
         self._inherited = set(self._own)
         self.before_boot = {ident for ident, at in self._seen.items() if at < self.booted_at()}
         self._runs: dict[str, _Run] = {}
-        # Older starts are repeated events.
-        self._recorded_until = clock.wall()
+        # The former watcher has seen older starts.
+        self._recorded_until: int = known.get('at', clock.wall())
         # {name of a container that a person may have stopped: (its id, when that is certain)}
         self._stopping: dict[str, tuple[str, float]] = {}
 
@@ -139,6 +139,8 @@ class Stops:
             run.seen = self._seen.pop(event.id, None)
         elif event.id not in self._own:
             run.is_signalled = True
+            # A stop overrules the start before it.
+            run.is_unrecorded = run.is_unrecorded and event.action != 'stop'
             if event.action == 'stop' and is_managed:
                 self._stopping[event.name] = (event.id, now + SETTLED_S)
 
@@ -183,7 +185,7 @@ class Stops:
                      'own': dict(self._own), 'interrupted': dict(self._interrupted)}
             if found == self._written:
                 return
-            self._files.write_record(_RECORD, found)
+            self._files.write_record(_RECORD, {**found, 'at': self._clock.wall()})
             for name in _FORMER.values() if self._has_former else ():
                 self._files.write_record(name, {})
             self._written, self._has_former = found, False

@@ -502,8 +502,7 @@ class Watcher:
             last_pass=self.last_pass, members=self.members, settings=self.settings,
             surroundings=self.surroundings)
         self.tunnel: Tunnel = Tunnel(
-            self.me, self.settings, known, self.clock, outside.tunnel_device,
-            lambda *names: outside.local_host.firewall().bypassed(*names))
+            self.me, self.settings, known, self.clock, outside.tunnel_device)
         self.eligibility = Eligibility(
             outside.keepalived, clock=self.clock, fleet=known, tunnel=self.tunnel)
         self.removed_hosts = RemovedHosts(self.netfilter.end_sessions, known)

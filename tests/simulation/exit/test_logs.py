@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.streams import Span, covered_from
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, ExitRefused
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.timestamps import time_of
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
@@ -118,3 +119,8 @@ def test_a_log_past_its_time_does_not_hold_up_the_exit():
         host.clock.jump(8 * 86400_000)
     story.fleet.run(70)
     assert "log" not in story.waits_for(story.backups[0])
+
+
+@pytest.mark.parametrize(("own", "expected"), [([(0, 290)], 0), ([(0, 50), (200, 290)], 200), ([(0, 210), (200, 310)], 0), ([], 300)])
+def test_a_host_that_still_gets_the_stream_may_lack_its_end_but_no_part_before(own, expected):
+    assert covered_from(Span("h2", "s", 0, 300), [Span("h3", "s", *each) for each in own], is_growing=True) == expected

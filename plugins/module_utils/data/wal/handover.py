@@ -113,13 +113,12 @@ class LogHandover:
         """Copy the spans for which this host is one of the best two. Returns why that failed."""
         backups, stored = copies_of(self._store, name).hosts, self._logs.spans(name)
         hosts = [each for each in staying if each != self._owner_of(name)] or staying
+        streaming = {(host, each.id) for host, copy in backups.items() for each in copy.streams}
         # The newest log is the most useful one.
         for span in sorted(spans, key=lambda each: -each.complete_at):
-            has = {host: covered_from(span, [each for each in stored if each.host == host])
+            has = {host: covered_from(span, [each for each in stored if each.host == host],
+                                      may_grow and (host, span.stream) in streaming)
                    for host in hosts}
-            for each in (each for each in stored if may_grow and each.stream == span.stream):
-                # Both get the end from the database, but not in the same instant.
-                has[each.host] = min(has.get(each.host, each.first), each.first)
             heirs = sorted((has[host] > span.first, host not in backups, host) for host in hosts)
             if any(lacks and host == self._host for lacks, _is_other, host in heirs[:LANES]):
                 try:

@@ -13,12 +13,11 @@ from ...errors import NetworkError
 from ...names import LABEL_MESH
 from ...workloads.check import examine, workloads_of
 from ...workloads.host_files import HostFiles
-from ..tunnel.peers import DEVICE
 from . import dependencies
 from .dependencies import FIREWALL_V6, FIREWALLS, OWNER, Dependency
 from .firewall.rules import Firewall
 from .host import Host
-from .survey import Survey, dependencies_of, has_same_rules
+from .survey import Survey, bypassed, dependencies_of, has_same_rules
 
 
 class Check:
@@ -59,12 +58,10 @@ class Check:
             return dependencies.pins(its, ()), [
                 each.text for each in its if not dependencies.is_pin(each)]
 
-        facts, firewall, members = self._here
-        own = [name for name, its in facts.interfaces.items() if not set(its).isdisjoint(members)]
-        is_bypassed = bool(firewall.bypassed(own, DEVICE))
         return [dict(each, dependencies=[
             dict(one.to_dict(), text=one.text, pins=dependencies.is_pin(one),
-                 closes_tunnel=is_bypassed and one.kind in FIREWALLS)
+                 closes_tunnel=one.kind in FIREWALLS and bool(
+                     bypassed(one, *self._here, self._here[2])))
             for one in found.get(each['name'], ())]) for each in examine(workloads, texts)]
 
     def refusals(self, others: Sequence[Mapping[str, Any]]) -> Iterator[str]:

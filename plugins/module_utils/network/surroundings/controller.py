@@ -46,7 +46,7 @@ from .dependencies import (
 )
 from .firewall.rules import Firewall
 from .host import Facts, Host
-from .survey import Profile, Survey, dependencies_of, has_same_rules
+from .survey import Profile, Survey, bypassed, dependencies_of, has_same_rules
 
 # Until all hosts run this version, no dependency blocks anything.
 _SINCE = '1.7.0'
@@ -98,6 +98,8 @@ class Surroundings:
         # {workload: (what its dependencies were computed from, the result)}
         self._computed = Notes()
         self._recorded: frozenset[str] = frozenset()
+        # (what ``bypassed_ports`` was computed from, the result)
+        self._bypassed: tuple[object, dict[str, tuple[str, ...]]] = None, {}
         self.pinned: dict[str, tuple[str, ...]] = {}
 
     # -- the applications of this host ------------------------------------------------------------
@@ -118,7 +120,7 @@ class Surroundings:
         profiles = self._last_pass.view.profiles.values()
         if profiles:
             self._facts_within(_RECENT_S)
-        if any(each.paths for each in profiles):
+        if any(each.paths for each in profiles) or self._protected():
             self._read_firewall()
 
     def run(self) -> None:
@@ -224,12 +226,24 @@ class Surroundings:
         return frozenset((application_of(name), each.port) for name, its in self._known().items()
                          for each in its if each.kind in PRIVATE_PORTS and self._is_current(name))
 
-    def protected_ports(self) -> set[str] | None:
-        """The ports that firewall rules protect on their hosts. None before the first read."""
+    def bypassed_ports(self) -> dict[str, tuple[str, ...]] | None:
+        """{port that rules protect on its host: as survey.bypassed}. None before the first read."""
         if self._shared is None:
-            return None if self._last_pass.view.rows else set()
-        return {each.port for its in self._shared.values() for each in its
-                if each.kind in FIREWALLS}
+            return None if self._last_pass.view.rows else {}
+        protected = self._protected()
+        if not protected:
+            return {}
+        given = (protected, self._facts_within(_RECENT_S), self._firewall or self._read_firewall(),
+                 self._addresses())
+        if given != self._bypassed[0]:
+            own = (self._me.address, *self._me.more_addresses)
+            self._bypassed = given, {each.port: names for each in protected
+                                     if (names := bypassed(each, *given[1:], own))}
+        return self._bypassed[1]
+
+    def _protected(self) -> list[Dependency]:
+        return [each for its in (self._shared or {}).values() for each in its
+                if each.kind in FIREWALLS]
 
     def conflicts(self, name: str, may_be_old: bool, is_rehearsal: bool = False) -> list[str]:
         """Why a workload or an application with replicas must not come to this host.

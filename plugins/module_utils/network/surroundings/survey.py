@@ -28,6 +28,7 @@ from ...workloads.mounts import (
     working_dir,
     working_dirs,
 )
+from ..tunnel.peers import DEVICE
 from . import addresses, databases, dependencies, starters
 from .compose_inputs import named_paths
 from .dependencies import FIREWALL, FIREWALL_V6, Dependency
@@ -89,13 +90,13 @@ def has_same_rules(protected: Dependency, facts: Facts, firewall: Firewall,
 
     :param forwarded_to: an address of the fleet's network if the host only passes the port on.
     """
-    path = Path(protected.port, protected.number, protected.address, protected.bridge, False)
+    path = _path_of(protected)
     if protected.kind == FIREWALL_V6:
         if not facts.ipv6:
             # No client reaches this host that way.
             return True
         # Rules for a program of the owner see the client's own address, so they apply there.
-        path, forwarded_to = replace(path, version=6), forwarded_to and path.address and _SOME_V6
+        forwarded_to = forwarded_to and path.address and _SOME_V6
     if forwarded_to:
         path = replace(path, inner=int(path.port.partition('/')[0]), address=forwarded_to,
                        out='ringfleet', is_exact=True)
@@ -103,6 +104,30 @@ def has_same_rules(protected: Dependency, facts: Facts, firewall: Firewall,
         firewall = firewall.former or Firewall()
     return protects_alike(_fingerprint(firewall, path, facts, members),
                           protected.rules or protected.fingerprint)
+
+
+def bypassed(protected: Dependency, facts: Facts, firewall: Firewall, members: Collection[str],
+             own: Collection[str]) -> tuple[str, ...]:
+    """The interfaces whose rules for the port of a FIREWALL do not hold for the tunnel. Pure.
+
+    :param own: the addresses at which other hosts reach this one.
+    """
+    path = _path_of(protected)
+    rules, interfaces = (firewall, facts.interfaces) if path.version == 4 else (
+        firewall.ipv6 or Firewall(), facts.ipv6)
+    found = {name: [fingerprint(rules, path, {each: its}, members) for each in (name, DEVICE)]
+             for name, its in interfaces.items()}
+    # An open interface may be a private one, and the tunnel may have the rules of the public one.
+    is_repeated = any(here == tunnel != '' for here, tunnel in found.values())
+    return tuple(name for name, (here, tunnel) in sorted(found.items())
+                 if here != tunnel and (here or not is_repeated) and any(
+                     each in own for its in (facts.interfaces, facts.ipv6)
+                     for each in its.get(name, ())))
+
+
+def _path_of(protected: Dependency) -> Path:
+    return Path(protected.port, protected.number, protected.address, protected.bridge, False,
+                6 if protected.kind == FIREWALL_V6 else 4)
 
 
 def _fingerprint(firewall: Firewall, path: Path, facts: Facts, members: Collection[str]) -> str:

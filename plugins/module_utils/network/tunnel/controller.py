@@ -9,7 +9,7 @@ address.
 """
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import replace
 from ipaddress import ip_address
 from typing import Any, Protocol
@@ -51,8 +51,8 @@ class Fleet(Protocol):
     def ports(self) -> Collection[str] | None:
         """The published ports, such as ``8080/tcp``. None before they are known."""
 
-    def protected(self) -> Collection[str] | None:
-        """The ports that firewall rules protect. None before they are known."""
+    def bypassed(self) -> Mapping[str, Collection[str]] | None:
+        """{port: the interfaces whose rules for it the tunnel lacks}. None before that is known."""
 
     def sources(self) -> Mapping[str, Collection[str]]:
         """{other host: further addresses that its connections may have}."""
@@ -77,12 +77,10 @@ class Tunnel:
     """The tunnel of one host.
 
     :param settings: settings.Settings. :param clock: ``monotonic()`` seconds.
-    :param device: network.tunnel.device.Device. :param bypassed: as Firewall.bypassed.
+    :param device: network.tunnel.device.Device.
     """
 
-    def __init__(self, me: HostRow, settings: Any, fleet: Fleet, clock: Any, device: Any,
-                 bypassed: Callable[[Iterable[str], str], tuple[str, ...]]) -> None:
-        self._bypassed = bypassed
+    def __init__(self, me: HostRow, settings: Any, fleet: Fleet, clock: Any, device: Any) -> None:
         self._me = me
         self._own = (me.address, *me.more_addresses)
         self._port: int = settings.tunnel_port
@@ -110,10 +108,8 @@ class Tunnel:
         self._keys: dict[str, str] = {}
         # Why this host cannot encrypt.
         self._plain = ''
-        # Interfaces of this host for which its firewall has rules, but none for the tunnel.
-        self._filtered: tuple[str, ...] = ()
-        # The published ports that do not come through the tunnel because of that.
-        self._guarded: frozenset[str] = frozenset()
+        # Fleet.bypassed for the published ports. They do not come through the tunnel.
+        self._guarded: dict[str, Collection[str]] = {}
         # Addresses that connections of this host may have, besides those in its row.
         self.addresses: tuple[str, ...] = ()
         # Whether ``key`` and ``addresses`` were determined since the watcher started.
@@ -150,11 +146,11 @@ class Tunnel:
         if self._plain or not self._fleet.ports():
             return
         seen = 'published ports are not passed on'
-        if self._guarded:
+        if guarded := self._guarded:
+            interfaces = sorted({each for its in guarded.values() for each in its})
             yield Problem(kinds.TUNNEL_FAILED,
                           '%s is closed for %s: the firewall has rules for packets that come in '
-                          'through %s' % (OWN_PROBLEM, listed(sorted(self._guarded)),
-                                          listed(self._filtered)),
+                          'through %s' % (OWN_PROBLEM, listed(sorted(guarded)), listed(interfaces)),
                           'Add the same rules for the interface %s' % DEVICE)
         if self._error:
             yield Problem(kinds.TUNNEL_FAILED,
@@ -208,15 +204,15 @@ class Tunnel:
             if each.address in others
             if (own, others[each.address]) != (self.key, self._keys.get(each.address))
             for address in each.addresses if address in self._paths})
-        protected = self._fleet.protected() if self._filtered else ()
-        self._guarded = frozenset(protected or ()).intersection(ports)
+        bypassed = self._fleet.bypassed()
+        self._guarded = {port: its for port, its in (bypassed or {}).items() if port in ports}
         open_ = (address for each in self._peers for address in each.addresses
                  if each.address in self._keys or not self._encryption_port)
         plan = Plan(
             self._port, self.mtu, (*self._own, *self._virtual_ip), self._interfaces, self._peers,
-            frozenset(ports), frozenset(open_), self._fleet.sources(), self._guarded,
+            frozenset(ports), frozenset(open_), self._fleet.sources(), frozenset(self._guarded),
             dict(self._keys), bool(self._encryption_port))
-        if not is_kept and protected is not None and (plan != self._done or now >= self._due):
+        if not is_kept and bypassed is not None and (plan != self._done or now >= self._due):
             self._done = None
             # The tables come first, because they keep other machines out.
             self._device.load(plan)
@@ -270,7 +266,6 @@ class Tunnel:
         self.addresses = tuple(sorted(
             address for each in found if each in own or each.kind not in _OF_CONTAINERS
             for address in each.addresses if address not in self._own))
-        self._filtered = self._bypassed(self._interfaces, DEVICE)
         self.is_known = True
 
     def _measure(self, outside: int) -> None:

@@ -32,7 +32,7 @@ class KnownFleet:
         self._last_pass = last_pass
         self._members = members
         self._settings = settings
-        self.protected = surroundings.protected_ports
+        self.bypassed = surroundings.bypassed_ports
 
     def hosts(self) -> list[HostRow]:
         return [row for row in self._members.hosts()

@@ -95,7 +95,8 @@ class Reconciler:
         is_seen = name in self._last_pass.view.statuses or name in self._last_pass.view.missing or name in self._last_pass.view.arriving
         known = event.labels.get(LABEL_MANAGED) or LABEL_MOVE in event.labels or is_seen or name in self._workloads.replicated
         by_hand = self._stops.is_signalled(event.id)
-        self._stops.event(event, bool(known))
+        # Before its first pass, only one service of a project may show that it is managed.
+        self._stops.event(event, bool(known) or LABEL_PROJECT in event.labels)
         if event.action == 'destroy':
             self._workloads.restarts.forget(event.id)
         # A workload without a label is known by its name only, and a rename event has the new name: let all of them through.
@@ -168,6 +169,9 @@ class Reconciler:
         """Bring one workload and its row together. Updates ``rows``, ``statuses`` and ``problems``."""
         local = self._takeovers.as_deployed(self.local(summary, rows.get(summary.name)), rows.get(summary.name), placements.get(summary.name))
         name, status = local.name, adoption.status_of(local, rows.get(local.name), self._host, placements.get(local.name))
+        for each in summary.containers if status != OURS else ():
+            # Its row will be written from its present state.
+            self._stops.start_recorded(each.id)
         if status == ADOPT and self._is_failed_copy(local):
             status = COPY
         elif status == COPY and self._lost_its_first(summary, rows[name]) and not self._is_failed_copy(local):

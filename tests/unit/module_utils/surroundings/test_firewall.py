@@ -12,8 +12,8 @@ from ansible_collections.ringfleet.core.plugins.module_utils.network.mesh.rulese
 from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.dependencies import FIREWALL, Dependency
 from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.firewall import iptables, nftables
 from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.firewall.protection import Path, fingerprint, protects_alike
-from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.host import Host
-from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.survey import has_same_rules
+from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.host import Facts, Host
+from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.survey import bypassed, has_same_rules
 from lab.namespaces import Network
 
 HOST, STRANGER, CONTAINER = "10.213.98.1", "10.213.98.9", "172.17.0.2"
@@ -273,24 +273,36 @@ def test_the_tunnel_finds_filtered_interfaces_beside_rules_of_nft(network, famil
     network.on("host", "sh", "-ec", DOCKER + f"""{USER} -i eth0 -j DROP; ip6tables -A FORWARD -i eth1 -j REJECT
     iptables -A INPUT -i eth2 -j DROP; {family}tables -t mangle -A PREROUTING -j ACCEPT
     {TAILSCALE.replace(" ip ", f" {family} ")}
-    nft 'add rule {family} filter ts-forward iifname != "ens*" drop'""")
+    nft 'add rule {family} filter ts-forward iifname "ens*" drop'""")
     with network.inside("host"):
-        assert Host().firewall().named() - {"docker0"} == {"eth0", "eth1", "ens*"}
+        assert bypassed_in(Host().firewall()) == ("eth0",)
 
 
-@pytest.mark.parametrize(("rules", "expected"), [
-    (f"{USER} ! -i eth+ -j DROP", ("eth0",)),
-    (f"iptables -A INPUT -i eth0 -j DROP; {USER} -i eth0 -j MARK --set-mark 1; {USER} -o eth0 -j DROP", ()),
-    ("""nft 'add chain inet mine forward { type filter hook forward priority 0; }; add rule inet mine forward jump wan'""", ("eth0",)),
-    ("""nft 'add chain inet mine forward { type filter hook forward priority 0; }; add rule inet mine forward iifname vmap { "eth0" : jump wan }'""", ("eth0",)),
-    ("""nft 'add chain inet mine forward { type filter hook forward priority 0; }; add rule inet mine forward iifname { "eth0", "ringfleet" } jump wan'""", ()),
-    ("""nft 'add chain inet mine input { type filter hook input priority 0; }; add rule inet mine input jump wan'""", ())])
-def test_the_tunnel_bypasses_rules_for_forwarded_packets_that_name_another_interface(network, rules, expected):
-    network.on("host", "sh", "-ec", DOCKER + """
-    nft 'add table inet mine; add chain inet mine wan; add rule inet mine wan iifname "eth0" tcp dport 5432 drop'
-    """ + rules)
+def bypassed_in(firewall, own="10.0.0.1"):
+    protected = Dependency(FIREWALL, "port", PUBLISHED.port, PUBLISHED.inner, PUBLISHED.address, PUBLISHED.out)
+    return bypassed(protected, Facts({"eth0": ("10.0.0.1",), "eth1": ("10.1.0.1",)}, (), (), ()), firewall, (), [own])
+
+
+STRANGERS = "ip saddr != 192.0.2.0/24 drop"
+REPEATED = ONLY_OFFICE + "\n" + ONLY_OFFICE.replace("eth0", "ringfleet")
+
+
+@pytest.mark.parametrize(("rules", "own", "expected"), [
+    (ONLY_OFFICE, "10.0.0.1", ("eth0",)), (ONLY_OFFICE, "10.1.0.1", ()), (REPEATED, "10.0.0.1", ()), (REPEATED, "10.1.0.1", ()),
+    (f"{USER} ! -i eth1 -j DROP", "10.1.0.1", ()), (f"{USER} -i eth+ -j RETURN; {USER} -j DROP", "10.0.0.1", ("eth0",)),
+    (f"iptables -A INPUT -i eth0 -j DROP; {USER} -i eth0 -j MARK --set-mark 1; {USER} -o eth0 -j DROP", "10.0.0.1", ()),
+    (nft(f'iifname "eth0" {STRANGERS}'), "10.0.0.1", ("eth0",)),
+    (nft(f'iifname {{ "eth0", "ringfleet" }} {STRANGERS}'), "10.0.0.1", ()),
+    (nft('iifname "eth0" drop', hook="input"), "10.0.0.1", ()),
+    # A rule for the tunnel in another table repeats nothing, and a table that refuses nothing needs none.
+    (ONLY_OFFICE + "\n" + nft('iifname "ringfleet" accept'), "10.0.0.1", ("eth0",)),
+    (ONLY_OFFICE.replace("-i eth0 ", "") + "\n" + nft('iifname "eth0" accept'), "10.0.0.1", ()),
+    # The zones of firewalld.
+    (nft('iifname "eth0" goto public\ngoto public', more=f"chain public {{\n{STRANGERS}\n}}"), "10.0.0.1", ())])
+def test_the_tunnel_must_have_the_rules_of_the_interface_that_it_uses(network, rules, own, expected):
+    network.on("host", "sh", "-ec", DOCKER + rules)
     with network.inside("host"):
-        assert Host().firewall().bypassed(["eth0"], "ringfleet") == expected
+        assert bypassed_in(Host().firewall(), own) == expected
 
 
 HOST_V6, STRANGER_V6, CONTAINER_V6 = "fd98::1", "fd98::9", "fd17::2"

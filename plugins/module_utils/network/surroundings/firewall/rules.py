@@ -10,9 +10,8 @@ from __future__ import annotations
 
 import hashlib
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass, field
-from fnmatch import fnmatchcase
 
 ACCEPT, DROP, RETURN, JUMP, GOTO = 'accept', 'drop', 'return', 'jump', 'goto'
 SET_MARK = 'set mark'
@@ -78,26 +77,6 @@ class Firewall:
         former = self.former + other.former if self.former and other.former else (
             self.former or other.former)
         return Firewall(self.hooks + other.hooks, {**self.chains, **other.chains}, former)
-
-    def named(self) -> set[str]:
-        """The incoming interfaces that rules for forwarded packets name, such as ``eth*``."""
-        found = self.ipv6.named() if self.ipv6 else set()
-        chains = [each.chain for each in self.hooks if each.stage != INPUT]
-        for chain in chains:
-            # Marks, for example of Tailscale, stop no packet.
-            for rule in (each for each in self.chains.get(chain, ()) if each.action != SET_MARK):
-                found.update(name for each in rule.matches if each.key == IN
-                             for name in each.values)
-                if rule.chain not in ('', *chains):
-                    chains.append(rule.chain)
-        return found
-
-    def bypassed(self, interfaces: Iterable[str], tunnel: str) -> tuple[str, ...]:
-        """Those interfaces whose rules do not hold for what comes out of the tunnel."""
-        named = self.named()
-        found = [each for each in (tunnel, *interfaces)
-                 if any(fnmatchcase(each, pattern) for pattern in named)]
-        return () if tunnel in found else tuple(found)
 
 
 def digest(text: str) -> str:
