@@ -820,10 +820,13 @@ releases:
           Such a value is now a problem, and counts as ``true``.
         - Moves and restores overlooked a container that used an anonymous volume
           by ``--volumes-from``.
+        - On a busy host, the output of a command in a container could get lost. A
+          drill then reported that its application had started without its data.
         - Under a lease, a container that was started by hand and ended at once did
           not follow its restart policy.
       release_summary: More safe defaults. The tables of the ring get a column.
     fragments:
+      - drill.yml
       - safe.yml
     release_date: '2027-01-05'
   1.2.0:

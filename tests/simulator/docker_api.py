@@ -22,7 +22,7 @@ class _Server(socketserver.ThreadingMixIn, socketserver.UnixStreamServer):
 class DockerApi:
     """Use it as a context manager. Requests without an answer get the status 404.
 
-    ``answers``: {'METHOD /path': JSON, (status, JSON), or a function that returns one}. The path has no version and no query.
+    ``answers``: {'METHOD /path': JSON, (status, JSON), bytes, or a function that returns one}. The path has no version and no query.
     ``seen``: the requests as (method, path with query, JSON).
     """
 
@@ -54,13 +54,15 @@ class DockerApi:
         found = self.answers.get(f"{method} {path.partition('?')[0]}", missing)
         found = found() if callable(found) else found
         status, content = found if isinstance(found, tuple) else (200, found)
-        return status, json.dumps(content).encode()
+        return status, content if isinstance(content, bytes) else json.dumps(content).encode()
 
     def _handler(self) -> type[BaseHTTPRequestHandler]:
         api = self
 
         class Handler(BaseHTTPRequestHandler):
-            """Answers one request per connection."""
+            """Answers one request per connection, in one piece."""
+
+            wbufsize = -1
 
             def _do(self) -> None:
                 body = self.rfile.read(int(self.headers.get("Content-Length") or 0))

@@ -23,7 +23,7 @@ from .daemon.container_locks import ContainerLocks
 from .daemon.long_requests import LongRequests
 from .interface import LIFE, STATE, Engine, Event, summary_of, without_helpers
 from .layer import folder_of, ns_of, own_changes, timed_on_disk
-from .log_stream import open_log
+from .log_stream import open_log, without_headers
 from .pauses import Pauses
 from .tar_files import dated, joined
 
@@ -223,7 +223,11 @@ class DockerEngine(Engine):
     def run_command(self, ref, command, timeout_s):
         with self._new_client(timeout_s) as client:
             ident = client.exec_create(ref, ['sh', '-c', command])['Id']
-            output = client.exec_start(ident).decode('utf-8', 'replace').strip()
+            # The SDK's exec_start loses the output that arrives together with the headers, as it does on a busy host.
+            answer = client.post('%s/v%s/exec/%s/start' % (client.base_url, client.api_version, ident), json={}, timeout=(timeout_s, None))
+            if not answer.ok:
+                raise EngineError('Docker refused: %s' % answer.text.strip())
+            output = without_headers(answer.content).decode('utf-8', 'replace').strip()
             return client.exec_inspect(ident)['ExitCode'], output.rpartition('\n')[2]
 
     def remove(self, ref, anonymous_volumes=False):

@@ -43,6 +43,15 @@ def open_log(url: str, ident: str, has_terminal: bool, since_ns: int, limit: int
     return LogStream(connection, has_terminal)
 
 
+def without_headers(stream: bytes) -> bytes:
+    """What a program without a terminal has printed. :param stream: all that Docker has sent."""
+    parts, end = [], 0
+    while (start := end + _HEADER) <= len(stream):
+        end = start + int.from_bytes(stream[start - 4:start], 'big')
+        parts.append(stream[start:end])
+    return b''.join(parts)
+
+
 class LogStream:
     """Docker's answer to a request for a log. ``is_open`` until all lines are read."""
 

@@ -148,3 +148,9 @@ def test_a_walk_is_repeated_a_few_times_if_a_path_vanishes(api: DockerApi, monke
     assert not walk("abc")
     with pytest.raises(EngineError, match="no such file"):
         walk("abc")
+
+
+def test_the_output_of_a_command_may_arrive_together_with_the_headers(api: DockerApi) -> None:
+    api.answers.update({"POST /containers/abc/exec": {"Id": "run"}, "GET /exec/run/json": {"ExitCode": 3},
+                        "POST /exec/run/start": b"\1\0\0\0\0\0\0\10first\nla" + b"\2\0\0\0\0\0\0\3st\n"})
+    assert DockerEngine(api.url).run_command("abc", "true", 10) == (3, "last")
