@@ -256,7 +256,8 @@ class LocalData:
     def may_write(self, summary, path):
         """The same without its read-only mounts."""
         mounts = self._engine.inspect(summary.id).get('Mounts') or ()
-        return self.mounts(replace(summary, has_unlisted_mounts=False, mounts=tuple(each['Source'] for each in mounts if each.get('RW') and each.get('Source'))), path)
+        writable = tuple(each['Source'] for each in mounts if each.get('RW') and each.get('Source'))
+        return self.mounts(replace(summary, mounts=writable, has_unlisted_mounts=False), path)
 
     def _mounts(self, summary, path):
         """Whether a container mounts a real path, or something above or below it, under whatever name. A monitoring tool mounts the whole disk."""

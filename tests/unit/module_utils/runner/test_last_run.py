@@ -141,7 +141,7 @@ def test_the_record_is_written_only_when_needed(host):
     run.update(['a'], ['a'])
     assert host.writes == 2
     run.update([], [])
-    assert host.records == {'runs': {'seen': {}, 'own': {}, 'interrupted': {}}}
+    assert host.records == {'runs': {'seen': {}, 'own': {}, 'interrupted': {}, 'at': NOON + MINUTE}}
 
 
 @pytest.mark.parametrize(('started_ms', 'now', 'is_own'), [

@@ -331,7 +331,6 @@ def test_connections_wait_while_the_tunnel_is_blocked(fleet: Fleet) -> None:
     assert [ask(each) for each in (waiting, settled)] == [CLIENT[0]] * 2
 
 
-
 def test_pings_of_full_size_show_whether_the_tunnel_passes(fleet: Fleet) -> None:
     addresses = {address for host in ("h2", "h3") for address in (ROWS[host].address, *ROWS[host].more_addresses)}
 
@@ -350,4 +349,3 @@ def test_pings_of_full_size_show_whether_the_tunnel_passes(fleet: Fleet) -> None
     # A firewall that lets small packets through.
     fleet.network.on("h2", "nft", f"table inet firewall {{ chain closed {{ type filter hook input priority 0; udp dport {PORT} meta length > 1000 drop; }}; }}")
     assert answered() == {ROWS["h3"].address, *ROWS["h3"].more_addresses}
-

@@ -10,6 +10,7 @@ from unittest.mock import Mock
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_copies import StandbyCopies, StandbyCopy, change_copies
+from ansible_collections.ringfleet.core.plugins.module_utils.engine.interface import Summary
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError, MoveRefused
 from ansible_collections.ringfleet.core.plugins.module_utils.data import texts
 from ansible_collections.ringfleet.core.plugins.module_utils.data.standby.received import ReceivedCopies
@@ -149,8 +150,8 @@ def test_a_record_survives_a_power_failure(tmp_path, monkeypatch):
 
 def test_a_folder_that_another_application_mounts_through_a_link_is_shared(tmp_path, folder):
     (tmp_path / 'link').symlink_to(folder)
-    other = SimpleNamespace(name='shop', labels={}, mounts=(str(tmp_path / 'link'),))
+    other = Summary('a', 'shop', 'running', 'web:1', mounts=(str(tmp_path / 'link'),))
     data = LocalData(None, HostFiles(str(tmp_path)), None, 'h1')
     assert 'is shared with container shop' in next(data.blocking_reasons([Data('folder', str(folder))], [], [other]))
-    tool = SimpleNamespace(name='monitoring', labels={}, mounts=('/',))
+    tool = Summary('b', 'monitoring', 'running', 'web:1', mounts=('/',))
     assert list(data.blocking_reasons([Data('folder', str(folder))], [], [tool])) == []
