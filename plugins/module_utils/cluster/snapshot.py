@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from ..lib.problems import kinds
 from ..lib.problems.problem import Problem
 from .workload_status import OURS
-from ..engine.labels import contradiction, is_managed, unknown
+from ..engine.labels import check_protection, contradiction, is_managed, unknown
 from ..errors import LabelError
 from ..names import LABEL_MANAGED, LABEL_MOVE, has_leftover_name, is_one_off
 
@@ -35,17 +35,18 @@ def managed_of(summaries, placements):
         placement, labelled = placements.get(summary.name), LABEL_MANAGED in summary.labels and not is_one_off(summary.labels)
         if not labelled and LABEL_MOVE not in summary.labels and (placement is None or placement.instance != summary.id):
             continue
+        # A typing error must not take the lease and the restarts from what the fleet has.
+        is_wanted = placement is not None
         try:
-            problem = contradiction(summary.labels)
-            if is_managed(summary.labels) or not labelled:
-                found.append(summary)
-                if problem:
+            is_wanted = is_managed(summary.labels) or not labelled
+            if is_wanted:
+                check_protection(summary.labels)
+                if problem := contradiction(summary.labels):
                     problems[summary.name] = Problem(kinds.LABEL_INVALID, problem)
         except LabelError as exc:
             problems[summary.name] = Problem(kinds.LABEL_INVALID, exc.message, exc.remedy)
-            # A typing error must not take the lease and the restarts from what the fleet has.
-            if placement is not None:
-                found.append(summary)
+        if is_wanted:
+            found.append(summary)
     return found, problems
 
 

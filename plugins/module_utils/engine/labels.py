@@ -128,6 +128,12 @@ def standby_s(labels):
         return _USUAL_STANDBY_S
 
 
+def check_protection(labels):
+    """:raises LabelError: if the label for the lease or for copies is invalid."""
+    _truth(labels, LABEL_EXCLUSIVE)
+    _standby_s(labels)
+
+
 def _standby_s(labels):
     text = str(labels.get(LABEL_STANDBY, ''))
     period_s = _USUAL_STANDBY_S if is_true(text) else 0 if unquoted(text).lower() in _FALSE else _seconds(labels, LABEL_STANDBY)
@@ -295,7 +301,6 @@ def parse(labels):
         raise LabelError('Label %s=%r is invalid' % (LABEL_MODE, mode), 'Use %s or %s.' % (START_FIRST, STOP_FIRST))
     standard, exclusive = labels.get(LABEL_LOG_ERRORS), is_exclusive(labels)
     restarts_unhealthy(labels)
-    _truth(labels, LABEL_EXCLUSIVE)
-    _standby_s(labels)
+    check_protection(labels)
     return Labels(is_managed(labels), wanted_mode(labels), parse_log_standard(standard) if standard else None,
                   _truth(labels, LABEL_REBALANCE), exclusive, restart_of(labels), priority_of(labels), replaces(labels))
