@@ -271,7 +271,7 @@ class Judge:
 
     def restore_future(self) -> None:
         """A person types the time that ``date`` shows, which is ahead of UTC."""
-        self.restore(f"{datetime.fromtimestamp(self.site.home().clock.wall() // 1000, _ZONE):%F %T}", lambda _reply: False, {"future"})
+        self.restore(f"{datetime.fromtimestamp(self.site.home().clock.wall() // 1000, _ZONE):%F %T}", lambda _reply: False, {"has no time zone"})
 
     def recover(self, latest: Json | None) -> dict[str, Json]:
         """The application returns with this point, or a person must choose. Returns all results."""
