@@ -72,9 +72,14 @@ workloads:
           or Docker is silent.
       type: str
     stopped:
-      description: Names of its containers that their user stopped while others run.
+      description: Names of its containers that their user stopped while others run, or that stay down by their restart policy.
       type: list
       elements: str
+    failed:
+      description: Names of its containers that stay down because they have failed.
+      type: list
+      elements: str
+      version_added: 1.17.0
     ports:
       description: Published ports that answer on every host, such as C(80/tcp).
       type: list
