@@ -212,10 +212,11 @@ def unknown(name, labels, of_project=None):
     found = ['Container %s has the unknown label %s, which has no effect. %s' % (name, label, _advice(label))
              for label in sorted(labels) if _OURS.match(label) or history_label.is_misspelt(label)
              if label not in (*USER_LABELS, LABEL_MOVE, LABEL_IMAGE_NAME, LABEL_HOST_NAME)]
-    try:
-        parse({label: value for label, value in labels.items() if value != (of_project or labels).get(label)})
-    except LabelError as exc:
-        found.append('Container %s: %s' % (name, exc))
+    if hidden := {label: labels[label] for label in USER_LABELS if label in labels and labels[label] != (of_project or labels).get(label)}:
+        try:
+            parse(hidden)
+        except LabelError as exc:
+            found.append('Container %s: %s' % (name, exc))
     return (*found, *history_label.problems(labels),
             *('Container %s has the unclear label %s=%r. %s' % (name, label, labels[label][:80], remedy) for label, remedy in _unclear(labels)),
             *('Container %s has %r in its label %s, which has no effect. Use %s.' % (name, each, LABEL_IGNORE, ', '.join(IGNORABLE))

@@ -47,9 +47,14 @@ def without_headers(stream: bytes) -> bytes:
     """What a program without a terminal has printed. :param stream: all that Docker has sent."""
     parts, end = [], 0
     while (start := end + _HEADER) <= len(stream):
-        end = start + int.from_bytes(stream[start - 4:start], 'big')
+        end = _end_of(stream, end)
         parts.append(stream[start:end])
     return b''.join(parts)
+
+
+def _end_of(stream: bytes | bytearray, header: int) -> int:
+    """Where the message ends whose header begins at this offset."""
+    return header + _HEADER + int.from_bytes(stream[header + 4:header + _HEADER], 'big')
 
 
 class LogStream:
@@ -107,7 +112,7 @@ class LogStream:
             if not end and (len(buffer) > _LONGEST_LINE or not self.is_open):
                 end = len(buffer)
         else:
-            start, end = _HEADER, _HEADER + int.from_bytes(buffer[4:_HEADER], 'big')
+            start, end = _HEADER, _end_of(buffer, 0)
         if not 0 < end <= len(buffer):
             return None
         message = bytes(buffer[start:end])

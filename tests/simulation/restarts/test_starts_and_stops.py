@@ -93,19 +93,24 @@ def test_a_deployment_and_a_stop_while_the_ring_is_briefly_away(is_cut_off):
     assert [host.engine.inspect(name)["State"]["Status"] for name in names] == ["exited"] * 2
 
 
-@pytest.mark.parametrize("is_watched", [True, False])
-def test_a_migration_that_succeeds_while_the_watcher_restarts_is_no_problem(is_watched):
-    fleet = adopted("no", is_job=True)
+def run_briefly(fleet, code, is_watched):
+    """A person starts the worker, which ends with this code. Unwatched, the watcher restarts meanwhile."""
     host = fleet["h1"]
-    assert not returns_after(fleet, 1)
     host.alive = is_watched
     host.engine.start(WORKER)
     fleet.run(1)
-    end(host, 0)
+    end(host, code)
     fleet.run(2)
     if not is_watched:
         host.alive = True
         host.boot()
+
+
+@pytest.mark.parametrize("is_watched", [True, False])
+def test_a_migration_that_succeeds_while_the_watcher_restarts_is_no_problem(is_watched):
+    fleet = adopted("no", is_job=True)
+    assert not returns_after(fleet, 1)
+    run_briefly(fleet, 0, is_watched)
     assert problems(fleet) == []
 
 
@@ -115,14 +120,7 @@ def test_a_worker_that_is_started_and_crashes_while_the_watcher_restarts(is_watc
     host = fleet["h1"]
     host.engine.stop(WORKER, 1)
     fleet.run(30)
-    host.alive = is_watched
-    host.engine.start(WORKER)
-    fleet.run(1)
-    end(host, 1)
-    fleet.run(2)
-    if not is_watched:
-        host.alive = True
-        host.boot()
+    run_briefly(fleet, 1, is_watched)
     assert problems(fleet) or state(fleet) == "running"
 
 

@@ -120,10 +120,12 @@ class LogRetention:
             self._log.warning('the disk is full: deleting logs that continue standby copies')
         for each in doomed:
             self._stored.delete(each.path, each.note)
-            is_early = self._clock.wall() < each.note.stored_at + each.keep_ms
-            # Without history, the log is kept only for a failover.
-            if is_early and self._space.share():
-                self._shortened.put(name_of[each.path], self._clock.monotonic())
+        now = self._clock.wall()
+        early = {name_of[each.path] for each in doomed if now < each.note.stored_at + each.keep_ms}
+        # Without history, the log is kept only for a failover.
+        if early and self._space.share():
+            for name in early:
+                self._shortened.put(name, self._clock.monotonic())
 
     def promised(self) -> dict[str, list[Span]]:
         """By application, what this host keeps for restores, and not only for a failover."""

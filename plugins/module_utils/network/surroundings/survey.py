@@ -113,8 +113,7 @@ def bypassed(protected: Dependency, facts: Facts, firewall: Firewall, members: C
     :param own: the addresses at which other hosts reach this one.
     """
     path = _path_of(protected)
-    rules, interfaces = (firewall, facts.interfaces) if path.version == 4 else (
-        firewall.ipv6 or Firewall(), facts.ipv6)
+    rules, interfaces = _of_version(path, firewall, facts)
     found = {name: [fingerprint(rules, path, {each: its}, members) for each in (name, DEVICE)]
              for name, its in interfaces.items()}
     # An open interface may be a private one, and the tunnel may have the rules of the public one.
@@ -131,9 +130,16 @@ def _path_of(protected: Dependency) -> Path:
 
 
 def _fingerprint(firewall: Firewall, path: Path, facts: Facts, members: Collection[str]) -> str:
+    rules, interfaces = _of_version(path, firewall, facts)
+    return fingerprint(rules, path, interfaces, members)
+
+
+def _of_version(path: Path, firewall: Firewall,
+                facts: Facts) -> tuple[Firewall, Mapping[str, Sequence[str]]]:
+    """The rules and the interfaces for the IP version of a path."""
     if path.version == 6:
-        return fingerprint(firewall.ipv6 or Firewall(), path, facts.ipv6, members)
-    return fingerprint(firewall, path, facts.interfaces, members)
+        return firewall.ipv6 or Firewall(), facts.ipv6
+    return firewall, facts.interfaces
 
 
 class Survey:
