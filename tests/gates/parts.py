@@ -25,8 +25,8 @@ def _without_lab(name: str, what: str, *paths: str, marker: str = "not extended"
     return Part(name, what, Pytest(paths, f"not lab and {marker}", IDLE_MINUTES, CORES, options))
 
 
-def _on_lab(name: str, what: str, *paths: str, marker: str = "not registry", minutes: float = 40) -> Part:
-    return Part(name, what, Pytest(paths, marker, minutes))
+def _on_lab(name: str, what: str, *paths: str, marker: str = "not registry") -> Part:
+    return Part(name, what, Pytest(paths, marker, 40))
 
 
 def _slice(number: int, count: int) -> tuple[str, ...]:
@@ -35,6 +35,9 @@ def _slice(number: int, count: int) -> tuple[str, ...]:
 
 def _slow(part: Part, minutes: float, product: str, others: str = "") -> Part:
     """A part with its time and the folders that it covers: those in module_utils ("." for the files there), and others."""
+    if isinstance(part.run, Pytest):
+        # The deadline only ends a part that hangs. Beside a second lab, a part takes twice its time.
+        part = replace(part, run=replace(part.run, minutes=max(part.run.minutes, 3 * minutes)))
     return replace(part, minutes=minutes, covers=(*(os.path.normpath(f"{PRODUCT}/{each}") for each in product.split()), *others.split()))
 
 
@@ -130,11 +133,11 @@ SHARES = (
         _slow(_on_lab("history", "restores, rollbacks and the loss of all hosts, with restic and S3", "tests/history"), 22,
               "data/history deploy/supervision operations rpc runner/restore"),
     )),
-    Plan("share 7", setup=(_LAB, _FLEET), on_lab=(
+    Plan("share 7", setup=(_LAB_DISKS, _FLEET), on_lab=(
         _slow(_on_lab("proxies", "the examples for HTTPS; the virtual address in a cloud", "tests/integration/proxies"), 12,
               "network/address network/shared network/switch", "examples"),
         _slow(_on_lab("uninstall", "an upgrade to a newer version, and uninstalling", "tests/life/test_0_joining_again.py",
-                      "tests/life/test_1_newer_version.py", "tests/life/test_2_uninstall.py"), 14, "", "roles/uninstall roles/maintenance"),
+                      "tests/life/test_1_newer_version.py", "tests/life/test_2_uninstall.py"), 14, "host_state", "roles/uninstall roles/maintenance"),
     )),
     Plan("share 8", setup=(_LAB, _FLEET), on_lab=(
         _slow(_on_lab("servers", "ring nodes heal; drills; full disks, noexec and hardened SSH servers", "tests/integration/servers"), 15,
@@ -150,8 +153,7 @@ SHARES = (
               "cluster/ring moves/exit ringadmin", "roles/leave roles/member"),
     )),
     Plan("share 11", setup=(_LAB, _FLEET), on_lab=(
-        # It keeps two slow cores busy for over 40 minutes.
-        _slow(_on_lab("projects", "Compose projects move and fail over as a whole, or are refused", "tests/projects", minutes=70), 25,
+        _slow(_on_lab("projects", "Compose projects move and fail over as a whole, or are refused", "tests/projects"), 25,
               "engine engine/devices runner runner/reconcile workloads"),
     )),
     Plan("share 12", background=(_variants(3),), setup=(_LAB,), on_lab=(
@@ -159,7 +161,7 @@ SHARES = (
         _slow(_on_lab("quick-start", "the quick start of the README", "tests/life/test_3_quick_start.py"), 6, "", "inventories playbooks"),
     )),
     Plan("share 13", setup=(_LAB,), on_lab=(
-        _slow(_on_lab("rotation", "the keys change under load; a stolen host's files open nothing", "tests/rotation", minutes=70), 28,
+        _slow(_on_lab("rotation", "the keys change under load; a stolen host's files open nothing", "tests/rotation"), 28,
               "rotation", "roles/rotate plugins/filter"),
     )),
     Plan("share 14", setup=(_LAB, _JOIN), on_lab=(

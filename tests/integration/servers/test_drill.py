@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import contextlib
+import difflib
 
 import pytest
 
@@ -18,6 +19,13 @@ CONTAINERS = "/var/lib/docker/containers"
 
 def listings(fleet):
     return fleet.each(lambda host: host.sh("sh", "-c", LISTING))
+
+
+def is_as_before(fleet, before):
+    """True, or an error that shows the difference."""
+    now = listings(fleet)
+    assert now == before, "\n".join(difflib.ndiff(*("--- next host\n".join(each).splitlines() for each in (before, now))))
+    return True
 
 
 def open_drills(fleet):
@@ -61,7 +69,7 @@ def nothing_stays(fleet):
     fleet.until(lambda: docker_answers(fleet), "every host to see that Docker answers")
     before = listings(fleet)
     yield
-    fleet.until(lambda: listings(fleet) == before, f"the hosts to be as before: {before}", 90)
+    fleet.until(lambda: is_as_before(fleet, before), "the hosts to be as before", 90)
     # The listings leave out operations.json, which keeps the result of a drill for "ringfleet operations --all".
     fleet.until(lambda: not open_drills(fleet), "no open drill", 30)
     # The listings leave out the history, which still gets points of the applications of former tests.

@@ -9,6 +9,7 @@ from argparse import Namespace
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cli import show
+from simulator.fixtures import surroundings
 from simulator.fixtures.shared_networks import MANAGED, fleet_with_proxies, leads_to, move, network_of, run
 
 
@@ -51,8 +52,10 @@ def test_an_application_does_not_leave_its_database_behind_a_blocked_tunnel(flee
     assert owner_after_request(fleet, "wiki", "h2") == "h3"
     fleet["h2"].tunnel.blocked = set()
     # Such firewall rules close the tunnel only for published ports.
-    fleet["h1"].local_host.set_rules("-i eth0 -p tcp --dport 23 -j DROP")
+    fleet["h1"].local_host.set_rules("-i eth0 -p tcp -m conntrack --ctorigdstport 8081 -j DROP")
+    surroundings.run(fleet["h1"], "admin", "8081")
     fleet.run(45)
+    assert fleet["h1"].tunnel.loaded.guarded == {"8081/tcp"}
     assert owner_after_request(fleet, "wiki", "h2") == "h2"
 
 
