@@ -29,6 +29,12 @@ options:
     elements: str
     default: []
     version_added: 1.7.0
+  more_addresses:
+    description: Further IP addresses at which this host answers published ports. The firewall rules of their interfaces must hold for the tunnel too.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.18.0
   others:
     description: Applications of other hosts, as RV(workloads) has them there.
     type: list
@@ -91,17 +97,18 @@ from ..module_utils.network.surroundings.check import Check
 from ..module_utils.network.surroundings.host import Host
 
 
-def check(warn, docker_socket, members, ports, others):
+def check(warn, docker_socket, members, ports, more_addresses, others):
     here = Check(Host(), members)
     for each in here.warnings:
         warn(each)
-    workloads = here.workloads(EngineReader(docker_socket), ports) if docker_socket else []
+    workloads = here.workloads(EngineReader(docker_socket), ports, more_addresses) if docker_socket else []
     return {'changed': False, 'workloads': workloads, 'refusals': list(here.refusals(others))}
 
 
 def main():
     module = AnsibleModule({'docker_socket': {'type': 'path', 'default': '/var/run/docker.sock'},
                             'members': {'type': 'list', 'elements': 'str', 'default': []}, 'ports': {'type': 'list', 'elements': 'str', 'default': []},
+                            'more_addresses': {'type': 'list', 'elements': 'str', 'default': []},
                             'others': {'type': 'list', 'elements': 'dict', 'default': []}}, supports_check_mode=True)
     report(module, lambda: check(module.warn, **module.params))
 

@@ -31,6 +31,8 @@ RELEASES = ("3316a51", "91df784", "f63470f")
 CASSANDRA = "5.0.8"
 # A firewall that does not know the tunnel, which f63470f does not have.
 NO_TUNNEL = ("INPUT", "-p", "udp", "--dport", "9045:9046", "-j", "DROP")
+# A second interface, as where the fleet has a private network, and a rule that names it.
+PUBLIC, PUBLIC_RULE = "198.51.100.1", "DOCKER-USER -i public -p tcp -j DROP"
 MIXED_S = 60 * float(os.environ.get("MIXED_MINUTES", "0"))
 APPLICATIONS = ("up-web", "up-files", "up-moved")
 # Only in versions with replicas and placeholders.
@@ -146,6 +148,17 @@ def _answers_by_name(host: Any) -> bool:
         "nsenter", "-t", pid, "-n", "curl", "-sSf", "-m", "9", f"http://{address[0]}/", check=False) != ""
 
 
+def _assert_refused(fleet: Fleet) -> None:
+    """The upgrade names the tunnel that is blocked, and the rule that would close it for a port."""
+    fleet[1].sh("sh", "-ec", f"ip link add public type veth peer; ip address add {PUBLIC} dev public; iptables -I {PUBLIC_RULE}")
+    try:
+        code, output = fleet.playbook("upgrade", "-e", json.dumps({"ringfleet_more_addresses": [PUBLIC]}))
+    finally:
+        fleet[1].sh("sh", "-ec", f"iptables -D {PUBLIC_RULE}; ip link delete public")
+    reasons = ("up-web: their ports would need the tunnel", "up-web: its port 8080/tcp would not come through the tunnel")
+    assert (code != 0, [each for each in reasons if each not in output]) == (True, []), output
+
+
 def _work_together(fleet: Fleet, seconds: float) -> None:
     """Let an application with data move between hosts of both versions."""
     until = time.monotonic() + seconds
@@ -186,8 +199,7 @@ def test_an_upgrade_loses_nothing(old_fleet: Fleet, release: str) -> None:
     urls = [f"http://{hosts.address(number)}:8080/" for number in (1, 2, 3)]
     choice = ("-e", "ringfleet_tunnel_port=0") if release == "f63470f" else ()
     if choice:
-        code, output = old_fleet.playbook("upgrade")
-        assert (code != 0, "up-web: their ports would need the tunnel" in output) == (True, True), output
+        _assert_refused(old_fleet)
     with Visitors(urls, pause_s=0.5 if MIXED_S else 0.05) as visitors:
         if MIXED_S:
             code, output = old_fleet.playbook("upgrade", *choice, "-e", f"ringfleet_target={old_fleet[2].name}")

@@ -11,10 +11,10 @@ from ansible_collections.ringfleet.core.plugins.module_utils.network.surrounding
 
 
 class FakeHost:
-    """Like surroundings.host.Host. ``users``: {id: name}. ``listening``: as the result of ``listeners``. ``ipv6``: as in Facts."""
+    """Like surroundings.host.Host. ``users``: {id: name}. ``listening``: as the result of ``listeners``. ``interfaces``, ``ipv6``: as in Facts."""
 
     def __init__(self, address):
-        self._address = address
+        self.interfaces = {"eth0": (address,)}
         self._firewall = Firewall()
         self.starters, self.users, self.listening = [], {}, {}
         self.collectors, self.ipv6 = set(), {}
@@ -26,7 +26,7 @@ class FakeHost:
         self._firewall = found if version == 4 else Firewall(ipv6=found)
 
     def facts(self):
-        return Facts({"eth0": (self._address,)}, ("172.17.0.1",), (), tuple(self.starters), dict(self.ipv6))
+        return Facts(dict(self.interfaces), ("172.17.0.1",), (), tuple(self.starters), dict(self.ipv6))
 
     def firewall(self):
         return self._firewall

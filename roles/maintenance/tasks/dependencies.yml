@@ -8,6 +8,7 @@
   ringfleet.core.workload_check:
     docker_socket: "{{ '' if ringfleet_witness | default(false) | bool else omit }}"
     members: "{{ maintenance_addresses }}"
+    more_addresses: "{{ ringfleet_more_addresses | default([]) }}"
     ports: "{{ maintenance_managed.workloads | selectattr('owner') | selectattr('ports', 'defined') | map(attribute='ports') | flatten }}"
   register: maintenance_checked
 

@@ -92,6 +92,15 @@ def test_a_firewall_that_names_interfaces_closes_the_tunnel_for_the_ports_that_i
     assert (fleet["h1"].tunnel.loaded.guarded, problems(fleet)["h1"]) == (set(), [])
 
 
+def test_the_check_before_an_upgrade_sees_the_rules_for_a_further_address(fleet: Fleet) -> None:
+    host = fleet["h1"]
+    host.local_host.interfaces["public"] = ("198.51.100.1",)
+    host.local_host.set_rules("-i public -p tcp -j DROP")
+    check = Check(host.local_host, [host.address], host.host_files)
+    assert [one["closes_tunnel"] for more in ([], ["198.51.100.1"])
+            for each in check.workloads(host.engine, more_addresses=more) for one in each["dependencies"]] == [False, True]
+
+
 def test_a_host_that_is_down_is_no_problem_of_the_tunnel(fleet: Fleet) -> None:
     power_off(fleet["h3"])
     fleet.run(100)

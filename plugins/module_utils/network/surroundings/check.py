@@ -37,11 +37,13 @@ class Check:
             self.warnings.append('The firewall was not checked, which needs root: %s' % exc.message)
         self._here = host.facts(), firewall, members
 
-    def workloads(self, engine: Any, ports: Collection[str] = ()) -> list[dict[str, Any]]:
+    def workloads(self, engine: Any, ports: Collection[str] = (),
+                  more_addresses: Collection[str] = ()) -> list[dict[str, Any]]:
         """As workloads.check.examine, with ``dependencies``: dictionaries of Dependency with its
         ``text``, and with ``pins``, whether it keeps the workload here, and ``closes_tunnel``.
 
         :param ports: those that the fleet passes on. Without any, those of this host will be.
+        :param more_addresses: at which this host answers them, beside its address as a member.
         """
         workloads, survey = workloads_of(engine, self._files), Survey(self._files, self._host)
         listed, found = workloads.list(), {}
@@ -61,7 +63,7 @@ class Check:
         return [dict(each, dependencies=[
             dict(one.to_dict(), text=one.text, pins=dependencies.is_pin(one),
                  closes_tunnel=one.kind in FIREWALLS and bool(
-                     bypassed(one, *self._here, self._here[2])))
+                     bypassed(one, *self._here, {*self._here[2], *more_addresses})))
             for one in found.get(each['name'], ())]) for each in examine(workloads, texts)]
 
     def refusals(self, others: Sequence[Mapping[str, Any]]) -> Iterator[str]:
