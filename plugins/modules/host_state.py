@@ -146,7 +146,7 @@ options:
         type: str
         default: ""
   absent:
-    description: Files and folders that must not exist.
+    description: Files and folders that must not exist. A mount point is only emptied.
     type: list
     elements: str
     default: []

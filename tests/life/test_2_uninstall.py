@@ -10,6 +10,8 @@ from integration.fleet import IMAGE
 from lab import hosts, inventory
 
 FOLDERS = ('/var/lib/ringfleet', '/etc/ringfleet', '/opt/ringfleet')
+# A folder on a disk of its own stays, empty.
+LEFT = 'for each; do mountpoint -q $each && ls -A $each || ls -d $each; done 2>/dev/null; ls /etc/systemd/system | grep ringfleet'
 
 
 def test_a_container_keeps_running_while_its_fleet_is_uninstalled_and_replaced(fleet, name):
@@ -29,7 +31,7 @@ def test_a_container_keeps_running_while_its_fleet_is_uninstalled_and_replaced(f
     code, output = fleet.playbook('uninstall', *confirmed)
     assert code == 0, output
     for host in fleet.hosts:
-        assert host.sh('sh', '-c', 'ls -d %s 2>/dev/null; ls /etc/systemd/system | grep ringfleet' % ' '.join(FOLDERS), check=False) == ''
+        assert host.sh('sh', '-c', LEFT, '-', *FOLDERS, check=False) == ''
         assert 'ringfleet' not in host.sh('systemctl', 'list-units', '--all', '--no-legend', 'ringfleet-*')
         assert 'ringfleet' not in host.sh('getent', 'passwd')
         assert 'ringfleet' not in host.docker('ps', '-a', '--format', '{{.Names}}') + host.docker('images', '--format', '{{.Repository}}')

@@ -105,11 +105,22 @@ def _write(path, content, access, validate):
 
 
 def ensure_absent(host, path):
-    """Remove a file or folder. Returns whether there was one."""
-    if not os.path.lexists(path):
-        return False
-    host.change('remove %s' % path, shutil.rmtree if os.path.isdir(path) and not os.path.islink(path) else os.unlink, path)
-    return True
+    """Remove a file or folder. A mount point is only emptied. Returns whether there was something to remove."""
+    found = _removable(path) if os.path.lexists(path) else []
+    for each in found:
+        host.change('remove %s' % each, shutil.rmtree if _is_folder(each) else os.unlink, each)
+    return bool(found)
+
+
+def _removable(path):
+    """The path, or all in it but mount points and the folders above them."""
+    entries = [os.path.join(path, each) for each in sorted(os.listdir(path))] if _is_folder(path) else []
+    found = [one for each in entries for one in _removable(each)]
+    return found if os.path.ismount(path) or found != entries else [path]
+
+
+def _is_folder(path):
+    return os.path.isdir(path) and not os.path.islink(path)
 
 
 def ensure_ssh_key(host, wanted):

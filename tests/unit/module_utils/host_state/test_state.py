@@ -140,3 +140,19 @@ def test_a_service_is_restarted_only_if_its_configuration_differs(tmp_path: path
         assert systemd.calls == ["daemon-reload"]
         # Without its content, the unit is compared with its file.
         assert ensure(units=[unit(content=None)])["changes"] == ["restart x.service"]
+
+
+@pytest.mark.parametrize("below", ["", "node"])
+def test_a_folder_on_a_disk_of_its_own_is_emptied(tmp_path: pathlib.Path, below: str) -> None:
+    folder = tmp_path / "state"
+    disk = folder / below
+    disk.mkdir(parents=True)
+    subprocess.run(["mount", "-t", "tmpfs", "none", disk], check=True)
+    try:
+        (disk / "data").mkdir()
+        for each in (disk / "data" / "rows", folder / "file"):
+            each.touch()
+        assert [ensure(check_mode, absent=[str(folder)])["changed"] for check_mode in (True, False, False)] == [True, True, False]
+        assert list(tmp_path.rglob("*")) == sorted({folder, disk})
+    finally:
+        subprocess.run(["umount", disk], check=True)
