@@ -1,7 +1,7 @@
 ---
 namespace: ringfleet
 name: core
-version: 1.17.1
+version: 1.18.0
 readme: README.md
 authors:
   - the ringfleet.core authors

@@ -829,6 +829,23 @@ releases:
       - drill.yml
       - safe.yml
     release_date: '2027-01-05'
+  1.18.0:
+    changes:
+      bugfixes:
+        - The playbook ``upgrade`` overlooked a firewall rule that names the interface
+          of an IPv4 address in ``ringfleet_more_addresses``. The port then closed
+          for clients of other hosts. It now refuses beforehand.
+        - '``ringfleet_purge`` failed halfway if ``/var/lib/ringfleet``, or a folder
+          in it, was a disk of its own. A mount point now stays, empty.'
+      minor_changes:
+        - workload_check - the option ``more_addresses`` names further addresses of
+          the host, whose firewall rules must hold for the tunnel too.
+      release_summary: The upgrade checks the firewall rules of all addresses of a
+        host.
+    fragments:
+      - further.yml
+      - purge.yml
+    release_date: '2027-01-05'
   1.2.0:
     changes:
       breaking_changes:

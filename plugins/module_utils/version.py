@@ -4,4 +4,4 @@
 """The version of the program on the hosts. The roles read this file as well, to compare it with the installed version."""
 from __future__ import annotations
 
-VERSION = '1.17.1'
+VERSION = '1.18.0'
