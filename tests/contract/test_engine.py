@@ -196,6 +196,21 @@ def test_the_restart_policy_is_set_independently_of_the_request(bench):
     assert bench.engine.inspect(ident)['HostConfig']['RestartPolicy'] == ALWAYS
 
 
+def test_the_restart_policy_is_set_while_a_container_ends(bench):
+    """Docker takes the policy back if the process has ended before Docker has heard of it."""
+    engine = bench.engine
+    ident = engine.create(bench.request(Entrypoint=['sleep', '0.2']), 'm', NO)
+    for tries in range(1, 6):
+        engine.start(ident)
+        policy = {'Name': 'on-failure', 'MaximumRetryCount': tries}
+        for _call in range(100):
+            engine.set_restart(ident, policy)
+            found = engine.inspect(ident)
+            assert found['HostConfig']['RestartPolicy'] == policy
+            if found['State']['Status'] != 'running':
+                break
+
+
 def test_the_request_can_be_derived_from_the_container(bench):
     request = bench.request(Env=['A=b "c" $d', 'E='], User='1000', WorkingDir='/tmp', HostConfig={'Tmpfs': {'/run': 'size=1m'}})
     bench.engine.start(bench.engine.create(request, 'm1', NO))

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import Any
@@ -23,7 +24,12 @@ except ImportError:  # pragma: no cover - the watcher's environment always has i
 # The newest version of the Engine API that ringfleet uses. Later ones leave out fields of inspected
 # containers that a move needs, such as the MAC address that the user chose.
 NEWEST_API = '1.51'
-_WALKS = 3
+# With containerd's image store, a path that vanishes fails a whole walk over the files of a
+# container (containerd/containerd#11278). That also happens to the mount point of a stopped one.
+VANISHED = 'no such file or directory'
+# Docker takes an update back if the process has ended before Docker has heard of it.
+ENDING = 'Cannot update container'
+_PAUSES_S = (0.05, 0.5)
 
 
 def numbers_of(version: str) -> tuple[int, ...]:
@@ -85,18 +91,17 @@ def query(client: Any, path: str, missing: type[EngineError] = NoSuchContainer,
     return answer.json()
 
 
-def walked(call: Callable[[], Any]) -> Any:
-    """The result of a call for which Docker walks the files of a container. Raises as the SDK does.
-
-    With containerd's image store, a path that vanishes meanwhile fails the whole walk
-    (containerd/containerd#11278). That also happens to the mount point of a stopped container.
+def repeated(call: Callable[[], Any], race: str) -> Any:
+    """The result of a call that is repeated while Docker's error has the words ``race``. Raises as
+    the SDK does.
     """
-    for _try in range(_WALKS - 1):
+    for pause_s in _PAUSES_S:
         try:
             return call()
         except docker.errors.APIError as exc:
-            if 'no such file or directory' not in str(exc.explanation):
+            if race not in str(exc.explanation):
                 raise
+        time.sleep(pause_s)
     return call()
 
 

@@ -15,7 +15,7 @@ from .devices.shared import present
 from ..errors import EngineError, NoSuchImage, NoSuchNetwork, NoSuchVolume
 from ..lib.shared_call import SharedCall
 from ..names import LABEL_HELPER, LABEL_MOVE
-from .connection import DaemonInfo, connect, query, translated as _translated, walked
+from .connection import ENDING, VANISHED, DaemonInfo, connect, query, repeated, translated as _translated
 from .containerd import Containerd, disk_of
 from .create_request import serious_warnings, with_endpoints
 from .daemon import shutdown, startup
@@ -129,13 +129,13 @@ class DockerEngine(Engine):
     def layer_size(self, ref):
         with _translated():
             ident = self._client.inspect_container(ref)['Id']
-            found = walked(lambda: self._client.containers(all=True, size=True, filters={'id': ident}))
+            found = repeated(lambda: self._client.containers(all=True, size=True, filters={'id': ident}), VANISHED)
         return int(found[0].get('SizeRw') or 0) if found else 0
 
     def changes(self, ref):
         with _translated():
             inspected = self.inspect(ref)
-            found = own_changes(walked(lambda: self._client.diff(ref)) or [], inspected)
+            found = own_changes(repeated(lambda: self._client.diff(ref), VANISHED) or [], inspected)
             timed = [self._timed(inspected, each) for each in found[:_TIMED_FILES]]
         return [each for each in timed if each is not None] + found[_TIMED_FILES:]
 
@@ -241,7 +241,7 @@ class DockerEngine(Engine):
 
     def set_restart(self, ref, policy):
         with self._locks.asking(ref), _translated():
-            self._loop_client.update_container(ref, restart_policy=dict(policy))
+            repeated(lambda: self._loop_client.update_container(ref, restart_policy=dict(policy)), ENDING)
 
     def networks(self):
         with _translated():
