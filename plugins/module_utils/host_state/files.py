@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import glob
+import json
 import os
 import pwd
 import shutil
@@ -106,17 +107,22 @@ def _write(path, content, access, validate):
 
 def ensure_absent(host, path):
     """Remove a file or folder. A mount point is only emptied. Returns whether there was something to remove."""
-    found = _removable(path) if os.path.lexists(path) else []
+    found = _removable(path, _mount_points()) if os.path.lexists(path) else []
     for each in found:
         host.change('remove %s' % each, shutil.rmtree if _is_folder(each) else os.unlink, each)
     return bool(found)
 
 
-def _removable(path):
+def _mount_points():
+    """Bind mounts too, which os.path.ismount does not see."""
+    return [each['target'] for each in json.loads(run('findmnt', '--json', '--list', '--output', 'TARGET'))['filesystems']]
+
+
+def _removable(path, mounted):
     """The path, or all in it but mount points and the folders above them."""
-    entries = [os.path.join(path, each) for each in sorted(os.listdir(path))] if _is_folder(path) else []
-    found = [one for each in entries for one in _removable(each)]
-    return found if os.path.ismount(path) or found != entries else [path]
+    if _is_folder(path) and any((each + '/').startswith(os.path.realpath(path) + '/') for each in mounted):
+        return [one for each in sorted(os.listdir(path)) for one in _removable(os.path.join(path, each), mounted)]
+    return [path]
 
 
 def _is_folder(path):

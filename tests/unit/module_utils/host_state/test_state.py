@@ -142,12 +142,13 @@ def test_a_service_is_restarted_only_if_its_configuration_differs(tmp_path: path
         assert ensure(units=[unit(content=None)])["changes"] == ["restart x.service"]
 
 
+@pytest.mark.parametrize("kind", ["--types=tmpfs", "--bind"])
 @pytest.mark.parametrize("below", ["", "node"])
-def test_a_folder_on_a_disk_of_its_own_is_emptied(tmp_path: pathlib.Path, below: str) -> None:
-    folder = tmp_path / "state"
+def test_a_mount_point_is_emptied(tmp_path: pathlib.Path, below: str, kind: str) -> None:
+    folder = tmp_path / "the state"
     disk = folder / below
     disk.mkdir(parents=True)
-    subprocess.run(["mount", "-t", "tmpfs", "none", disk], check=True)
+    subprocess.run(["mount", kind, disk, disk], check=True)
     try:
         (disk / "data").mkdir()
         for each in (disk / "data" / "rows", folder / "file"):
