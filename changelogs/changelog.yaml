@@ -832,6 +832,8 @@ releases:
   1.18.0:
     changes:
       bugfixes:
+        - The fleet could fail to change the restart policy of a container that ended
+          at that moment.
         - The playbook ``upgrade`` overlooked a firewall rule that names the interface
           of an IPv4 address in ``ringfleet_more_addresses``. The port then closed
           for clients of other hosts. It now refuses beforehand.
@@ -843,6 +845,7 @@ releases:
       release_summary: The upgrade checks the firewall rules of all addresses of a
         host.
     fragments:
+      - ending.yml
       - further.yml
       - purge.yml
     release_date: '2027-01-05'
