@@ -33,7 +33,7 @@ from . import addresses, databases, dependencies, starters
 from .compose_inputs import named_paths
 from .dependencies import FIREWALL, FIREWALL_V6, Dependency
 from .firewall.protection import ANY_PORT, Path, fingerprint, protects_alike
-from .firewall.rules import Firewall
+from .firewall.rules import SET_MARK, Firewall
 from .host import Facts, Host
 
 # Portainer runs Compose in its own container, in one of these folders.
@@ -114,6 +114,10 @@ def bypassed(protected: Dependency, facts: Facts, firewall: Firewall, members: C
     """
     path = _path_of(protected)
     rules, interfaces = _of_version(path, firewall, facts)
+    # Tailscale marks its packets only to accept them, but a rule for a mark counts as unknown.
+    rules = replace(rules, chains={
+        name: tuple(each for each in its if each.action != SET_MARK or 'ts-forward' not in name)
+        for name, its in rules.chains.items()})
     found = {name: [fingerprint(rules, path, {each: its}, members) for each in (name, DEVICE)]
              for name, its in interfaces.items()}
     # An open interface may be a private one, and the tunnel may have the rules of the public one.

@@ -215,11 +215,14 @@ def test_a_listing_that_cannot_be_parsed_protects_all_ports():
         assert fingerprint(firewall, WEB, {"eth0": [HOST]})
 
 
+TS_FORWARD = """iptables -N ts-forward; iptables -I FORWARD -j ts-forward; iptables -A ts-forward -i tailscale0 -j MARK --set-xmark 0x40000/0xff0000
+iptables -A ts-forward -m mark --mark 0x40000/0xff0000 -j ACCEPT; iptables -A ts-forward -s 100.64.0.0/10 -o tailscale0 -j DROP
+iptables -A INPUT -s 100.64.0.0/10 ! -i tailscale0 -j DROP"""
+
+
 @pytest.mark.parametrize("rules", [
     "iptables -t mangle -A PREROUTING -m mark --mark 8/8 -m comment --comment ringfleet -j NFQUEUE --queue-num 9",
-    """iptables -N ts-forward; iptables -I FORWARD -j ts-forward; iptables -A ts-forward -i tailscale0 -j MARK --set-xmark 0x40000/0xff0000
-    iptables -A ts-forward -m mark --mark 0x40000/0xff0000 -j ACCEPT; iptables -A ts-forward -s 100.64.0.0/10 -o tailscale0 -j DROP
-    iptables -A INPUT -s 100.64.0.0/10 ! -i tailscale0 -j DROP""",
+    TS_FORWARD,
     """iptables -P INPUT DROP; iptables -N ufw-not-local; iptables -A ufw-not-local -m addrtype --dst-type LOCAL -j RETURN
     iptables -A ufw-not-local -j DROP; iptables -A INPUT -p icmp --icmp-type 8 -j ACCEPT; iptables -A INPUT -p udp --sport 67 --dport 68 -j ACCEPT
     iptables -A INPUT -j ufw-not-local; iptables -A INPUT -p tcp --dport 9100 -m recent --set
@@ -280,7 +283,8 @@ def test_the_tunnel_finds_filtered_interfaces_beside_rules_of_nft(network, famil
 
 def bypassed_in(firewall, own="10.0.0.1"):
     protected = Dependency(FIREWALL, "port", PUBLISHED.port, PUBLISHED.inner, PUBLISHED.address, PUBLISHED.out)
-    return bypassed(protected, Facts({"eth0": ("10.0.0.1",), "eth1": ("10.1.0.1",)}, (), (), ()), firewall, (), [own])
+    interfaces = {"eth0": ("10.0.0.1",), "eth1": ("10.1.0.1",), **({"tailscale0": (own,)} if own.startswith("100.") else {})}
+    return bypassed(protected, Facts(interfaces, (), (), ()), firewall, (), [own])
 
 
 STRANGERS = "ip saddr != 192.0.2.0/24 drop"
@@ -297,6 +301,10 @@ REPEATED = ONLY_OFFICE + "\n" + ONLY_OFFICE.replace("eth0", "ringfleet")
     # A rule for the tunnel in another table repeats nothing, and a table that refuses nothing needs none.
     (ONLY_OFFICE + "\n" + nft('iifname "ringfleet" accept'), "10.0.0.1", ("eth0",)),
     (ONLY_OFFICE.replace("-i eth0 ", "") + "\n" + nft('iifname "eth0" accept'), "10.0.0.1", ()),
+    # Tailscale accepts all that comes through it, but another table may still refuse it.
+    (ONLY_OFFICE.replace("-i eth0 ", "") + "\n" + TS_FORWARD, "100.64.0.1", ()), (f"{REPEATED}\n{TS_FORWARD}", "100.64.0.1", ()),
+    (nft(f'iifname "tailscale0" {STRANGERS}') + "\n" + TS_FORWARD, "100.64.0.1", ("tailscale0",)),
+    (f"{ONLY_OFFICE}\n{TS_FORWARD}", "10.0.0.1", ("eth0",)),
     # The zones of firewalld.
     (nft('iifname "eth0" goto public\ngoto public', more=f"chain public {{\n{STRANGERS}\n}}"), "10.0.0.1", ())])
 def test_the_tunnel_must_have_the_rules_of_the_interface_that_it_uses(network, rules, own, expected):
