@@ -92,6 +92,17 @@ def test_a_firewall_that_names_interfaces_closes_the_tunnel_for_the_ports_that_i
     assert (fleet["h1"].tunnel.loaded.guarded, problems(fleet)["h1"]) == (set(), [])
 
 
+@pytest.mark.parametrize("target", ["-d 172.18.0.2", "-d 172.18.0.0/16", "-o br-0123456789ab"])
+def test_so_does_a_rule_that_names_the_container_or_its_network(fleet: Fleet, target: str) -> None:
+    host = fleet["h1"]
+    host.local_host.set_rules(f"-i eth0 {target} ! -s 192.0.2.0/24 -j DROP")
+    run(host, "admin", "8081")
+    host.engine._box("admin")["NetworkSettings"] = {"Networks": {"admin_default": {"IPAddress": "172.18.0.2", "NetworkID": "0123456789ab" * 4}}}
+    fleet.run(100)
+    found = Check(host.local_host, [host.address], host.host_files).workloads(host.engine)
+    assert (host.tunnel.loaded.guarded, [one["closes_tunnel"] for each in found for one in each["dependencies"]]) == ({"8081/tcp"}, [True])
+
+
 def test_the_check_before_an_upgrade_sees_the_rules_for_a_further_address(fleet: Fleet) -> None:
     host = fleet["h1"]
     host.local_host.interfaces["public"] = ("198.51.100.1",)

@@ -79,7 +79,7 @@ def dependencies_of(profile: Profile, facts: Facts, firewall: Firewall,
             subject = 'port %s' % path.port if path.port != ANY_PORT else 'the network of the host'
             found.append(Dependency(
                 kind, subject + ' for IPv6' * (kind == FIREWALL_V6), path.port, path.inner,
-                path.address, 'br-' if path.out.startswith('br-') else path.out,
+                path.address, path.out,
                 _fingerprint(firewall.former or Firewall(), path, facts, members), rules))
     return dependencies.not_ignored((*profile.found, *found), profile.labels)
 
@@ -90,7 +90,9 @@ def has_same_rules(protected: Dependency, facts: Facts, firewall: Firewall,
 
     :param forwarded_to: an address of the fleet's network if the host only passes the port on.
     """
-    path = _path_of(protected)
+    # The container would get another address and another bridge.
+    path = replace(_path_of(protected), is_exact=False,
+                   out='br-' if protected.bridge.startswith('br-') else protected.bridge)
     if protected.kind == FIREWALL_V6:
         if not facts.ipv6:
             # No client reaches this host that way.
@@ -129,8 +131,8 @@ def bypassed(protected: Dependency, facts: Facts, firewall: Firewall, members: C
 
 
 def _path_of(protected: Dependency) -> Path:
-    return Path(protected.port, protected.number, protected.address, protected.bridge, False,
-                6 if protected.kind == FIREWALL_V6 else 4)
+    return Path(protected.port, protected.number, protected.address, protected.bridge,
+                version=6 if protected.kind == FIREWALL_V6 else 4)
 
 
 def _fingerprint(firewall: Firewall, path: Path, facts: Facts, members: Collection[str]) -> str:
