@@ -7,7 +7,7 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass, field
 
-from ..engine.labels import is_true
+from ..engine.labels import is_false, is_true
 from ..notation import unquoted, word
 from ..names import (
     ALIAS,
@@ -124,7 +124,7 @@ def merged_labels(containers):
         if len(meanings) < 2 or label in (*_OF_CONTAINERS, LABEL_STANDBY_FAILOVER):
             continue
         if label in _ANY:
-            labels[label] = next((value for value in sorted(values) if is_true(value)), labels[label])
+            labels[label] = max(sorted(values), key=lambda value: (is_true(value), not is_false(value)))
         conflicts.append('its services disagree on the label %s: %s' % (
             label, ', '.join('%s has %s' % (service, value) for value, service in sorted(values.items()))))
     if len({each.get(LABEL_MOVE) for each in containers.values()}) > 1:

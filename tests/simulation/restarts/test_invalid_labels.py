@@ -6,9 +6,9 @@
 from __future__ import annotations
 
 import pytest
-from simulation.restarts.test_policies import STANDBY, adopted, problems, reboot, run_db, state
+from simulation.restarts.test_policies import STANDBY, WORKER, adopted, problems, reboot, run, run_db, state
 from simulator.fixtures.command_line import ringfleet
-from simulator.fixtures.exclusive import power_off
+from simulator.fixtures.exclusive import cut_off, power_off
 
 ROWS = "/var/lib/docker/volumes/rows/_data/rows"
 TYPOS = pytest.mark.parametrize("labels", [{"ringfleet.standby": "5mm"}, {**STANDBY, "ringfleet.managed": "ture"}], ids=["standby", "managed"])
@@ -61,3 +61,25 @@ def test_it_returns_after_a_reboot(labels):
 def test_a_mistyped_restart_label_is_reported(other):
     fleet = adopted("always", {**STANDBY, **other}, own={"ringfleet.restart": "never"})
     assert "never" in str(problems(fleet))
+
+
+@pytest.mark.parametrize("typo", [{"ringfleet.standby": "5mm"}, {"ringfleet.prefer": "ssd"}], ids=["standby", "prefer"])
+def test_use_copy_obeys_the_required_host(typo):
+    """The label may be all that protects a port."""
+    fleet = adopted("always", {**STANDBY, **typo, "ringfleet.require": "host!=h3"})
+    fleet.run(200)
+    power_off(fleet["h1"])
+    fleet.run(60)
+    fleet["h2"].call("standby.use", name="shop")
+    fleet.run(200)
+    assert fleet.row("shop").owner == "h2"
+
+
+def test_the_lease_stays_beside_a_service_that_asks_for_none():
+    fleet = adopted("always", {"ringfleet.exclusive": "false"}, own={"ringfleet.exclusive": "true"})
+    fleet["h1"].engine.remove_running(WORKER)
+    run(fleet["h1"], "worker", "always", {"ringfleet.exclusive": "ture"})
+    fleet.run(60)
+    cut_off(fleet["h1"])
+    fleet.run(25)
+    assert state(fleet) == "exited"

@@ -25,6 +25,10 @@ def problems(labels):
     return tuple(found)
 
 
+def _valid(labels):
+    return {name: value for name, value in labels.items() if not problems({name: value})}
+
+
 def without_effect(workloads, hosts):
     """A Problem for each Workload with a placement term that is probably misspelt. :param hosts: the HostRows of the fleet."""
     facts = [{**row.facts, HOST: row.host} for row in hosts]
@@ -55,12 +59,12 @@ def replaces(labels):
 
 
 def move_options(labels, devices=(), is_replica=False):
-    """``mode``, ``rebalance`` and ``rules`` for a LoadReport; the defaults if any label does not parse.
+    """``mode``, ``rebalance`` and ``rules`` for a LoadReport; if any label does not parse, the defaults and the valid rules.
 
     :param devices: those that another host must have for the workload. :param is_replica: such a workload moves without downtime.
     """
     needs = tuple('require %s=%s' % (DEVICES, pattern_of(each)) for each in devices)
     if problems(labels):
-        return {'mode': STOP_FIRST, 'rebalance': False, 'rules': needs}
+        return {'mode': STOP_FIRST, 'rebalance': False, 'rules': parse_rules(_valid(labels)).to_texts() + needs}
     parsed = parse(labels)
     return {'mode': START_FIRST if is_replica else parsed.mode, 'rebalance': parsed.rebalance, 'rules': parse_rules(labels).to_texts() + needs}
