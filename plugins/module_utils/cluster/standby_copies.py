@@ -66,6 +66,8 @@ class StandbyCopy(FromDict):
     # Why a failover could not replay them and what that loses, and whether a person has run "ringfleet use-copy" since.
     replay_failure: str = ''
     may_lack_log: bool = False
+    # As WorkloadRow.failed.
+    failed: tuple = ()
 
     @classmethod
     def from_dict(cls, data):

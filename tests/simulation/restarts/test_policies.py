@@ -318,3 +318,22 @@ def test_docker_gets_it_back_after_a_release(policy, is_job, expected):
     ({"deploy": {"restart_policy": {"condition": "on-failure", "max_attempts": 3}}}, "on-failure:3")])
 def test_the_policy_in_a_compose_file(service, policy):
     assert in_compose(service) == policy
+
+
+@pytest.mark.parametrize("exit_code", [0, 1])
+def test_a_restore_of_a_removed_application_knows_which_service_had_failed(exit_code):
+    fleet = adopted("no", history_percent=20)
+    host = fleet["h1"]
+    fleet.run(100)
+    end(host, exit_code)
+    fleet.run(30)
+    ringfleet(host, "backup", "shop")
+    fleet.run(30)
+    host.engine.start(WORKER)
+    fleet.run(30)
+    for name in ("shop-db-1", WORKER):
+        host.engine.stop(name, 1)
+        host.engine.remove(name)
+    fleet.run(60)
+    assert "shop runs on h1" in ringfleet(host, "restore", "shop", "--to", "latest", "--yes")
+    assert (state(fleet), WORKER in str(problems(fleet))) == ("created", bool(exit_code))

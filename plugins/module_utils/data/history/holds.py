@@ -70,7 +70,7 @@ def point_of(name: str, copy: StandbyCopy, why: str) -> Point:
     return Point.from_dict({
         **copy.position, 'id': point_id(name, copy, why), 'name': name, 'why': why,
         'taken_at': copy.copied_at, 'size': copy.size, 'streams': streams_text(copy.streams),
-        'generation': copy.generation if copy.position else 0})
+        'failed': '+'.join(copy.failed), 'generation': copy.generation if copy.position else 0})
 
 
 def reason_to_keep(copies: StandbyCopies, copy: StandbyCopy) -> str:

@@ -63,6 +63,8 @@ class Point(FromDict):
     # As ``streams_of`` reads them, and for how long their logs are kept.
     streams: str = ''
     log_keep_s: int = 0
+    # The containers that were down after a failure, separated by "+".
+    failed: str = ''
 
     # The other fields are from the timeline (timeline.py). Points before 1.12 have none of them.
 

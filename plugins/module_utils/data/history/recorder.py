@@ -219,7 +219,8 @@ class VersionRecorder:
         health = probation.judge(found.containers, row.stopped, '', now, self._settings.settle_s)
         seen = Observation(
             Point('', row.name, VERSION, found.at, self._host, spec_hash=found.spec_hash,
-                  health=health if found.spec_hash else NEVER_HEALTHY), idents,
+                  health=health if found.spec_hash else NEVER_HEALTHY,
+                  failed='+'.join(row.failed)), idents,
             _short([each for each in found.containers if LABEL_MOVE in labels_of(each)]),
             starts_of(found.containers),
             tuple(name_of(each) for each in found.containers

@@ -191,7 +191,8 @@ def observed(line: Timeline, seen: Observation, change: Change) -> Timeline:
         is_whole = point.release and not set(seen.containers) < set(line.containers)
         return replace(line, containers=seen.containers, starts=seen.starts) if is_whole else line
     described = {key: getattr(point, key) for key in (
-        'host', 'release', 'version', 'images', 'policy', 'needs_data', 'unsaved', 'spec_hash')}
+        'host', 'release', 'version', 'images', 'policy', 'needs_data', 'unsaved', 'spec_hash',
+        'failed')}
     after = replace(stepped(line, point.taken_at, why=VERSION, **described),
                     containers=seen.containers, starts=seen.starts, idle=seen.idle,
                     is_restoring=False)

@@ -440,7 +440,7 @@ class StandbyCopier:
             if same_clock and not has_command and not self._sender.changed(copied_data(request), containers, since_ns):
                 self._record(workload, row, shipment.backup.host, last,
                              replace(last, taken_at=began, pause_ms=0, stretched_s=0, idle=idle_at_copy(containers, row.stopped),
-                                     saved_at=self._quiescer.saved_at(containers, data_in(request))))
+                                     failed=row.failed, saved_at=self._quiescer.saved_at(containers, data_in(request))))
                 self._offsets.put(key, offset)
                 shipment.is_open = False
 
@@ -513,7 +513,7 @@ class StandbyCopier:
             raise MoveRefused('another host has taken it over')
         copy = StandbyCopy(0, 0, row.instance, row.spec_hash, taken_at, size, pause_ms, verdict.identity, verdict.history, deployment=deployment,
                            generation=generation, stretched_s=stretched_s(standby_s(workload.labels), pause_ms), host_names=host_names(request, containers),
-                           idle=idle_at_copy(containers, row.stopped), position=position, streams=streams, saved_at=saved_at, agents=agents)
+                           idle=idle_at_copy(containers, row.stopped), failed=row.failed, position=position, streams=streams, saved_at=saved_at, agents=agents)
         for each in done:
             each.attempt(lambda each: self._record(workload, row, each.backup.host, each.last,
                                                    replace(copy, slot=next_slot(each.last), is_asked=each.is_asked and self.is_asked(row.name))))

@@ -283,11 +283,13 @@ class Switch:
 
     def _name(self, row: WorkloadRow, entry: Restore, spec: Spec) -> None:
         """Let the row name the new containers. Only then may exclusive ones start."""
+        # The row of a removed application does not know why a container of the point was down.
+        failed = (*row.failed, *(() if row.owner else entry.restored.get('failed', '').split('+')))
         after = replace(
             row, owner=self._host, epoch=row.epoch + (not row.owner), instance=entry.instance,
             spec_hash=spec.digest, image=self._workloads.find(entry.instance).image, moved_for='',
             desired_state=RUNNING, stopped=entry.idle, exclusive=has_lease(spec.labels, row),
-            failed=tuple(each for each in row.failed if each in entry.idle),
+            failed=tuple(each for each in failed if each in entry.idle),
             priority=priority(spec.labels))
         self._store.put_placement(Placement(self._host, entry.name, entry.instance, after.epoch))
         self._store.swap(self._store.read(WorkloadRow, entry.name) and row, after)
