@@ -832,6 +832,16 @@ releases:
   1.18.0:
     changes:
       bugfixes:
+        - A firewall rule for one interface did not close the tunnel for its port
+          if it named the container's address, subnet or bridge.
+        - A restore of a removed application could leave a service down that had failed
+          at the time of the point, and report no problem.
+        - An invalid label turned off the valid label ``ringfleet.require`` for ``use-copy``
+          and restores.
+        - An invalid value of ``ringfleet.exclusive`` ended the lease if another service
+          of the project said ``false``.
+        - On a fleet with Tailscale's addresses, the tunnel could close for a protected
+          port although its rules applied.
         - The fleet could fail to change the restart policy of a container that ended
           at that moment.
         - The playbook ``upgrade`` overlooked a firewall rule that names the interface
@@ -848,6 +858,7 @@ releases:
       - ending.yml
       - further.yml
       - purge.yml
+      - review.yml
     release_date: '2027-01-05'
   1.2.0:
     changes:
