@@ -842,6 +842,8 @@ releases:
           of the project said ``false``.
         - On a fleet with Tailscale's addresses, the tunnel could close for a protected
           port although its rules applied.
+        - Other hosts passed on a port whose firewall rule named a bridge with a name
+          of the user's choice.
         - The fleet could fail to change the restart policy of a container that ended
           at that moment.
         - The playbook ``upgrade`` overlooked a firewall rule that names the interface
@@ -855,11 +857,12 @@ releases:
       release_summary: The upgrade checks the firewall rules of all addresses of a
         host.
     fragments:
+      - bridge.yml
       - ending.yml
       - further.yml
       - purge.yml
       - review.yml
-    release_date: '2027-01-05'
+    release_date: '2027-01-06'
   1.2.0:
     changes:
       breaking_changes:

@@ -144,6 +144,11 @@ class Workloads:
         known = self._engine.networks()
         return [known[name] for name in sorted(networks.names_of(containers)) if name in known]
 
+    def bridges(self, containers):
+        """{network of these containers: the name that the user has given to its bridge}."""
+        found = self._networks(containers) if networks.names_of(containers) else ()
+        return {each['Name']: name for each in found if (name := (each.get('Options') or {}).get('com.docker.network.bridge.name'))}
+
     def request(self, workload, containers, is_pinned=False):
         """Everything that another host needs to create the workload: its containers in the order of their start, networks and configuration files.
 

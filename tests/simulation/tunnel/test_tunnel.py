@@ -103,6 +103,19 @@ def test_so_does_a_rule_that_names_the_container_or_its_network(fleet: Fleet, ta
     assert (host.tunnel.loaded.guarded, [one["closes_tunnel"] for each in found for one in each["dependencies"]]) == ({"8081/tcp"}, [True])
 
 
+@pytest.mark.parametrize("bridge", ["admin0", "br-admin"])
+@pytest.mark.parametrize("rule", ["-o {} ! -s 192.0.2.0/24 -j DROP", "-i eth0 -o {} ! -s 192.0.2.0/24 -j DROP"])
+def test_a_rule_for_a_bridge_that_the_user_has_named_protects_its_ports(fleet: Fleet, rule: str, bridge: str) -> None:
+    host = fleet["h1"]
+    host.local_host.set_rules(rule.format(bridge))
+    host.engine.create_network({"Name": "admin_default", "Driver": "bridge", "Options": {"com.docker.network.bridge.name": bridge}})
+    run(host, "admin", "8081")
+    host.engine._box("admin")["NetworkSettings"] = {"Networks": {"admin_default": {"IPAddress": "172.18.0.2", "NetworkID": "0123456789ab" * 4}}}
+    fleet.run(100)
+    assert "8081/tcp" not in fleet["h2"].watcher.mesh.passed_on()
+    assert host.tunnel.loaded.guarded == ({"8081/tcp"} if "eth0" in rule else set())
+
+
 def test_the_check_before_an_upgrade_sees_the_rules_for_a_further_address(fleet: Fleet) -> None:
     host = fleet["h1"]
     host.local_host.interfaces["public"] = ("198.51.100.1",)

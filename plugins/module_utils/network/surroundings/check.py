@@ -51,8 +51,7 @@ class Check:
                               for port in one.ports if is_true(each.labels.get(LABEL_MESH, 'true'))}
         for each in listed:
             containers = workloads.inspect(each.id)
-            profile = survey.profile(each.labels, containers, workloads.mounts(containers),
-                                     self._here[0])
+            profile = survey.profile(each.labels, containers, workloads, self._here[0])
             found[each.name] = dependencies.unmet(dependencies_of(profile, *self._here), passed_on)
 
         def texts(name: str) -> tuple[Sequence[str], Sequence[str]]:

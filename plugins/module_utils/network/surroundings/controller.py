@@ -106,8 +106,7 @@ class Surroundings:
 
     def profile(self, workload: Any, containers: Sequence[dict[str, Any]]) -> Profile:
         """The Profile of a Workload with these inspected containers."""
-        found = self._survey.profile(workload.labels, containers,
-                                     self._workloads.mounts(containers),
+        found = self._survey.profile(workload.labels, containers, self._workloads,
                                      self._facts_within(_FRESH_S))
         if found.paths:
             # Its ports stay unclaimed meanwhile, and ``look`` reports the error.

@@ -28,6 +28,7 @@ from ...workloads.mounts import (
     working_dir,
     working_dirs,
 )
+from ...workloads.workloads import Workloads
 from ..tunnel.peers import DEVICE
 from . import addresses, databases, dependencies, starters
 from .compose_inputs import named_paths
@@ -90,9 +91,9 @@ def has_same_rules(protected: Dependency, facts: Facts, firewall: Firewall,
 
     :param forwarded_to: an address of the fleet's network if the host only passes the port on.
     """
-    # The container would get another address and another bridge.
+    # The container would get another address, and another bridge unless the user has named it.
     path = replace(_path_of(protected), is_exact=False,
-                   out='br-' if protected.bridge.startswith('br-') else protected.bridge)
+                   out=re.sub(r'^br-[0-9a-f]{12}$', 'br-', protected.bridge))
     if protected.kind == FIREWALL_V6:
         if not facts.ipv6:
             # No client reaches this host that way.
@@ -156,9 +157,11 @@ class Survey:
         self._host = host
 
     def profile(self, labels: Mapping[str, str], containers: Sequence[dict[str, Any]],
-                mounts: Mounts, facts: Facts) -> Profile:
-        """The Profile of inspected containers. :raises NetworkError: as Host does."""
-        folder = working_dir(containers)
+                workloads: Workloads, facts: Facts) -> Profile:
+        """The Profile of inspected containers. Raises as Host and the engine do."""
+        folder, mounts = working_dir(containers), workloads.mounts(containers)
+        bridges = workloads.bridges(containers)
+        paths = (path for each in containers for path in _paths(each, bridges))
         found = (*self._addresses(containers, mounts, facts), *self._project(containers, mounts),
                  *(Dependency(dependencies.MOUNTED, each) for each in (
                      *mounted_outside(containers, mounts.files),
@@ -168,7 +171,7 @@ class Survey:
                  *(port for each in containers if is_true(labels.get(LABEL_MESH, 'true'))
                    for port in databases.private_ports(each)))
         return Profile(labels, folder, tuple(map(name_of, containers)), found,
-                       tuple(dict.fromkeys(path for each in containers for path in _paths(each))))
+                       tuple(dict.fromkeys(paths)))
 
     def _addresses(self, containers: Sequence[dict[str, Any]], mounts: Mounts,
                    facts: Facts) -> Iterator[Dependency]:
@@ -241,8 +244,8 @@ def _networks(container: Mapping[str, Any]) -> list[dict[str, Any]]:
     return [dict(each or {}, Name=name) for name, each in sorted(found.items())]
 
 
-def _paths(container: Mapping[str, Any]) -> Iterator[Path]:
-    """How other machines reach the ports of an inspected container."""
+def _paths(container: Mapping[str, Any], bridges: Mapping[str, str]) -> Iterator[Path]:
+    """How other machines reach the ports of an inspected container. ``bridges``: by network."""
     if _shares_network(container):
         ports = [ANY_PORT, *sorted(container['Config'].get('ExposedPorts') or ())]
         yield from (Path(port, version=version) for version in (4, 6) for port in ports)
@@ -250,7 +253,8 @@ def _paths(container: Mapping[str, Any]) -> Iterator[Path]:
     networks = _networks(container)
     # Docker chooses one of several networks, so a rule for any of them may count.
     ends = [(each.get('IPAddress') or _SOME_CONTAINER, 'docker0' if each['Name'] == 'bridge'
-             else 'br-%s' % each.get('NetworkID', '')[:12]) for each in networks]
+             else bridges.get(each['Name']) or 'br-%s' % each.get('NetworkID', '')[:12])
+            for each in networks]
     is_default = container['HostConfig'].get('NetworkMode') in ('default', 'bridge')
     ends = ends or [(_SOME_CONTAINER, 'docker0' if is_default else 'br-')]
     own_v6 = [each.get('GlobalIPv6Address') or _SOME_V6 for each in networks] or [_SOME_V6]

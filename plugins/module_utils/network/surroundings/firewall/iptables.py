@@ -39,7 +39,7 @@ _ACCEPTED = re.compile(r' -j DOCKER(-FORWARD)?$|--mark .* --comment "?ringfleet"
 _OF_DOCKER = re.compile(r' -j DOCKER-(?:ISOLATION\S*|INGRESS|INTERNAL|CT|BRIDGE)$'
                         r'|^-A DOCKER .*! -i (\S+) -o \1 |^-A DOCKER .*--comment "?ringfleet"? ')
 # People also put rules into this chain, which only packets to containers reach.
-_TO_DOCKER = Rule((Match(rules.OUT, ('docker0', 'br-*')),), rules.JUMP, 'filter DOCKER')
+_TO_DOCKER = Rule((Match(rules.OUT, ('ringfleet',), True),), rules.JUMP, 'filter DOCKER')
 _MORE_STAGES = {'security FORWARD': rules.FORWARD, 'security INPUT': rules.INPUT,
                 'mangle POSTROUTING': rules.FORWARD}
 _OF_THE_FLEET = re.compile(r'--comment "?ringfleet"? -j (ACCEPT|NFQUEUE)')
