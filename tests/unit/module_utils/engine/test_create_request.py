@@ -240,9 +240,9 @@ def test_a_report_of_an_older_version_has_the_default_move_options():
     assert {name: getattr(report, name) for name in placement_labels.move_options({})} == placement_labels.move_options({})
 
 
-def test_invalid_labels_are_reported_and_leave_the_default_move_options():
+def test_invalid_labels_are_reported_and_leave_the_defaults_and_the_valid_rules():
     wrong = {'ringfleet.mode': 'start-first', 'ringfleet.rebalance': 'often', 'ringfleet.require': 'ssd', 'ringfleet.prefer': 'rack=r1'}
-    assert placement_labels.move_options(wrong) == placement_labels.move_options({})
+    assert placement_labels.move_options(wrong) == dict(placement_labels.move_options({}), rules=('prefer rack=r1',))
     problems = placement_labels.problems(wrong)
     assert len(problems) == 2
     assert 'ringfleet.rebalance=' in problems[0]
