@@ -85,7 +85,7 @@ TEST = Plan(
         _without_lab("playbooks", "roles and playbooks on simulated fleets", *_ANSIBLE),
     ),
     setup=(_LAB_DISKS,
-           _on_lab("upgrade", "a fleet of 3316a51 with data, copies, points and a lock is upgraded", f"{_UPGRADE}[3316a51]")),
+           _on_lab("upgrade", "a fleet of 8b20fec0 with data, copies, points and a lock is upgraded", f"{_UPGRADE}[8b20fec0]")),
     on_lab=(
         Part("members", "the hosts and their ring, checked from outside", lab.molecule("join", "converge")),
         _on_lab("story", "PostgreSQL behind Traefik moves, survives its host, is restored and rolled back", "tests/integration/story"),
@@ -119,7 +119,7 @@ SHARES = (
         _slow(_on_lab("failures", "hosts freeze, shut down and lose their power or their Docker", "tests/integration/failures"), 14,
               "cluster/detector cluster/hints cluster/leases data/standby failover failover/power failover/rehearsal guard runner"),
     )),
-    Plan("share 4", setup=(_LAB, _FLEET), on_lab=(
+    Plan("share 4", setup=(_LAB, _upgrade("upgrade-1.10", "3316a51")), on_lab=(
         _slow(_on_lab("ring", "hosts reboot and are lost for good; the ring is lost", "tests/integration/ring"), 9,
               "cluster cluster/leases cluster/ring guard store", "roles/leave roles/maintenance examples tests/awx"),
     )),

@@ -26,8 +26,9 @@ from ansible_collections.ringfleet.core.plugins.module_utils.version import VERS
 from life.released import unpack
 from life.visitors import Visitors
 
-RELEASES = ("3316a51", "91df784", "f63470f")
-# The Cassandra of all these releases.
+WITH_POINTS = ("8b20fec0", "3316a51")
+RELEASES = (*WITH_POINTS, "91df784", "f63470f")
+# An older Cassandra, so that the upgrade restarts the ring nodes too.
 CASSANDRA = "5.0.8"
 # A firewall that does not know the tunnel, which f63470f does not have.
 NO_TUNNEL = ("INPUT", "-p", "udp", "--dport", "9045:9046", "-j", "DROP")
@@ -56,7 +57,7 @@ def old_fleet(release: str, tmp_path: Path) -> Iterator[Fleet]:
     archive = jars.archive(CASSANDRA)
     cassandra = {"ringfleet_cassandra_archive": str(archive), "ringfleet_cassandra_checksum": f"sha256:{jars.sha256(archive)}"}
     # The drill comes after the upgrade. The older releases have none, and refuse its variable.
-    variables = dict(cassandra, ringfleet_drill=False) if release == "3316a51" else cassandra
+    variables = dict(cassandra, ringfleet_drill=False) if release in WITH_POINTS else cassandra
     code, output = fleet.playbook("join", "-e", json.dumps(variables), collections=unpack(release, tmp_path / "released"))
     assert code == 0, output
     yield fleet
@@ -191,7 +192,7 @@ def test_an_upgrade_loses_nothing(old_fleet: Fleet, release: str) -> None:
         old_fleet[1].run(REPLICATED, "--label", "ringfleet.replicas=2")
         old_fleet.until(lambda: f"moved to {old_fleet[1].name}" in _placeholder(old_fleet), "the placeholder")
         old_fleet.wait_for_adoption(f"{REPLICATED}@{old_fleet[1].name}")
-    point = json.loads(old_fleet[1].sh("ringfleet", "backup", "up-files", "--json"))["id"] if release == "3316a51" else ""
+    point = json.loads(old_fleet[1].sh("ringfleet", "backup", "up-files", "--json"))["id"] if release in WITH_POINTS else ""
     # If the machine has cgroup v2, the old version cannot create the second one.
     replicas = _replicas(old_fleet)
     before = old_fleet.until(lambda: _state(old_fleet), "answers of all hosts")
