@@ -856,11 +856,15 @@ releases:
           the host, whose firewall rules must hold for the tunnel too.
       release_summary: The upgrade checks the firewall rules of all addresses of a
         host.
+      removed_features:
+        - The import paths that ``plugins/module_utils`` had before version 1.8 are
+          gone. Use the modules or the command; import paths are private.
     fragments:
       - bridge.yml
       - ending.yml
       - further.yml
       - purge.yml
+      - redirects.yml
       - review.yml
     release_date: '2027-01-06'
   1.2.0:

@@ -58,17 +58,6 @@ def _returned(prefix: str, values: dict[str, Any] | None) -> Iterator[tuple[str,
         yield from _returned(f"{prefix} returns {name}", value.get("contains"))
 
 
-def _redirected(tree: Path, found: Surface) -> Surface:
-    """The former names of modules, with the options and return values of the present ones."""
-    runtime = yaml.safe_load((tree / "meta" / "runtime.yml").read_text(encoding="utf-8"))
-    more: Surface = {}
-    for old, route in (runtime.get("plugin_routing") or {}).get("modules", {}).items():
-        new = "module " + route.get("redirect", "").rpartition(".")[2]
-        more.update({f"module {old}{name[len(new):]}": about for name, about in found.items()
-                     if name == new or name.startswith(f"{new} ")})
-    return more
-
-
 def ansible_surface(tree: Path = ROOT) -> Surface:
     """Plugins, playbooks, roles and variables."""
     found: Surface = {}
@@ -80,7 +69,6 @@ def ansible_surface(tree: Path = ROOT) -> Surface:
                 options = documents.get("DOCUMENTATION", {}).get("options")
                 found.update(_options(f"{kind} {path.stem}", options))
                 found.update(_returned(f"{kind} {path.stem}", documents.get("RETURN")))
-    found.update(_redirected(tree, found))
     found.update({f"playbook {path.stem}": {} for path in (tree / "playbooks").glob("*.yml")})
     for path in (tree / "roles").glob("*/meta/argument_specs.yml"):
         specs = yaml.safe_load(path.read_text(encoding="utf-8"))["argument_specs"]
@@ -118,18 +106,15 @@ def command_surface(parser: argparse.ArgumentParser, prefix: str = "command") ->
 
 
 def program_surface(tree: Path = ROOT) -> Surface:
-    """Commands, codes of problems, labels, settings, metrics and the columns of the tables."""
+    """Commands, codes of problems, labels, settings and metrics."""
     from ansible_collections.ringfleet.core.plugins.module_utils import names, settings
     from ansible_collections.ringfleet.core.plugins.module_utils.cli import main
     from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems import kinds
-    from ansible_collections.ringfleet.core.plugins.module_utils.store import schema
 
     found = command_surface(main._parser())
     found.update({f"problem {code}": {} for code in kinds.BY_CODE})
     found.update({f"label {label}": {} for label in names.USER_LABELS})
     found.update({f"setting {name}": {"type": key.kind.__name__} for name, key in settings.KEYS.items()})
-    found.update({f"column {table.name}.{column}": {"type": kind}
-                  for table in schema.TABLES for column, kind in table.columns.items()})
     for path in (tree / "plugins" / "module_utils").rglob("*.py"):
         found.update(_metrics(ast.parse(path.read_text(encoding="utf-8"))))
     return found

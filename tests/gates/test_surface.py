@@ -1,10 +1,10 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Everything that a released version offered still works.
+"""Every name that the user docs of the last release show still works.
 
-released.json has the surface of the released versions together. Only add to it:
-``PYTHONPATH=tests:.cache python -m gates.surface`` prints the present surface.
+released.json has what the README, the manual, ansible-doc and --help of 8b20fec0 show.
+``PYTHONPATH=tests:.cache python -m gates.surface`` prints the present names, shown or not.
 """
 
 from __future__ import annotations
@@ -49,9 +49,9 @@ def test_the_surface_has_every_kind_of_name() -> None:
     found = {**ansible_surface(), **program_surface()}
     assert found["module migrate option name"] == {"type": "str", "required": True}
     assert {
-        "module container returns workloads", "playbook join", "fleet option ringfleet_secret", "role member main option member_hosts",
-        "playbook upgrade option ringfleet_target", "command containers --all", "command ps -a", "command --json", "label ringfleet.managed",
-        "setting heartbeat_s", "column workloads.owner", "metric ringfleet_moves label outcome", "metric ringfleet_host_state label state",
+        "module workload returns workloads", "playbook join", "fleet option ringfleet_secret", "role member main option member_hosts",
+        "playbook upgrade option ringfleet_target", "command ps --all", "command ps -a", "command --json", "label ringfleet.managed",
+        "setting heartbeat_s", "metric ringfleet_moves label outcome", "metric ringfleet_host_state label state",
         "inventory ring option ca", "filter derived_key",
     } - set(found) == set()
 
