@@ -9,6 +9,8 @@ import re
 import sys
 from pathlib import Path
 
+from mutants.__main__ import TESTS as MUTATED
+
 from gates import imports
 from gates.part import ROOT
 
@@ -100,6 +102,12 @@ def upward(files: list[Path], plugins: Path = PLUGINS) -> list[str]:
 def test_every_folder_has_a_level() -> None:
     known = {name for names in LEVELS for name in names} | set(STANDALONE)
     assert {folder_of(path) for path in FILES} - {"__init__"} == known
+
+
+def test_the_folders_of_the_tests_are_those_of_the_product() -> None:
+    roots = (ROOT / "tests" / "unit" / "module_utils", ROOT / "tests" / "simulation")
+    folders = {str(path.parent.relative_to(root)) for root in roots for path in root.rglob("*.py")}
+    assert [each for each in sorted({*folders, *MUTATED}) if not (UTILS / each).is_dir()] == []
 
 
 def test_folders_import_only_from_lower_levels() -> None:

@@ -31,17 +31,17 @@ UTILS = Path("plugins/module_utils")
 WORK = ROOT / ".cache" / "mutants"
 # Folders whose errors can cost data, and the tests that know them best, those of the folder first.
 TESTS = {
-    "workloads": ("workloads", "standby"),
-    "files": ("workloads", "standby"),
-    "old_data": ("workloads", "standby", "reconcile"),
-    "standby": ("standby", "failover"),
-    "migration": ("migration", "workloads", "standby"),
-    "failover": ("failover", "standby"),
-    "leases": ("leases",),
-    "guard": ("leases",),
-    "transfer": ("migration",),
+    "workloads": ("workloads", "data/standby"),
+    "lib/files": ("workloads", "data/standby"),
+    "data/old": ("workloads", "data/standby", "runner/reconcile"),
+    "data/standby": ("data/standby", "failover"),
+    "moves/migration": ("moves/migration", "workloads", "data/standby"),
+    "failover": ("failover", "data/standby"),
+    "cluster/leases": ("cluster/leases",),
+    "guard": ("cluster/leases",),
+    "data/transfer": ("moves/migration",),
 }
-_MORE_TESTS = ["tests/contract", "tests/simulation/cli/test_data.py", "tests/simulation/replacement", "tests/simulation/test_seeds.py"]
+_MORE_TESTS = ["tests/contract", "tests/simulation/cli/test_data.py", "tests/simulation/moves/replacement", "tests/simulation/test_seeds.py"]
 _ISOLATED = "mount -t tmpfs tmpfs /run && ip link set lo up && \"$@\"; exit $?"
 # An error that the tests do not notice in this CPU time counts as unnoticed. After four times as long, they count as never ending.
 _BUDGET_S = 90
@@ -97,8 +97,10 @@ def _reaching(errors: list[tuple[Path, Planted]]) -> list[Test]:
 
 def _noticed(path: Path, planted: Planted, tests: list[Test], work: Path) -> tuple[bool, str]:
     """(whether a test fails with an error, which one or how many have passed)."""
+    folder = next(each for each in TESTS if path.is_relative_to(UTILS / each))
+
     def order(test: Test) -> float:
-        return test[1] * (1 if any(f"/{each}/" in test[0] for each in (path.parts[2], *TESTS[path.parts[2]])) else 4)
+        return test[1] * (1 if any(f"/{each}/" in test[0] for each in (folder, *TESTS[folder])) else 4)
 
     reaching = sorted((each for each in tests if f"{path}:{planted.line}" in each[2]), key=order)
     chosen = [each[0] for each, before_s in zip(reaching, accumulate((each[1] for each in reaching), initial=0), strict=False) if before_s < _BUDGET_S]

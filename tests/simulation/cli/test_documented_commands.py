@@ -19,7 +19,7 @@ from simulator.live_fleet import LiveFleet
 NOT_RUN = {'events -f', 'compose', 'use-copy', 'take-back', 'delete-data', 'accept-data', 'release', 'start'}
 # The pages share one fleet, in which shop runs once. test_actions.py runs this command.
 NOT_RUN.add('scale')
-# tests/simulation/history/test_commands.py runs these.
+# tests/simulation/data/history/test_commands.py runs these.
 NOT_RUN.update(('backup', 'restore', 'rollback', 'password --offsite'))
 # It needs an operation. tests/simulation/operations/test_following.py runs it.
 NOT_RUN.add('operations --wait')

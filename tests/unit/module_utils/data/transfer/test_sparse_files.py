@@ -13,7 +13,7 @@ import shutil
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer import data_server
 
-from unit.module_utils.transfer.conftest import MOVE, TARGET
+from unit.module_utils.data.transfer.conftest import MOVE, TARGET
 
 MIB = 1 << 20
 NAME = "one file.db"

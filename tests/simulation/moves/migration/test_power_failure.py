@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The source of a move loses its power, and boots while the ring is out of reach.
 
-Its records survive that, as tests/unit/module_utils/files/test_records.py shows.
+Its records survive that, as tests/unit/module_utils/lib/files/test_records.py shows.
 """
 
 from __future__ import annotations

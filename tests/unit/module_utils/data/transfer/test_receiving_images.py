@@ -19,7 +19,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRo
 from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.forced_command import main
 from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.ssh import SshTransfer
 
-from unit.module_utils.transfer.conftest import MOVE
+from unit.module_utils.data.transfer.conftest import MOVE
 
 IMAGE = b'layers'
 SHA256 = hashlib.sha256(IMAGE).hexdigest()

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from simulation.restarts.test_policies import STANDBY, WORKER, adopted, problems, reboot, run, run_db, state
+from simulation.runner.test_policies import STANDBY, WORKER, adopted, problems, reboot, run, run_db, state
 from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.exclusive import cut_off, power_off
 

@@ -17,7 +17,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.rpc.client import i
 from simulator.fixtures.variants import variants
 from simulator.fleet import Fleet
 
-HOST_INFO = pathlib.Path(__file__).resolve().parents[3] / 'plugins' / 'modules' / 'host_info.py'
+HOST_INFO = pathlib.Path(__file__).resolve().parents[4] / 'plugins' / 'modules' / 'host_info.py'
 LOST_AFTER_S = 5.0
 # Seconds after suspect_after_s within which every host knows: one read without news, one probe, and the heartbeat that shares the result.
 FEW_CYCLES_S = 4.0

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from simulation.restarts.test_policies import STANDBY, WORKER, adopted, deployed, end, problems, reboot, returns_after, run_db, state
+from simulation.runner.test_policies import STANDBY, WORKER, adopted, deployed, end, problems, reboot, returns_after, run_db, state
 from simulator.fake_images import image_of
 from simulator.fixtures.adoption import set_state
 from simulator.fixtures.command_line import ringfleet

@@ -17,7 +17,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.cli.engine_link imp
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
 from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.ssh import SshTransfer
 
-from unit.module_utils.transfer.conftest import SSH, TARGET
+from unit.module_utils.data.transfer.conftest import SSH, TARGET
 
 RANDOM = os.urandom(3 << 20)
 

@@ -23,7 +23,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.ssh i
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.files import changes, mount_table
 from lab.disks import mounted_xfs
 
-from unit.module_utils.transfer.conftest import MOVE, TARGET
+from unit.module_utils.data.transfer.conftest import MOVE, TARGET
 
 
 @pytest.fixture

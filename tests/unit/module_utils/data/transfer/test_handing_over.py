@@ -17,7 +17,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer impor
 from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.data_server import DataServer
 from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.forced_command import SOCKET, main, relay
 
-from unit.module_utils.transfer.conftest import MOVE
+from unit.module_utils.data.transfer.conftest import MOVE
 
 RSYNC = 'data %s 0 rows --server -logDtpre.iLsfxCIvu --stats -@-1 --numeric-ids --inplace . ./' % MOVE
 

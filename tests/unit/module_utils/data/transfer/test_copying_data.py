@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
 from lab.engine import install_missing
 
-from unit.module_utils.transfer.conftest import MOVE, TARGET
+from unit.module_utils.data.transfer.conftest import MOVE, TARGET
 
 
 @pytest.fixture

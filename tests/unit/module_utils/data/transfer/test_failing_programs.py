@@ -15,7 +15,7 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, SameSource, TransferTimeout
 from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.ssh import SshTransfer
 
-from unit.module_utils.transfer.conftest import MOVE, TARGET
+from unit.module_utils.data.transfer.conftest import MOVE, TARGET
 
 TWO_ERRORS = 'echo first >&2; echo last >&2; '
 

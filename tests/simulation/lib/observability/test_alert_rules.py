@@ -16,7 +16,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.errors import Store
 from prometheus_client.parser import text_string_to_metric_families
 from simulator.fixtures.host_down import add_pinned_and_stopped, coordinator_of, die, fleet_of
 
-DOCS = pathlib.Path(__file__).resolve().parents[3] / 'docs'
+DOCS = pathlib.Path(__file__).resolve().parents[4] / 'docs'
 RULES = yaml.safe_load((DOCS / 'monitoring' / 'alerts.yml').read_text(encoding='utf-8'))
 ALERTS = [rule for group in RULES['groups'] for rule in group['rules']]
 PANELS = json.loads((DOCS / 'monitoring' / 'grafana.json').read_text(encoding='utf-8'))['panels']
