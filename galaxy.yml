@@ -30,6 +30,7 @@ build_ignore:
   - .gitignore
   - .hypothesis
   - .pytest_cache
+  - .python-version
   - .yamllint
   - Makefile
   - changelogs/.plugin-cache.yaml

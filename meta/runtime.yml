@@ -1,6 +1,6 @@
 ---
 # What the gates run with, and nothing older.
-requires_ansible: ">=2.19.0"
+requires_ansible: ">=2.22.0"
 plugin_routing:
   modules:
     # Former names, which playbooks still use.

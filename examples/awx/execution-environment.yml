@@ -4,13 +4,13 @@
 version: 3
 images:
   base_image:
-    name: quay.io/centos/centos:stream9
+    name: quay.io/centos/centos:stream10
 dependencies:
   python_interpreter:
-    package_system: python3.11
-    python_path: /usr/bin/python3.11
+    package_system: python3.14
+    python_path: /usr/bin/python3.14
   ansible_core:
-    package_pip: ansible-core>=2.19,<2.20
+    package_pip: ansible-core>=2.22,<2.23
   ansible_runner:
     package_pip: ansible-runner>=2.4
   galaxy: collections/requirements.yml

@@ -50,7 +50,7 @@ from ansible.errors import AnsibleError
 from ansible_collections.ringfleet.core.plugins.plugin_utils import archives, certificates, trust
 
 # requires_ansible in meta/runtime.yml only makes Ansible warn.
-OLDEST_ANSIBLE = "2.19"
+OLDEST_ANSIBLE = "2.22"
 
 
 def _series(version: str) -> list[int]:

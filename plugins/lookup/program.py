@@ -40,7 +40,7 @@ options:
 EXAMPLES = r"""
 - name: Show the path of the archive
   ansible.builtin.debug:
-    msg: "{{ lookup('ringfleet.core.program', python=checked.python, architecture=checked.architecture, packages=['docker==7.1.0']).path }}"
+    msg: "{{ lookup('ringfleet.core.program', python=checked.python, architecture=checked.architecture, packages=['docker==7.2.0']).path }}"
 """
 
 RETURN = r"""

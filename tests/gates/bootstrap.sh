@@ -26,32 +26,23 @@ apt_install() {
         { tail -n 20 .cache/apt.log >&2; exit 1; }
 }
 
-# Prints the first Python 3.11 or newer that starts. A version manager may have shims for versions that are not installed.
-# Debian's own comes first: it is built with profile-guided optimisation, and runs the simulator a quarter faster than a plain build.
-find_python() {
-    for candidate in ${PYTHON:-/usr/bin/python3 python3.11 python3.12 python3.13 python3}; do
-        if "$candidate" -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2> /dev/null; then
-            echo "$candidate"
-            return
-        fi
-    done
-}
+# The Cassandra driver has no build for a newer Python. A version manager may have shims for versions that are not installed.
+series=$(cat .python-version)
+python=${PYTHON:-python$series}
+"$python" -c "import sys; sys.exit(not sys.version.startswith('$series.'))" 2> /dev/null ||
+    { say "Python $series was not found. Install it, for example with 'uv python install $series', or set PYTHON to its path."; exit 1; }
 
 purpose=${1:-tests}
-programs="git:git rsync:rsync mmdebstrap:mmdebstrap ssh-keygen:openssh-client java:openjdk-17-jdk-headless mvn:maven"
+programs="git:git rsync:rsync mmdebstrap:mmdebstrap ssh-keygen:openssh-client java:default-jdk-headless mvn:maven"
 [ "$purpose" = demo ] || programs="$programs chromium-headless-shell:chromium-headless-shell mkfs.xfs:xfsprogs mkfs.ext4:e2fsprogs fence_dummy:fence-agents
     nft:nftables conntrack:conntrack wg:wireguard-tools wireguard-go:wireguard-go coreutils:rust-coreutils faketime:faketime"
 missing=""
 for pair in $programs; do
     command -v "${pair%%:*}" > /dev/null || missing="$missing ${pair#*:}"
 done
-python=$(find_python)
-[ -n "$python" ] || missing="$missing python3"
 # shellcheck disable=SC2086 # a list of packages
 [ -z "$missing" ] || apt_install $missing
-python=$(find_python)
-[ -n "$python" ] || { say "Python 3.11 or newer was not found. Set PYTHON to its path."; exit 1; }
-"$python" -c 'import ensurepip, venv' 2> /dev/null || apt_install python3-venv
+"$python" -c 'import ensurepip, venv' 2> /dev/null || apt_install "python$series-venv"
 
 # A test that needs an image waits for its lock, and builds the image again if this build has failed.
 case $purpose in

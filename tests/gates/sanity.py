@@ -16,9 +16,9 @@ from gates.part import CACHE, ROOT, IDLE_MINUTES, Log, Outcome
 
 STAGE = CACHE / "stage" / "ansible_collections" / "ringfleet" / "core"
 HOME = CACHE / "ansible-test-home"
-# The version of pip that ansible-test of ansible-core 2.19 installs in its environments.
-PIP = "24.2"
-# If fewer tests run, ansible-test did not recognise the copy as a collection. ansible-core 2.19 has 24.
+# The version of pip that ansible-test of the pinned ansible-core installs in its environments.
+PIP = "25.2"
+# If fewer tests run, ansible-test did not recognise the copy as a collection.
 AT_LEAST = 20
 
 _GET_PIP = '''\

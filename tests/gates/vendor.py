@@ -16,7 +16,7 @@ import zipfile
 from pathlib import Path
 
 # The release that matches the pinned ansible-core.
-WHEEL = "ansible==12.3.0"
+WHEEL = "ansible==15.1.0"
 COLLECTIONS = ("community/docker", "community/library_inventory_filtering_v1")
 ROOT = Path(__file__).resolve().parents[2]
 VENDOR = ROOT / ".cache" / "vendor"

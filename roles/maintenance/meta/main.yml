@@ -5,7 +5,7 @@ galaxy_info:
   author: The ringfleet.core authors
   description: Upgrades, reboots and balances a running fleet
   license: GPL-3.0-or-later
-  min_ansible_version: "2.19"
+  min_ansible_version: "2.22"
   platforms:
     - name: Debian
       versions:

@@ -44,23 +44,23 @@ member_watcher_memory_max: 256M
 
 member_packages:
   - cassandra-driver==3.30.1
-  - certifi==2026.10.18
+  - certifi==2026.10.19.post1
   - cffi==2.1.1
-  - charset-normalizer==3.5.2
+  - charset-normalizer==3.5.3
   - click==8.5.1
-  - cryptography==50.0.2
+  - cryptography==51.0.1
   - Deprecated==1.3.1
-  - docker==7.1.0
+  - docker==7.2.0
   - geomet==1.1.0
-  - idna==3.20
-  - prometheus_client==0.26.0
+  - idna==3.22
+  - prometheus_client==0.27.0
   - pycparser==3.11
-  - PyYAML==6.0.3
+  - PyYAML==6.0.5
   - requests==2.34.2
-  - urllib3==2.8.0
+  - urllib3==2.8.1
   - wrapt==2.5.2
 member_notify_packages:
-  - apprise==2.4.0
+  - apprise==2.5.1
   - Markdown==3.10.3
   - oauthlib==4.0.1
   - requests-oauthlib==2.0.0

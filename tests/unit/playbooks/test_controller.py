@@ -29,7 +29,7 @@ def without_pip(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(sys, "prefix", sys.base_prefix)
 
 
-@pytest.mark.parametrize(("version", "refused"), [("2.9.27", True), ("2.18.9", True), ("2.19.0", False), ("2.20.0rc1", False)])
+@pytest.mark.parametrize(("version", "refused"), [("2.9.27", True), ("2.21.9", True), ("2.22.0", False), ("2.23.0rc1", False)])
 def test_an_old_ansible_is_refused(monkeypatch: pytest.MonkeyPatch, version: str, refused: bool) -> None:
     monkeypatch.setattr(release, "__version__", version)
     required = yaml.safe_load((ROOT / "meta" / "runtime.yml").read_text(encoding="utf-8"))["requires_ansible"]
