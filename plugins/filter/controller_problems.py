@@ -63,7 +63,7 @@ def controller_problems(installs: bool, wheels: object = "", cache: object = "")
         # The new installation brings its own cryptography and pip.
         return [
             f"The controller has ansible-core {release.__version__}, "
-            f"but needs {OLDEST_ANSIBLE} or newer. With Python 3.11 or newer, run: "
+            f"but needs {OLDEST_ANSIBLE} or newer. With Python 3.13 or newer, run: "
             f"sudo apt install pipx && pipx install --force 'ansible-core>={OLDEST_ANSIBLE}'. "
             "Then use ~/.local/bin/ansible-playbook"
         ]

@@ -43,7 +43,7 @@ def _compare(hosts: list[str]) -> list[str]:
     ours, theirs = _ringfleet(hosts, image), _swarm(hosts, image)
     for name, figures in (("ringfleet", ours), ("Swarm", theirs)):
         print(f"  {name} scales in {' '.join(f'{each:.2f}' for each in figures[0])} s, with {sum(figures[1]):.0f} failed requests in all", flush=True)
-    return list(map(swarm.compared, FIGURES, ours, theirs))
+    return list(map(swarm.compared, FIGURES, ours, theirs, strict=True))
 
 
 def _measure(hosts: list[str], version: int, command: Callable[[int], object], argument: int) -> list[float]:
