@@ -35,10 +35,10 @@ def rewired(part, **others):
     return made
 
 
-def ledger_of(host, store, files, workloads, clock, row_of_host=lambda _host: None, has_older=lambda _version: False):
+def ledger_of(host, store, files, workloads, clock, row_of_host=lambda _host: None):
     """The Ledger of a host without a watcher. :param row_of_host: as Membership.of."""
     numbers = itertools.count(1)
-    return Ledger(host, store, Observer(files, workloads.data, clock), SimpleNamespace(of=row_of_host), has_older,
+    return Ledger(host, store, Observer(files, workloads.data, clock), SimpleNamespace(of=row_of_host),
                   lambda: f"{host}-{clock.wall()}-{next(numbers)}", threading.Lock)
 
 

@@ -32,8 +32,6 @@ from .holdings import Holdings
 from .observer import Observer
 from .verdict import Kind, Known, Verdict, judge
 
-# The first version that writes the ledger.
-SINCE = '1.8.0'
 _KEY = 'data of '
 # Old data that was left more moves ago stays until a person deletes it.
 _LONGEST_HISTORY = 100
@@ -62,19 +60,16 @@ class Ledger:
     ``containers`` are its inspected containers. Unless a method says otherwise, it raises
     StoreError without the ring, and FilesError if the Holding cannot be written.
 
-    :param has_older: whether a host runs an older version than the one given.
     :param new_lock: returns a new lock.
     """
 
     def __init__(self, host: str, store: Store, observer: Observer, members: Members,
-                 has_older: Callable[[str], bool], new_id: Callable[[], str],
-                 new_lock: Callable[[], Lock]) -> None:
+                 new_id: Callable[[], str], new_lock: Callable[[], Lock]) -> None:
         self._host = host
         self._store = store
         self.observer = observer
         self.holdings: Holdings = observer.holdings
         self._members = members
-        self._has_older = has_older
         self._new_id = new_id
         self._new_lock = new_lock
         self._locks: dict[str, Lock] = {}
@@ -264,7 +259,7 @@ class Ledger:
 
     def holder(self, name: str) -> str:
         """The member that has the data of an application, or ''."""
-        return '' if self._has_older(SINCE) else self._holder_of(self.entry(name))
+        return self._holder_of(self.entry(name))
 
     def dismiss(self, name: str, hosts: Iterable[str]) -> None:
         """These hosts have no writes that a person still needs to hear about."""
@@ -301,7 +296,7 @@ class Ledger:
         is_last_host = row is not None and (row.owner or row.previous) == self._host
         known = Known(entry, copies, self._holder_of(entry) if entry.host != self._host else '',
                       is_last_host, row.instance if is_last_host and row.moved_for else '',
-                      not self._has_older(SINCE), entry.host == self._host and bool(entry.parts))
+                      entry.host == self._host and bool(entry.parts))
         return _Read(known, stored, row)
 
     def _read_if_possible(self, name: str) -> Known | None:

@@ -57,8 +57,7 @@ class Known:
 
     ``holder``: another member that has the data of the entry, or ''. ``is_holder``: this host has
     it. ``is_last_host``: it owns the application, or did so until that was removed. ``moved``: the
-    id of the copy that a move has brought here, or ''. ``is_binding``: false while an older host
-    may move data without a note in the ledger.
+    id of the copy that a move has brought here, or ''.
     """
 
     entry: Entry = Entry()
@@ -66,7 +65,6 @@ class Known:
     holder: str = ''
     is_last_host: bool = False
     moved: str = ''
-    is_binding: bool = True
     is_holder: bool = False
 
 
@@ -194,7 +192,7 @@ def _compare(found: Found, holding: Holding | None, known: Known) -> Verdict:
         is_unrecorded = known.moved == found.instance and not (found.holding or known.is_holder)
         identity = copied if copied and is_unrecorded else found.instance
         parts = tuple(part for part, place in (found.used or {}).items() if place.is_lasting)
-    holder = known.holder if known.is_binding else ''
+    holder = known.holder
     # Its last host knows best what older versions have done with the data.
     is_upgraded = holding is not None and not holding.generation and holding.number is None
     is_held = holder and identity != entry.identity and not set(parts).isdisjoint(entry.parts)
@@ -216,7 +214,7 @@ def _compare(found: Found, holding: Holding | None, known: Known) -> Verdict:
 
 def _is_rolled_back(holding: Holding | None, known: Known) -> bool:
     """Whether the entry names this host with a generation that it does not know."""
-    if not (known.is_holder and known.is_binding):
+    if not known.is_holder:
         return False
     if holding is None:
         return True
@@ -227,7 +225,7 @@ def _is_rolled_back(holding: Holding | None, known: Known) -> bool:
 def _is_outdated(holding: Holding, known: Known) -> bool:
     """Whether newer data exists than a Holding that is not the generation of the entry."""
     copies, number = known.copies.hosts.values(), holding.number
-    if not known.is_binding or number is not None and number > known.entry.number:
+    if number is not None and number > known.entry.number:
         return False
     if number is None and known.is_last_host:
         # It has just arrived, unless this host was rolled back to that moment.

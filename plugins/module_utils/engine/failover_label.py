@@ -17,7 +17,6 @@ from ..notation import word
 from .labels import is_exclusive, says_exclusive, standby_s
 
 MODES = MANUAL, WAIT, FAST, IMMEDIATE = 'manual', 'wait', 'fast', 'immediate'
-SINCE = '1.15.0'
 Labels = Mapping[str, str]
 
 
@@ -36,11 +35,10 @@ def asked(labels: Labels) -> str:
     return str(word(labels.get(LABEL_STANDBY_FAILOVER, WAIT)))
 
 
-def choose(labels: Labels, hazard: str = '', older_hosts: str = '') -> Choice:
+def choose(labels: Labels, hazard: str = '') -> Choice:
     """The mode that counts.
 
     :param hazard: why the application must not run twice, or ''.
-    :param older_hosts: the names of those that do not know the label, or ''.
     """
     mode, keeps_lease = asked(labels), says_exclusive(labels)
     if not standby_s(labels):
@@ -51,9 +49,6 @@ def choose(labels: Labels, hazard: str = '', older_hosts: str = '') -> Choice:
     if mode == IMMEDIATE and (hazard or keeps_lease):
         hazard = hazard or 'it has the label %s' % LABEL_EXCLUSIVE
         return Choice(WAIT, True, '%s, and must not run twice' % hazard, 'Use %s' % FAST)
-    if mode != WAIT and older_hosts:
-        return Choice(WAIT, True, 'not all hosts are known to have version %s' % SINCE,
-                      'Upgrade or remove %s' % older_hosts)
     return Choice(mode, keeps_lease or mode in (WAIT, FAST))
 
 

@@ -19,7 +19,6 @@ from ..cluster.load.engine_watch import EngineWatch
 from ..cluster.locks.lock import lock_of
 from ..cluster.membership import Membership
 from ..cluster.scheduler.evacuate import pinned
-from ..cluster.versions import HostVersions
 from ..lib.clock import Clock
 from ..lib.problems import kinds
 from ..lib.problems.problem import Problem
@@ -32,15 +31,12 @@ from ..store.interface import Store
 from .pending import UNDER_WAY
 from .reschedule import Rescheduler
 
-# The first version whose targets wait until the living source has blocked its own copy.
-_SINCE = '1.3.0'
-
 
 class DeadDocker:
     """The workloads of one host while Docker does not answer there."""
 
     def __init__(self, *, arming: Arming, clock: Clock, engine_watch: EngineWatch,
-                 giving_away: GivingAway, host: str, host_versions: HostVersions,
+                 giving_away: GivingAway, host: str,
                  members: Membership, placing: Rescheduler, settings: Settings, store: Store,
                  without_docker: WithoutDocker) -> None:
         self._arming = arming
@@ -48,7 +44,6 @@ class DeadDocker:
         self._engine_watch = engine_watch
         self._giving_away = giving_away
         self._host = host
-        self._host_versions = host_versions
         self._members = members
         self._settings = settings
         self._store = store
@@ -91,8 +86,6 @@ class DeadDocker:
         away_s = self._members.maintenance_left_s(own)
         if away_s:
             return '%s is away for %s more' % (self._host, age(away_s))
-        if not self._host_versions.all_have(_SINCE):
-            return 'not all hosts have version %s of ringfleet' % _SINCE
         return str(self._arming.not_armed_reason())
 
     def _why_it_stays(self, row: WorkloadRow) -> str:

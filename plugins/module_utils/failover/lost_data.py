@@ -17,7 +17,6 @@ from ..cluster.arming import Arming
 from ..cluster.last_pass import LastPass
 from ..cluster.locks.lock import lock_of
 from ..cluster.membership import Membership
-from ..cluster.versions import HostVersions
 from ..errors import RingfleetError
 from ..lib.clock import Clock
 from ..lib.problems import kinds
@@ -30,8 +29,6 @@ from ..runner.stops import Stops
 from ..settings import Settings
 from .reschedule import Rescheduler
 
-# The first version whose targets wait until the living source has blocked its own copy.
-_SINCE = '1.2.0'
 # Even without a delay. Docker's events about a stop or removal may still be on their way.
 _LEAST_S = 5.0
 # After a boot, disks may be mounted this late.
@@ -42,14 +39,13 @@ class LostData:
     """The workloads of one host that wait for a failover because their data is gone."""
 
     def __init__(self, *, arming: Arming, clock: Clock, giving_away: GivingAway, host: str,
-                 host_versions: HostVersions, last_pass: LastPass, log: Logger, members: Membership,
+                 last_pass: LastPass, log: Logger, members: Membership,
                  placing: Rescheduler, reconciler: Reconciler, settings: Settings,
                  stops: Stops) -> None:
         self._arming = arming
         self._clock = clock
         self._giving_away = giving_away
         self._host = host
-        self._host_versions = host_versions
         self._last_pass = last_pass
         self._log = log
         self._members = members
@@ -103,7 +99,7 @@ class LostData:
 
     def _is_armed(self) -> bool:
         """Whether workloads may leave. In maintenance, a person may be working on the disks."""
-        if self._arming.known_not_armed_reason() or not self._host_versions.all_have(_SINCE):
+        if self._arming.known_not_armed_reason():
             return False
         return not self._members.maintenance_left_s(self._members.of(self._host))
 

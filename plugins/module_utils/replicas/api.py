@@ -12,7 +12,6 @@ from typing import Any
 from ..cluster.locks.lock import lock_of
 from ..cluster.lookups import Lookups
 from ..cluster.spec_store import kept
-from ..cluster.versions import HostVersions
 from ..engine.labels import replicas_of
 from ..errors import ScaleRefused
 from ..lib.clock import Clock
@@ -32,12 +31,11 @@ from .replica_set import DEPLOYED, HELD, OUT_OF_SERVICE, RESTARTED, ReplicaSet
 class ReplicaApi:
     """Any member answers."""
 
-    def __init__(self, replicas: Replicas, *, clock: Clock, host: str, host_versions: HostVersions,
+    def __init__(self, replicas: Replicas, *, clock: Clock, host: str,
                  hurry: Hurry, key: bytes, lookups: Lookups,
                  new_coordinator: Callable[[str], Coordinator], store: Store) -> None:
         self._clock = clock
         self._host = host
-        self._host_versions = host_versions
         self._hurry = hurry
         self._key = key
         self._lookups = lookups
@@ -107,9 +105,6 @@ class ReplicaApi:
                 raise ScaleRefused('is %s' % lock, 'Wait until the lock ends, or release it.')
             if not wanted:
                 raise ScaleRefused('has no replicas', 'Stop or remove it with Docker.')
-            if not self._host_versions.all_have(versions.SINCE):
-                raise ScaleRefused('cannot have replicas before all hosts have ringfleet %s'
-                                   % versions.SINCE, 'Run the playbook upgrade.')
             reasons = self._lookups.reasons_of(row)
             if reasons or spec is None:
                 raise ScaleRefused('cannot run on other hosts: %s' % (

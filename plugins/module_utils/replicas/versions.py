@@ -23,8 +23,6 @@ from ..workloads.pinned import is_pinned
 from ..workloads.mounts import needed_files
 from ..workloads.workloads import Workloads
 
-# The first version of ringfleet that knows replicas.
-SINCE = '1.3.0'
 OWN_PROJECT = ('Put the service with the data into a Compose project of its own, and attach both '
                'projects to one external network: the replicas then reach it by name. If the '
                'data is only a cache, use the label ringfleet.volumes=empty.')

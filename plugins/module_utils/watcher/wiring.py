@@ -65,7 +65,6 @@ from ..cluster.scheduler.decision_log import DecisionLog
 from ..cluster.scheduler.placement_labels import without_effect
 from ..cluster.snapshot import Snapshot
 from ..cluster.standby_copies import StandbyCopies
-from ..cluster.versions import HostVersions
 from ..cluster.workload_status import OURS
 from ..data.api import DataApi
 from ..data.full_disks import FullDisks
@@ -286,8 +285,6 @@ _RARELY_S = 3600.0
 # was lost twice.
 _LOST_HINT_S = 3.0
 _LEASE_S = 0.25
-# The first versions with the tunnel and shared networks, and with pulls of images without a name.
-_NETWORKS_SINCE, _WITHOUT_NAME_SINCE = '1.3.0', '1.7.0'
 
 
 class Watcher:
@@ -299,7 +296,6 @@ class Watcher:
     # The parts to which lambdas refer before they are built.
     applications: Applications
     failover: FailoverController
-    host_versions: HostVersions
     mesh: Mesh
     migrations: MigrationController
     missing: MissingWorkloads
@@ -421,8 +417,6 @@ class Watcher:
             self._probes, clock=self.clock, detector=self.detector, heartbeats=self.heartbeats,
             hints=self.hints, host=self.host, hurry=self.hurry, members=self.members,
             routes=self.routes, settings=self.settings)
-        self.host_versions = HostVersions(
-            heartbeats=self.heartbeats, host=self.host, members=self.members)
         self.arming = Arming(self.host, self.store, self.members, self.config, self.detector)
         ports = Ports(
             canonical(self.settings.address), self.settings.storage_port, self.settings.native_port)
@@ -486,7 +480,7 @@ class Watcher:
         self.surroundings = Surroundings(
             outside.local_host, passed_on=lambda: self.mesh.passed_on(),
             not_passed_on=lambda: self.mesh.not_passed_on(), clock=self.clock, hints=self.hints,
-            host=self.host, host_versions=self.host_versions, last_pass=self.last_pass, me=self.me,
+            host=self.host, last_pass=self.last_pass, me=self.me,
             members=self.members, records=self.records, settings=self.settings, store=self.store,
             workloads=self.workloads)
         self.claims = Claims(
@@ -543,7 +537,7 @@ class Watcher:
         self.streamer = Streamer(
             Sources(
                 clock=self.clock, disk=outside.disk, engine=self.engine,
-                host_versions=self.host_versions, key=self.key, log=self.log, new_id=self.new_id,
+                key=self.key, log=self.log, new_id=self.new_id,
                 records=self.records, store=self.store),
             backups=lambda: self.standby.backups(), clock=self.clock, last_pass=self.last_pass,
             log=self.log, store=self.store, transfer=self.transfer)
@@ -551,7 +545,7 @@ class Watcher:
     def _build_data(self, outside: Outside) -> None:
         self.ledger = Ledger(
             self.host, self.store, Observer(self.records, self.workloads.data, self.clock),
-            self.members, self.host_versions.has_older, self.new_id, self.new_lock)
+            self.members, self.new_id, self.new_lock)
         self.upkeep = Upkeep(self.host, self.ledger, self.workloads.data, self.last_pass,
                              lambda name, at: self.standby.flushed_before(name, at),
                              self.streamer.shipped)
@@ -573,7 +567,7 @@ class Watcher:
         self.version_reader = VersionReader(self.engine, self.records)
         self.timelines = Timelines(
             lock=self.new_lock(), clock=self.clock, host=self.host, new_id=self.new_id,
-            host_versions=self.host_versions, records=self.records, store=self.store)
+            records=self.records, store=self.store)
         self.standings = Standings(self.records, self.clock, self.new_lock())
         self.recorder = VersionRecorder(
             is_unproven=self.standings.is_unproven,
@@ -590,18 +584,18 @@ class Watcher:
                 outside.freezer, outside.cgroups, clock=self.clock, engine=self.engine,
                 records=self.records, settings=self.settings, workloads=self.workloads),
             clock=self.clock, detector=self.detector, engine=self.engine, for_each=self.for_each,
-            host=self.host, host_versions=self.host_versions, key=self.key,
+            host=self.host, key=self.key,
             last_pass=self.last_pass, ledger=self.ledger, log=self.log, members=self.members,
             pausing=self.pausing, records=self.records, sender=self.sender, settings=self.settings,
             store=self.store, workloads=self.workloads)
         self.moved_data = MovedData(
             open_moves=lambda: self.migrations.open, host=self.host,
-            host_versions=self.host_versions, hurry=self.hurry, last_pass=self.last_pass,
+            hurry=self.hurry, last_pass=self.last_pass,
             ledger=self.ledger, log=self.log, members=self.members, settings=self.settings,
             store=self.store, workloads=self.workloads)
         self.deletion = ProvenDeletion(
             plan_of_move=lambda ident: readable_plan(self.store.move(ident)), clock=self.clock,
-            engine=self.engine, host=self.host, host_versions=self.host_versions,
+            engine=self.engine, host=self.host,
             ledger=self.ledger, log=self.log, new_id=self.new_id, received=self.received,
             records=self.records, replica_check=self.replica_check, settings=self.settings,
             store=self.store, workloads=self.workloads)
@@ -641,7 +635,7 @@ class Watcher:
             records=self.records)
         self.auditor = Auditor(
             outside.restic, self.offsite, access=self.access, catalogue=self.catalogue,
-            clock=self.clock, host=self.host, host_versions=self.host_versions, log=self.log,
+            clock=self.clock, host=self.host, log=self.log,
             records=self.records, transfer=self.transfer)
         self.shelf = Shelf(
             trials=lambda: self.trials.results(), access=self.access, holds=self.holds,
@@ -653,7 +647,7 @@ class Watcher:
             settings=self.settings, transfer=self.transfer, clock=self.clock)
         self.replenisher = Replenisher(
             self.keeper.writer, catalogue=self.catalogue, clock=self.clock, fetcher=self.fetcher,
-            host=self.host, host_versions=self.host_versions, last_pass=self.last_pass,
+            host=self.host, last_pass=self.last_pass,
             is_moving=self._is_moving, log=self.log, timelines=self.timelines,
             transfer=self.transfer)
         self.journal = Journal(self.records)
@@ -755,8 +749,7 @@ class Watcher:
             self.log)
         self.peer_pull = PeerPull(
             self.store, self.engine, self.clock, self.transfer, self.members.hosts,
-            lambda: self.detector.backups().get(self.host, ()), self.new_id, self.settings,
-            partial(self.host_versions.all_have, _WITHOUT_NAME_SINCE))
+            lambda: self.detector.backups().get(self.host, ()), self.new_id, self.settings)
         self.images = ImagePrefetcher(
             self.new_pool('images', 2),
             new_sender=lambda wanted: PrefetchSender(
@@ -770,7 +763,7 @@ class Watcher:
             members=self.members, settings=self.settings)
         self.replacements = Replacements(
             self.new_pool('replacements', 2), rival=lambda row: self.inspector.rival(row),
-            clock=self.clock, host=self.host, host_versions=self.host_versions, key=self.key,
+            clock=self.clock, host=self.host, key=self.key,
             last_pass=self.last_pass, log=self.log, members=self.members, new_id=self.new_id,
             records=self.records, start_gate=self.start_gate, store=self.store,
             workloads=self.workloads)
@@ -807,7 +800,7 @@ class Watcher:
         self.inspector = Inspector(
             self.store, self.workloads, self.clock, self.key, self.new_pool('inspections', 2),
             look_again, self.surroundings, self.ledger, self.recorder, self.host,
-            self.host_versions, MissingServices(self.records), self.records)
+            MissingServices(self.records), self.records)
         self.takeovers = Takeovers(
             self.store, self.workloads, self.clock, adoption, self.inspector, self.start_gate,
             self.stops, self.new_pool('takeovers', 4), self.host, look_again, self.log)
@@ -815,7 +808,7 @@ class Watcher:
             self.store, self.workloads, self.clock, adoption, self.inspector, self.start_gate,
             self.takeovers, self.stops, self.ledger, self.host, self.settings.recreate_s,
             self.last_pass, self._more_problems, lambda: self.runner.dependents(),
-            FailoverModes(self.store, self.host_versions),
+            FailoverModes(self.store),
             self.journal.switching, lambda: self.supervisor.deploying())
         self.runner = Runner(
             self.host, self.last_pass, self.workloads, self.starter, self.stops,
@@ -911,13 +904,13 @@ class Watcher:
             settings=self.settings, store=self.store, workloads=self.workloads)
         self.lost_data = LostData(
             placing=self._new_rescheduler(False), arming=self.arming, clock=self.clock,
-            giving_away=self.giving_away, host=self.host, host_versions=self.host_versions,
+            giving_away=self.giving_away, host=self.host,
             last_pass=self.last_pass, log=self.log, members=self.members,
             reconciler=self.reconciler, settings=self.settings, stops=self.stops)
         self.dead_docker = DeadDocker(
             placing=self._new_rescheduler(False), arming=self.arming, clock=self.clock,
             engine_watch=self.engine_watch, giving_away=self.giving_away, host=self.host,
-            host_versions=self.host_versions, members=self.members, settings=self.settings,
+            members=self.members, settings=self.settings,
             store=self.store, without_docker=self.without_docker)
         self.fence_agents = Agents(
             execute=outside.execute, fence=outside.fence, clock=self.clock, detector=self.detector,
@@ -953,7 +946,7 @@ class Watcher:
                 new_tour=lambda wait, facts, port: Tour(
                     wait, facts, port, api=self.api, config=self.config, detector=self.detector,
                     members=self.members, new_id=self.new_id, store=self.store),
-                arming=self.arming, host=self.host, host_versions=self.host_versions,
+                arming=self.arming, host=self.host,
                 lookups=self.lookups, members=self.members),
             arming=self.arming, clock=self.clock, engine_watch=self.engine_watch, host=self.host,
             last_pass=self.last_pass, log=self.log, lookups=self.lookups, new_id=self.new_id,
@@ -983,7 +976,7 @@ class Watcher:
             store=self.store, surroundings=self.surroundings, workloads=self.workloads)
         self.conversion = Conversion(
             note_plans=lambda: self.replicas.note_plans(), clock=self.clock, engine=self.engine,
-            host=self.host, host_versions=self.host_versions, key=self.key,
+            host=self.host, key=self.key,
             last_pass=self.last_pass, sets=self.sets, store=self.store,
             version_store=self.version_store, workloads=self.workloads)
         self.relocation = Relocation(
@@ -1061,7 +1054,7 @@ class Watcher:
             records=self.records, restorer=self.restorer, space=self.space, store=self.store)
         self.doubts = Doubts(self.catalogue, self.clock, self.timelines)
         self.arrivals = Arrivals(
-            fetcher=self.fetcher, host=self.host, host_versions=self.host_versions,
+            fetcher=self.fetcher, host=self.host,
             key=self.key, ledger=self.ledger, members=self.members,
             new_admission=self.new_admission, new_id=self.new_id, operations=self.operations,
             records=self.records, restorer=self.restorer, scheduler=self.scheduler,
@@ -1082,7 +1075,7 @@ class Watcher:
                 heartbeats=self.heartbeats, workloads=self.workloads),
             present=self.present,
             access=self.access, catalogue=self.catalogue, clock=self.clock, host=self.host,
-            host_versions=self.host_versions, hurry=self.hurry, key=self.key, ledger=self.ledger,
+            hurry=self.hurry, key=self.key, ledger=self.ledger,
             lookups=self.lookups, members=self.members, new_id=self.new_id,
             operations=self.operations, restorer=self.restorer, settings=self.settings,
             for_each=self.for_each, store=self.store, transfer=self.transfer, trials=self.trials)
@@ -1104,7 +1097,7 @@ class Watcher:
             standings=self.standings, store=self.store, timelines=self.timelines, way_back=way_back,
             pause_gate=self.pause_gate)
         self.supervisions = Supervisions(
-            clock=self.clock, host=self.host, host_versions=self.host_versions,
+            clock=self.clock, host=self.host,
             last_pass=self.last_pass, lock=self.new_lock(), lookout=lookout, new_id=self.new_id,
             operations=self.operations, policies=PolicyReader(self.records, self._outside.compose),
             rollback=self.rollback, sets=self.sets, standings=self.standings,
@@ -1145,7 +1138,7 @@ class Watcher:
             lookups=self.lookups, records=self.records, store=self.store, workloads=self.workloads)
         self.compose = ComposeApi(
             self.project_files, self.renewed, host=self.host,
-            host_versions=self.host_versions, key=self.key,
+            key=self.key,
             last_pass=self.last_pass, ledger=self.ledger, lookups=self.lookups,
             records=self.records, replicas=self.replicas, settings=self.settings, store=self.store,
             workloads=self.workloads)
@@ -1182,7 +1175,7 @@ class Watcher:
         self.notifier = notifier.Notifier(
             clock=self.clock, delivery=delivery, election=self.election, fleet=fleet,
             hook=self.hooks, host=self.host, journal=journal, new_id=self.new_id,
-            look=Surveyor(self.api, self.host_versions, self.members, self.routes,
+            look=Surveyor(self.api, self.members, self.routes,
                           self._uptime_s).look,
             reporter=Reporter(self.store, self.clock, self.ledger.entry))
         self.notify_api = NotifyApi(
@@ -1245,7 +1238,6 @@ class Watcher:
         every(
             2.0, 'writes',
             lambda: self.inspector.forget_writers(self.workloads.data.written.take()))
-        every(2.0, 'postponed inspections', self.inspector.notice_upgrade)
         every(2.0, 'unhealthy containers', only(self.unhealthy.run))
         aside(1.0, 'shared networks', only(self.shared_networks.run))
         if settings.virtual_ip and settings.docker_url:
@@ -1339,7 +1331,7 @@ class Watcher:
         register(
             MigrationApi(
                 clock=self.clock, decisions=self.decisions, for_each=self.for_each,
-                host_versions=self.host_versions, hurry=self.hurry, last_pass=self.last_pass,
+                hurry=self.hurry, last_pass=self.last_pass,
                 lookups=self.lookups, members=self.members, migrations=self.migrations,
                 new_id=self.new_id, scheduler=self.scheduler, settings=self.settings,
                 store=self.store))
@@ -1359,7 +1351,7 @@ class Watcher:
                 standby=self.standby, store=self.store, workloads=self.workloads))
         register(
             ReplicaApi(
-                self.replicas, clock=self.clock, host=self.host, host_versions=self.host_versions,
+                self.replicas, clock=self.clock, host=self.host,
                 hurry=self.hurry, key=self.key, lookups=self.lookups,
                 new_coordinator=self.new_coordinator, store=self.store))
         register(
@@ -1444,7 +1436,7 @@ class Watcher:
             lambda: self.reconciler.problems().values(),
             lambda: list(without_effect(self.last_pass.view.managed, self.members.hosts())),
             self.leases.problems, self.claims.problems, self.shared_networks.problems,
-            self._tunnel_problems, self.upkeep.problems, self.standby.changed.problems,
+            self.tunnel.problems, self.upkeep.problems, self.standby.changed.problems,
             lambda: self.standby.problems().values(), self.standby.unprotected,
             self.disks.problems, self.rehearsal.creations.problems, self.replicas.problems,
             self.dead_docker.problems, self.power.problems, self.renewed.problems,
@@ -1654,7 +1646,7 @@ class Watcher:
         return self.replicas.are_starting()
 
     def _connects_hosts(self) -> bool:
-        return bool(self.settings.tunnel_port) and self.host_versions.all_have(_NETWORKS_SINCE)
+        return bool(self.settings.tunnel_port)
 
     def _follow_tunnel(self) -> float:
         """With a new key, no packet passes until the other hosts know it."""
@@ -1663,11 +1655,6 @@ class Watcher:
         if before and self.tunnel.key not in ('', before):
             self.heartbeats.announce()
         return pause_s
-
-    def _tunnel_problems(self) -> list[Problem]:
-        found = list(self.tunnel.problems())
-        # During an upgrade, the others cannot answer yet.
-        return found if found and self.host_versions.all_have(_NETWORKS_SINCE) else []
 
     def _more_problems(self) -> dict[str, Problem]:
         return {**self.runner.problems(), **self.duplicates.problems(),

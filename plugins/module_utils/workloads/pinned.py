@@ -19,8 +19,6 @@ from .file_versions import is_below
 from .local_data import overlap
 from .mounts import FOR_DATA, Mounts, mounted_paths
 
-# Older versions take every stored request for that of an application that can move.
-SINCE = '1.12.0'
 _KEY = 'pinned'
 _OF_THE_HOST = (
     '/proc', '/sys', '/dev', '/run', '/boot', '/etc/docker', '/etc/group', '/etc/hostname',

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.watcher import wiring
 from simulator.fixtures.exclusive import power_off
 from simulator.fixtures.ledger import deploy, down, fleet_with_shop, move, problems, rows_of, runs
 
@@ -75,12 +74,3 @@ def test_the_placeholders_outlive_the_containers():
     fleet.run(200)
     deploy(fleet["h1"])
     assert not runs(fleet["h1"])
-
-
-def test_nothing_is_stopped_while_a_host_runs_an_older_version(fleet, monkeypatch):
-    monkeypatch.setattr(wiring, "VERSION", "1.7.0")
-    fleet["h3"].boot()
-    fleet.run(20)
-    deploy(fleet["h2"])
-    fleet.run(20)
-    assert (fleet.row("shop").owner, runs(fleet["h2"])) == ("h2", True)

@@ -242,13 +242,3 @@ def test_standby_copies_go_to_another_host() -> None:
     start_docker(fleet[backups[0]])
     fleet.run(20)
     assert fleet["h1"].watcher.detector.backups()["h1"] == backups
-
-
-def test_nothing_leaves_before_all_hosts_are_upgraded() -> None:
-    fleet = impatient(fleet_of(3))
-    fleet["h3"].watcher.heartbeats._version = "1.2.0"
-    fleet.run(5)
-    stop_docker(fleet["h1"])
-    fleet.run(WAIT_S + 30)
-    assert fleet.row("web").owner == "h1"
-    assert "not all hosts have version 1.3.0" in problems(fleet, "h2")

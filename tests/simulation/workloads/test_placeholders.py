@@ -9,7 +9,6 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
 from simulator.fixtures.project import assert_project_runs_once, states, up
 from simulator.fixtures.project_data import DATA, UPLOADS, VOLUME, fleet_with_data, read, write
-from simulator.fleet import Fleet
 
 MOVED = 'shop has moved to %s with its data'
 
@@ -148,18 +147,3 @@ def test_the_application_goes_on_with_old_data_as_the_manual_says(fleet):
     assert 'is in doubt' not in str(fleet['h1'].call('fleet.status')['problems'])
     assert_project_runs_once(fleet, DATA)
     assert (fleet.row('shop').owner, read(fleet['h1']), read(fleet['h2'])) == ('h1', ['row 1'] * 2, ['row 2'] * 2)
-
-
-def test_there_are_none_while_a_host_has_an_older_version():
-    fleet = Fleet()
-    fleet['h3'].watcher.heartbeats._version = '1.0.0'
-    write(fleet['h1'], 'row 1')
-    up(fleet['h1'], DATA)
-    fleet.run_until(lambda: fleet.row('shop') is not None)
-    fleet.run(10)
-    move(fleet, 'h1', 'h2')
-    fleet.run(65)
-    assert fleet['h1'].engine.volumes == {}
-    fleet['h3'].boot()
-    fleet.run(65)
-    assert set(fleet['h1'].engine.volumes) == {'shop_db'}

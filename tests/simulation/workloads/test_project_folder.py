@@ -158,9 +158,8 @@ def test_data_is_copied_even_if_its_project_folder_cannot_be(fleet: Fleet) -> No
     _copied(fleet)
 
 
-@pytest.mark.parametrize(("name", "value"), [("LARGEST_PROJECT", 1 << 20), ("_PROJECTS_SINCE", "99.0.0")])
-def test_backups_get_no_project_folder_that_is_too_large_or_new_to_them(fleet: Fleet, name: str, value: object, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(standby, name, value)
+def test_backups_get_no_project_folder_that_is_too_large(fleet: Fleet, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(standby, "LARGEST_PROJECT", 1 << 20)
     _copied(fleet)
     assert not [path for host in ("h2", "h3") for path in fleet[host].host_files.content if path.endswith("/film")]
 

@@ -11,7 +11,6 @@ from dataclasses import dataclass, field, replace
 from logging import Logger
 from typing import Any
 
-from ...cluster.versions import HostVersions
 from ...errors import HistoryError, RingfleetError
 from ...from_dict import FromDict
 from ...lib.backoff import Backoff
@@ -29,7 +28,6 @@ from .offsite import PREFIX, RESEND, OffsiteCopier, digest_of
 from .points import OFFSITE, in_order, point_in, tags_of
 from .repository import key_of
 from .restic import Restic
-from .timeline import SINCE
 
 SHARES = 12
 _HOUR_MS, _DAY_MS = 3600_000, 86400_000
@@ -65,7 +63,7 @@ class Auditor:
     """Works on the first host only. ``run`` needs a thread of its own."""
 
     def __init__(self, restic: Restic, offsite: OffsiteCopier, *, access: Access,
-                 catalogue: Catalogue, clock: Clock, host: str, host_versions: HostVersions,
+                 catalogue: Catalogue, clock: Clock, host: str,
                  log: Logger, records: HostFiles, transfer: SshTransfer) -> None:
         self._restic = restic
         self._offsite, self._repository = offsite, offsite.repository
@@ -73,7 +71,6 @@ class Auditor:
         self._catalogue = catalogue
         self._clock = clock
         self._host = host
-        self._host_versions = host_versions
         self._log = log
         self._transfer = transfer
         self._record = Record(records, 'offsite-audit')
@@ -210,7 +207,7 @@ class Auditor:
             self._note(due_at=now, all_at=now, reads_all=True)
 
     def _may_delete(self) -> bool:
-        return not (self._is_append_only() or self._host_versions.has_older(SINCE))
+        return not self._is_append_only()
 
     def _check(self) -> None:
         audit, where, tags = self._audit, self._repository.where(), self._repository.tags

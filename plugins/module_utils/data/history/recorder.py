@@ -165,7 +165,7 @@ class VersionRecorder:
             if (name, self._host) in owners:
                 self._removed.pop(name, None)
                 self._repeat_if_due(line)
-                if line.point.step and not line.point.branch and timelines.can_branch():
+                if line.point.step and not line.point.branch:
                     timelines.change(name, lambda same: same)
             elif name in owned:
                 self._forget(name)

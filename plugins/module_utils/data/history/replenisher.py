@@ -11,7 +11,6 @@ from logging import Logger
 
 from ...cluster.host_states import PARTING
 from ...cluster.last_pass import LastPass
-from ...cluster.versions import HostVersions
 from ...errors import HistoryError, RingfleetError
 from ...lib.backoff import Backoff
 from ...lib.clock import Clock
@@ -28,7 +27,6 @@ from .catalogue import Catalogue, History
 from .fetch import Fetcher
 from .placement import Gap
 from .points import OFFSITE
-from .timeline import SINCE
 from .timelines import Timelines
 from .space import MORE_ROOM
 from .writer import Writer
@@ -49,7 +47,7 @@ class Replenisher:
     """
 
     def __init__(self, writer: Writer, *, catalogue: Catalogue, clock: Clock, fetcher: Fetcher,
-                 host: str, host_versions: HostVersions, is_moving: Callable[[], bool],
+                 host: str, is_moving: Callable[[], bool],
                  last_pass: LastPass, log: Logger, timelines: Timelines,
                  transfer: SshTransfer) -> None:
         self._writer = writer
@@ -57,7 +55,6 @@ class Replenisher:
         self._clock = clock
         self._fetcher = fetcher
         self._host = host
-        self._host_versions = host_versions
         self._is_moving = is_moving
         self._last_pass = last_pass
         self._log = log
@@ -95,8 +92,6 @@ class Replenisher:
 
     def lost_with(self, host: str, must_answer: bool) -> str:
         """What the exit of a living host would cost, or ''. Asks all hosts."""
-        if self._host_versions.has_older(SINCE):
-            return ''
         history = self._catalogue.read()
         if must_answer and history.room and host not in history.room and (
                 not history.is_complete and (host in history.silent or history.is_pending)):
@@ -118,8 +113,7 @@ class Replenisher:
             self._steps, self._look_at = None, 0.0
 
     def _plan(self) -> Steps[None] | None:
-        if not self._writer.repository.is_listed or self._last_pass.last_run_at is None or (
-                self._host_versions.has_older(SINCE)):
+        if not self._writer.repository.is_listed or self._last_pass.last_run_at is None:
             return None
         rows, now = self._catalogue.keepers(), self._clock.monotonic()
         seen = ([(row.host, row.state) for row in rows], set(self._writer.repository.sizes()))

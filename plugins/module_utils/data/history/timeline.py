@@ -28,8 +28,6 @@ from .points import (
     new_id,
 )
 
-# The first version with timelines.
-SINCE = '1.12.0'
 # Compose and Watchtower replace one container after the other.
 SETTLED_MS = 15_000
 # Edits belong to a start that follows so soon. Files that make no version are stored so often.
@@ -69,9 +67,7 @@ class Timeline(FromDict):
 
     @property
     def head(self) -> Point:
-        """The last step as a repository gets it. While older hosts make points too, the clock must
-        order all of them.
-        """
+        """The last step as a repository gets it. Without a branch, the clock orders the points."""
         return self.point if self.point.branch else replace(
             self.point, step=0, deployment=0, previous=0, composed=0, active_since=0, data_since=0,
             restored='', digest='')

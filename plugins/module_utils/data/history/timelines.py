@@ -11,7 +11,6 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 
 from ...cluster.standby_copies import change_copies, copies_of
-from ...cluster.versions import HostVersions
 from ...errors import FilesError
 from ...lib.clock import Clock
 from ...lib.files.record import RecordFiles
@@ -23,7 +22,7 @@ from ...store.retry import tried
 from ...store.values import value_at, value_in
 from . import timeline
 from .points import CONTINUED, FRESH, HEALTHY, VERSION, Point
-from .timeline import SETTLED_MS, SINCE, Timeline
+from .timeline import SETTLED_MS, Timeline
 
 _KEY, _RECORD = 'timeline of ', 'timelines'
 # Of one application, while none can be stored.
@@ -41,11 +40,10 @@ class Step:
 class Timelines:
     """Any thread may call. Methods that name an application raise as the store does."""
 
-    def __init__(self, *, clock: Clock, host: str, host_versions: HostVersions, lock: Lock,
+    def __init__(self, *, clock: Clock, host: str, lock: Lock,
                  new_id: Callable[[], str], records: RecordFiles, store: Store) -> None:
         self._clock = clock
         self._host = host
-        self._host_versions = host_versions
         self._lock = lock
         self._new_id = new_id
         self._files = records
@@ -73,10 +71,6 @@ class Timelines:
         return [value_in(row, Timeline) for row in self._store.scan(FleetRow)
                 if row.key.startswith(_KEY)]
 
-    def can_branch(self) -> bool:
-        """Whether all hosts write the position of their points."""
-        return bool(self._host_versions.all_have(SINCE))
-
     def change(self, name: str, change: Callable[[Timeline], Timeline]) -> Timeline:
         """Replace a Timeline by ``change(timeline)``, and return it."""
         def attempt() -> Timeline:
@@ -98,7 +92,7 @@ class Timelines:
             return found
 
     def _on_a_branch(self, line: Timeline) -> Timeline:
-        if line.point.branch or not line.point.step or not self.can_branch():
+        if line.point.branch or not line.point.step:
             return line
         # Copies without a timeline are from before the upgrade.
         origin = CONTINUED if copies_of(self._store, line.point.name).hosts else FRESH
@@ -111,7 +105,7 @@ class Timelines:
 
     def restored(self, point: Point, restore: str) -> None:
         """A point was restored. Can be repeated. :param restore: its id."""
-        branch = self._new_id() if self.can_branch() else ''
+        branch = self._new_id()
         self.change(point.name, lambda line: timeline.restored(
             line, self._clock.wall(), branch, point, restore))
 

@@ -16,7 +16,6 @@ from typing import Any
 from ...cluster.host_states import LEFT
 from ...cluster.last_pass import LastPass
 from ...cluster.membership import Membership
-from ...cluster.versions import HostVersions
 from ...lib.workers import Hurry
 from ...model import WorkloadRow
 from ...settings import Settings
@@ -25,21 +24,17 @@ from ...workloads.mounts import ANONYMOUS
 from ...workloads.workloads import Workloads
 from ..ledger import Ledger
 
-# The first version that knows placeholders.
-_SINCE = '1.2.0'
-
 
 class MovedData:
     """The placeholders of one host."""
 
     TASK = 'moved data'
 
-    def __init__(self, *, host: str, host_versions: HostVersions, hurry: Hurry, last_pass: LastPass,
+    def __init__(self, *, host: str, hurry: Hurry, last_pass: LastPass,
                  ledger: Ledger, log: Logger, members: Membership,
                  open_moves: Callable[[], tuple[str, ...]], settings: Settings, store: Store,
                  workloads: Workloads) -> None:
         self._host = host
-        self._host_versions = host_versions
         self._hurry = hurry
         self._last_pass = last_pass
         self._ledger = ledger
@@ -75,8 +70,7 @@ class MovedData:
         if not self._members.registered or not has_work:
             return
         moving = {each.name for each in self._store.open_moves(self._host).values()}
-        if self._host_versions.all_have(_SINCE):
-            self._add(moving)
+        self._add(moving)
         for name in placeholders.known():
             owner = self._owner(name)
             if owner in ('', self._host):

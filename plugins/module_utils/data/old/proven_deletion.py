@@ -21,7 +21,6 @@ from logging import Logger
 from typing import Any
 
 from ...cluster.owner_check import ReplicaCheck
-from ...cluster.versions import HostVersions
 from ...engine.health import health_of
 from ...engine.interface import Engine
 from ...errors import MoveRefused, NoSuchContainer, RingfleetError, StoreError
@@ -35,7 +34,7 @@ from ...store.interface import Store
 from ...workloads.host_files import HostFiles
 from ...workloads.mounts import ANONYMOUS
 from ...workloads.workloads import Workloads
-from ..ledger import SINCE, Ledger
+from ..ledger import Ledger
 from ..standby.received import ReceivedCopies, folder_of, is_copied
 from .ages import Ages
 
@@ -48,7 +47,7 @@ _AGAIN_S, _UNUSED_AGAIN_S = 6 * 3600.0, 60.0
 class ProvenDeletion:
     """The deletions on one host, and its answers to other hosts."""
 
-    def __init__(self, *, clock: Clock, engine: Engine, host: str, host_versions: HostVersions,
+    def __init__(self, *, clock: Clock, engine: Engine, host: str,
                  ledger: Ledger, log: Logger, new_id: Callable[[], str],
                  plan_of_move: Callable[[str], MovePlan | None], received: ReceivedCopies,
                  records: HostFiles, replica_check: ReplicaCheck, settings: Settings, store: Store,
@@ -56,7 +55,6 @@ class ProvenDeletion:
         self._clock = clock
         self._engine = engine
         self._host = host
-        self._host_versions = host_versions
         self._ledger = ledger
         self._log = log
         self._new_id = new_id
@@ -78,13 +76,12 @@ class ProvenDeletion:
         for notes in (self._asked, self._due):
             notes.retain(listed)
         ages = self._ages.count(listed, self._clock.monotonic())
-        if self._host_versions.all_have(SINCE):
-            for ident, known in listed.items():
-                at = delete_at(self._settings, known)
-                is_old = 0 < at <= self._clock.wall() and ages[ident] >= self._settings.data_grace_s
-                is_due = self._clock.monotonic() >= self._due.get(ident, 0.0)
-                if (is_old or known.get('unused')) and is_due and not known['pending']:
-                    self._delete_if_proven(ident, known)
+        for ident, known in listed.items():
+            at = delete_at(self._settings, known)
+            is_old = 0 < at <= self._clock.wall() and ages[ident] >= self._settings.data_grace_s
+            is_due = self._clock.monotonic() >= self._due.get(ident, 0.0)
+            if (is_old or known.get('unused')) and is_due and not known['pending']:
+                self._delete_if_proven(ident, known)
         # Last, because a full disk must not prevent a deletion.
         self._ages.save()
 

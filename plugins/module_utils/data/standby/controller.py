@@ -18,7 +18,6 @@ from ...cluster.last_pass import LastPass
 from ...cluster.membership import Membership
 from ...cluster.spec_store import kept
 from ...cluster.standby_copies import StandbyCopies, StandbyCopy, all_copies, change_copies, copies_of, end_copies
-from ...cluster.versions import HostVersions
 from ...cluster.workload_status import OURS
 from ...engine.interface import Engine
 from ...engine.labels import STRETCHED_S, standby_max_age_s, standby_s
@@ -38,7 +37,7 @@ from ...workloads.data import data_in
 from ...workloads.host_files import MISSING, HostFiles
 from ...workloads.host_names import host_names
 from ...workloads.idle import idle_at_copy
-from ...workloads.pinned import SINCE, against_copies
+from ...workloads.pinned import against_copies
 from ...workloads.workloads import Workloads
 from .. import texts
 from ..ledger import Ledger
@@ -65,13 +64,8 @@ _PAUSED_SHARE = 0.02
 _OTHER_DATA = ' with other data'
 _NO_DATA = ('it has no volume or data folder, so a failover would lose what it writes into its containers. Mount a volume there, or replace the label '
             'ringfleet.standby by ringfleet.exclusive=true')
-# The first version whose copies have large project folders.
-_PROJECTS_SINCE = '1.3.0'
 # Older versions could leave wrong bytes in a file with the right size and time (data/transfer/data_server.py).
-_EXACT_SINCE = '1.11.0'
 _COMPARED = ' compared'
-# The first version that can wait for its disk after the pause.
-_SYNCS_LATER_SINCE = '1.15.0'
 # Every file has changed since this nanosecond.
 _EVER_NS = 1
 
@@ -145,7 +139,7 @@ class StandbyCopier:
     """
 
     def __init__(self, jobs, recorder, *, changed_copies: ChangedCopies, clock: Clock, detector: FailureDetector, engine: Engine, for_each: ForEach, host: str,
-                 host_versions: HostVersions, key: bytes, last_pass: LastPass, ledger: Ledger, log: Logger, members: Membership, pausing: Lock,
+                 key: bytes, last_pass: LastPass, ledger: Ledger, log: Logger, members: Membership, pausing: Lock,
                  pause_gate: PauseGate, quiescer: Quiescer, records: HostFiles, sender: Sender, settings: Settings, store: Store, workloads: Workloads,
                  streamer: Streamer):
         self._streamer = streamer
@@ -154,7 +148,6 @@ class StandbyCopier:
         self._engine = engine
         self._for_each = for_each
         self._host = host
-        self._host_versions = host_versions
         self._key = key
         self._last_pass = last_pass
         self._ledger = ledger
@@ -267,7 +260,7 @@ class StandbyCopier:
             return ''
         if workload.state == 'created' and LABEL_MOVE not in workload.labels:
             return 'its containers have never run'
-        return '' if self._host_versions.all_have(SINCE) else 'it is stopped, and a host has a version of ringfleet before %s' % SINCE
+        return ''
 
     def unprotected(self):
         """A Problem for each workload that has had no backup host for a while."""
@@ -469,7 +462,6 @@ class StandbyCopier:
                 is_deployed |= position.get('active_since') != active_since or self._is_suspended(row.name)
                 if self._ending or is_deployed or (now.owner, now.instance, now.spec_hash, now.move) != (row.owner, row.instance, row.spec_hash, ''):
                     raise _Interrupted('the watcher is restarting' if self._ending else 'the application was changed meanwhile')
-                syncs_later = self._host_versions.all_have(_SYNCS_LATER_SINCE)
                 must_flush = any(map(self._records.has_late_times, self._sender.changed(copied_data(request), containers, 0).values()))
                 if abs(offset_ms(self._clock) - offset) >= STEP_MS:
                     since_ns = 0
@@ -485,13 +477,13 @@ class StandbyCopier:
                     rest = {number: path for number, path in changed.items() if number not in snapshots}
 
                     def send(each):
-                        self._send_paused(each.backup, row, rest, since_ns, syncs_later)
+                        self._send_paused(each.backup, row, rest, since_ns)
                         # For each one, so that a slow backup does not cost the other its copy.
                         check()
 
                     self._to_all(shipments, send)
                     pause_ms = round((self._clock.monotonic() - paused_at) * 1000)
-            if rest and syncs_later:
+            if rest:
                 self._to_all(shipments, lambda each: self._sender.sync(each.backup, row.instance))
             self._to_all(shipments, lambda each: self._sender.send(each.backup, row.instance, snapshots, since_ns, originals=changed))
         done = [each for each in shipments if each.is_open]
@@ -523,9 +515,9 @@ class StandbyCopier:
         if any(each.is_open for each in done):
             self._ledger.observer.note_content(row.name)
 
-    def _send_paused(self, backup, row, paths, since_ns, syncs_later):
+    def _send_paused(self, backup, row, paths, since_ns):
         try:
-            self._sender.send(backup, row.instance, paths, since_ns, limit_s=self._settings.standby_pause_s, is_paused=True, syncs_later=syncs_later)
+            self._sender.send(backup, row.instance, paths, since_ns, limit_s=self._settings.standby_pause_s, is_paused=True, syncs_later=True)
         except TransferTimeout as exc:
             raise EngineError(self._quiescer.too_long()) from exc
 
@@ -534,9 +526,9 @@ class StandbyCopier:
         self._for_each(lambda each: each.attempt(step), [each for each in shipments if each.is_open])
 
     def _project(self, request):
-        """[(number, Data)] of a large project folder. A backup of an older version refuses it, and a move does not copy a larger one either."""
+        """[(number, Data)] of a large project folder. A move does not copy a larger one either."""
         found = [(number, each) for number, each in project_data(request) if self._records.kind(each.path) != MISSING]
-        return found if self._size(found) <= LARGEST_PROJECT and self._host_versions.all_have(_PROJECTS_SINCE) else []
+        return found if self._size(found) <= LARGEST_PROJECT else []
 
     def _size(self, project):
         return sum(self._records.disk_usage(each.path) for _number, each in project)
@@ -577,7 +569,7 @@ class StandbyCopier:
 
     def _must_compare(self, row, slot):
         """Whether an older version may have damaged the folder "backup/slot", and a comparison of all contents would now heal it."""
-        return slot + _COMPARED not in self._filled.entries().get(row.name, {}) and self._host_versions.all_have(_EXACT_SINCE)
+        return slot + _COMPARED not in self._filled.entries().get(row.name, {})
 
     def _note_filled(self, row, entries):
         if entries:

@@ -115,7 +115,7 @@ class SshTransfer:
         :param is_last: whether nothing writes any more, and the last copy began at ``since_ns`` by a clock that nobody has set since.
         :param original: of which ``path`` is a snapshot. Only its times tell what has changed, because all files of a snapshot are new.
         :param is_paused: like ``is_last``, but this host keeps the data. So the times of folders may spare the comparison of all files.
-        :param syncs_later: do not wait for the disk of the target; the caller calls ``sync``. Versions before 1.15 refuse this.
+        :param syncs_later: do not wait for the disk of the target; the caller calls ``sync``.
         :raises EngineError: with the first line that rsync printed.
         """
         # A symbolic link may lead to the data.
@@ -162,7 +162,7 @@ class SshTransfer:
     def _create_holes(self, command, path, target, progress):
         """Send the sparse files that the target lacks or has in another size. Returns the number of bytes that were sent.
 
-        A failure only costs time: the copy that follows sends the zeros or reports the cause. Versions before 1.11 refuse these options.
+        A failure only costs time: the copy that follows sends the zeros or reports the cause.
         """
         names = sparse_files(path)
         if not names:

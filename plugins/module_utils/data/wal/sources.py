@@ -13,7 +13,6 @@ from functools import partial
 from logging import Logger
 
 from ...cluster.spec_store import kept
-from ...cluster.versions import HostVersions
 from ...engine import wal_label
 from ...engine.create_request import labels_of, name_of
 from ...engine.interface import Engine, Inspected
@@ -43,8 +42,6 @@ from .database import (
 from .disk import Disk
 from .shipper import Source
 
-# Older versions drop the streams from the record of a copy, and replay nothing.
-_SINCE = '1.15.0'
 # How long a start may take before it is a problem, and the pause before a problem is checked again.
 _START_S, _AGAIN_S = 120.0, 10.0
 # With userns-remap, Docker names its folder after the user and group that root is mapped to.
@@ -66,13 +63,12 @@ class Found:
 class Sources:
     """For one thread."""
 
-    def __init__(self, *, clock: Clock, disk: Disk, engine: Engine, host_versions: HostVersions,
+    def __init__(self, *, clock: Clock, disk: Disk, engine: Engine,
                  key: bytes, log: Logger, new_id: Callable[[], str], records: HostFiles,
                  store: Store) -> None:
         self._clock = clock
         self._disk = disk
         self._engine = engine
-        self._host_versions = host_versions
         self._key = key
         self._log = log
         self._new_id = new_id
@@ -112,10 +108,6 @@ class Sources:
         if not standby_s(workload.labels):
             raise StateRefused('a log needs a standby copy that it continues',
                                'Add the label %s=15m.' % LABEL_STANDBY)
-        if not self._host_versions.all_have(_SINCE):
-            raise (StateRefused if self._host_versions.has_older(_SINCE) else NotYet)(
-                'not all hosts have reported ringfleet %s or newer' % _SINCE,
-                'Upgrade them with the playbook ringfleet.core.upgrade.')
         for box in workload.containers:
             if wal_label.is_wanted(box.labels) and box.state != 'running':
                 raise NotYet('container %s does not run' % box.name,

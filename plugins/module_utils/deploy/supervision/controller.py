@@ -10,7 +10,6 @@ from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
 
 from ...cluster.last_pass import LastPass
-from ...cluster.versions import HostVersions
 from ...cluster.workload_status import OURS
 from ...engine.create_request import labels_of, name_of
 from ...engine.interface import Inspected
@@ -38,7 +37,6 @@ from .standings import Standings
 from .supervisor import Deployed, Supervisor
 from .verdict import READY_S
 
-SINCE = '1.14.0'
 _STARTED = (STARTING, HEALTHY, UNHEALTHY)
 _CLAIM = 'supervision %s'
 # Between two looks at a version that has not been good so far.
@@ -48,14 +46,13 @@ _AGAIN_S = 5.0
 class Supervisions:
     """``run`` needs a thread of its own, and raises as the store does."""
 
-    def __init__(self, *, clock: Clock, host: str, host_versions: HostVersions, last_pass: LastPass,
+    def __init__(self, *, clock: Clock, host: str, last_pass: LastPass,
                  lock: Lock, lookout: Lookout, new_id: Callable[[], str],
                  operations: OperationRunner, policies: PolicyReader, rollback: Rollback,
                  sets: Sets, shared: SharedStandings, standings: Standings,
                  supervisor: Supervisor) -> None:
         self._clock = clock
         self._host = host
-        self._host_versions = host_versions
         self._last_pass = last_pass
         self._lock = lock
         self._lookout = lookout
@@ -176,12 +173,9 @@ class Supervisions:
                      new: Sequence[Inspected]) -> tuple[dict[str, UpdatePolicy], str]:
         """The policies to follow, or why that is not possible."""
         try:
-            policies = self._policies.of(name, new)
+            return self._policies.of(name, new), ''
         except FilesError as exc:
             return {}, texts.UNREADABLE % exc.message
-        if not self._host_versions.has_older(SINCE):
-            return policies, ''
-        return {}, texts.OLDER_HOST % SINCE if policies.keys() & map(service_of, new) else ''
 
     def _note_deployment(self, name: str, containers: Sequence[Inspected],
                          new: Sequence[Inspected], policies: dict[str, UpdatePolicy]) -> None:

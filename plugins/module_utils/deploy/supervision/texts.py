@@ -17,7 +17,6 @@ from .failure import ComposeEnd, Failure
 NEEDS_LABEL = 'it has data, and lacks the label %s=true' % LABEL_AUTO_ROLLBACK
 NO_FORMER_VERSION = 'no healthy former version is known'
 HAS_PASSED = 'that would also undo another deployment, of %s'
-OLDER_HOST = 'a host has a version of ringfleet before %s'
 UNREADABLE = 'its update_config cannot be read: %s'
 SAME_VERSION = 'the former version has the same containers and files'
 TAG_KEPT = ('It no longer follows its tag, so that Watchtower does not bring the bad image again. '

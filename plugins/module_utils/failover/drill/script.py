@@ -11,7 +11,6 @@ from ...cluster.arming import Arming
 from ...cluster.host_states import JOINING, LEFT, NORMAL
 from ...cluster.lookups import Lookups
 from ...cluster.membership import Membership
-from ...cluster.versions import HostVersions
 from ...errors import RingfleetError
 from ...model import HostRow
 from ...names import WITNESS
@@ -22,8 +21,6 @@ from .result import CLEAN_UP, FAILED, MOVE, PASSED, PREPARE, SKIPPED, DrillSteps
 from .route import Facts, free_port, routes
 from .tour import Tour
 
-# Older versions would take the application for a user's, and keep its copies.
-SINCE = '1.6.0'
 # A drill follows at once after hosts have joined or restarted.
 _SETTLE_S = 15.0
 _REMOVE_S = 90.0
@@ -36,12 +33,11 @@ class Script:
     """
 
     def __init__(self, wanted: Collection[str], port: int, *, arming: Arming, host: str,
-                 host_versions: HostVersions, lookups: Lookups, members: Membership,
+                 lookups: Lookups, members: Membership,
                  new_tour: Callable[[Waiting, Mapping[str, Facts], int], Tour],
                  wait: Waiting) -> None:
         self._arming = arming
         self._host = host
-        self._host_versions = host_versions
         self._lookups = lookups
         self._members = members
         self._new_tour = new_tour
@@ -61,10 +57,6 @@ class Script:
         yield Progress('preparing the hosts')
         rows = yield from self._wait.until(self._members.refresh, self._has_settled, _SETTLE_S)
         members = {row.host: row for row in rows if row.state != LEFT}
-        if not self._host_versions.all_have(SINCE):
-            yield Step(PREPARE, '', SKIPPED, 'a host runs a version before %s' % SINCE,
-                       'Upgrade it.')
-            return
         self._wanted = self._wanted or list(members)
         facts = yield from self._prepare(members)
         port = free_port({port for each in facts.values() for port in each.ports}, self._port)
@@ -85,7 +77,7 @@ class Script:
             yield from self._clean_up(list(facts))
 
     def _has_settled(self, rows: list[HostRow]) -> bool:
-        return self._host_versions.all_have(SINCE) and all(row.state != JOINING for row in rows)
+        return all(row.state != JOINING for row in rows)
 
     def _prepare(self, members: dict[str, HostRow]) -> DrillSteps[dict[str, Facts]]:
         """The Facts of the hosts that are ready. What an interrupted drill has left goes first."""

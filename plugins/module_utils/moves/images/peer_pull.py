@@ -32,11 +32,9 @@ class PeerPull:
     """Requests images from other hosts and answers their requests.
 
     :param hosts: () to the fleet's HostRows. :param backups: () to the names of this host's backups.
-    :param keeps_names: () to whether all hosts can send an image without its name.
     """
 
-    def __init__(self, store, engine, clock, transfer, hosts, backups, new_id, settings, keeps_names=lambda: True):
-        self._keeps_names = keeps_names
+    def __init__(self, store, engine, clock, transfer, hosts, backups, new_id, settings):
         self._store = store
         self._engine = engine
         self._clock = clock
@@ -103,9 +101,8 @@ class PeerPull:
 
     def _request(self, host, name, image):
         turn, wait_s = self._new_id(), self._settings.transfer_s
-        more = {'with_name': False} if self._keeps_names() and not images.is_free(self._engine, name) else {}
         ident = peers.send(self._store, self._new_id(), host, METHOD, {
-            'host': self._settings.host, 'turn': turn, 'name': name, 'id': image.id, 'layers': list(image.layers), **more},
+            'host': self._settings.host, 'turn': turn, 'name': name, 'id': image.id, 'layers': list(image.layers), 'with_name': images.is_free(self._engine, name)},
             self._clock.wall() + int(wait_s * 1000))
         self._requests[name] = _Request(ident, host, turn, self._clock.monotonic() + wait_s)
 

@@ -17,7 +17,6 @@ from ...cluster.membership import Membership
 from ...cluster.scheduler import select_host
 from ...cluster.scheduler.decision_log import Considered, DecisionLog
 from ...cluster.scheduler.host_view import predicted
-from ...cluster.versions import HostVersions
 from ...errors import MoveRefused, ProtocolError, UnknownMove
 from ...former_texts import is_copying_data, limits_of
 from ...lib.bulk import at_once
@@ -35,7 +34,7 @@ from ...workloads.data import mode_of
 from . import state_machine
 from .cluster_snapshot import ClusterSnapshot
 from .controller import STUCK_S, MigrationController
-from .request import METHOD, REPLACES_SINCE, MoveReader, MoveRequest, move_request, next_id, plan_of, replaced_by, send
+from .request import METHOD, MoveReader, MoveRequest, move_request, next_id, plan_of, replaced_by, send
 
 # Outcome of a move that has not ended but is in no host's list of open moves: the host that requested it went down before listing it.
 ABANDONED = 'abandoned'
@@ -55,13 +54,12 @@ def _parsed(parse, default):
 class MigrationApi:
     """The API methods for moves."""
 
-    def __init__(self, *, clock: Clock, decisions: DecisionLog, for_each: ForEach, host_versions: HostVersions, hurry: Hurry, last_pass: LastPass,
+    def __init__(self, *, clock: Clock, decisions: DecisionLog, for_each: ForEach, hurry: Hurry, last_pass: LastPass,
                  lookups: Lookups, members: Membership, migrations: MigrationController, new_id: Callable[[], str], scheduler: ClusterSnapshot,
                  settings: Settings, store: Store):
         self._clock = clock
         self._decisions = decisions
         self._for_each = for_each
-        self._host_versions = host_versions
         self._hurry = hurry
         self._last_pass = last_pass
         self._lookups = lookups
@@ -118,8 +116,6 @@ class MigrationApi:
 
     def _former_host(self, row):
         """The host on which the version ran that the present one has replaced, or ''."""
-        if not self._host_versions.all_have(REPLACES_SINCE):
-            raise MoveRefused('A host has a version of ringfleet before %s, which cannot do this' % REPLACES_SINCE, 'Upgrade it first.')
         host = replaced_by(self._store, row).source
         return host if host != row.owner and any((each.host, each.state) == (host, NORMAL) for each in self._members.hosts()) else ''
 

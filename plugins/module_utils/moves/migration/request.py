@@ -19,8 +19,6 @@ from ...workloads.workloads import stop_timeout_s
 from .state_machine import COMMITTED, DECLINED, IMAGE_READY, IMAGE_WANTED, NO_IMAGE, SOURCE_ENDS, TARGET_ENDS
 
 METHOD = 'move.ask'
-# The first version that can move a workload into another version of it.
-REPLACES_SINCE = '1.3.0'
 _REMEMBERED = 1000
 
 

@@ -27,7 +27,6 @@ from ...cluster.name_conflict import Rival, is_same_project
 from ...cluster.scheduler.placement_labels import replaces
 from ...cluster.spec_store import kept
 from ...cluster.takeover import misfit
-from ...cluster.versions import HostVersions
 from ...cluster.workload_status import DUPLICATE
 from ...engine.failover_label import has_lease
 from ...errors import MoveRefused, RingfleetError, StoreError
@@ -43,7 +42,7 @@ from ...store.interface import Store
 from ...workloads.host_files import HostFiles
 from ...workloads.workload import Workload
 from ...workloads.workloads import Workloads
-from ..migration.request import REPLACES_SINCE, MoveRequest, send
+from ..migration.request import MoveRequest, send
 from ..migration.state_machine import SOURCE_ENDS
 from .new_version import store_version
 
@@ -80,14 +79,13 @@ class Replacements:
     :param jobs: as lib.workers.Workers.
     """
 
-    def __init__(self, jobs: Any, *, clock: Clock, host: str, host_versions: HostVersions,
+    def __init__(self, jobs: Any, *, clock: Clock, host: str,
                  key: bytes, last_pass: LastPass, log: Logger, members: Membership,
                  new_id: Callable[[], str], records: HostFiles,
                  rival: Callable[[WorkloadRow], Rival], start_gate: StartGate, store: Store,
                  workloads: Workloads) -> None:
         self._clock = clock
         self._host = host
-        self._host_versions = host_versions
         self._key = key
         self._last_pass = last_pass
         self._log = log
@@ -112,7 +110,7 @@ class Replacements:
         """Note that the user has started a new version of a workload with data here, which is about
         to be stopped. Returns what the user must know; None if it must not replace the old one.
         """
-        if not self._may_replace(workload):
+        if not replaces(workload.labels):
             return None
         newest_s = max(each.created for each in workload.containers)
         if self._clock.wall() / 1000 - newest_s > _NEW_S:
@@ -121,9 +119,6 @@ class Replacements:
                            application=workload.name)
         self._note(workload, row)
         return _under_way(workload.name, row.owner, _SOON)
-
-    def _may_replace(self, workload: Workload) -> bool:
-        return bool(replaces(workload.labels)) and self._host_versions.all_have(REPLACES_SINCE)
 
     def _note(self, workload: Workload, row: Any) -> None:
         entry = {
@@ -169,7 +164,7 @@ class Replacements:
 
     def _is_held(self, workload: Workload, row: Any) -> bool:
         """Whether the guard has stopped a new version, because the old one is exclusive."""
-        if workload.state in UP or workload.is_changing or not self._may_replace(workload):
+        if workload.state in UP or workload.is_changing or not replaces(workload.labels):
             return False
         is_blocked = bool(self._start_gate.is_blocked(workload.id))
         return is_blocked and is_same_project(workload.labels, self._rival(row)) is True

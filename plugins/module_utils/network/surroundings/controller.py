@@ -19,7 +19,6 @@ from ...cluster.hints.message import WORKLOADS
 from ...cluster.host_states import DOWN, LEFT
 from ...cluster.last_pass import LastPass
 from ...cluster.membership import Membership
-from ...cluster.versions import HostVersions
 from ...cluster.workload_status import OURS
 from ...errors import NetworkError
 from ...from_dict import FromDict
@@ -48,9 +47,6 @@ from .firewall.rules import Firewall
 from .host import Facts, Host
 from .survey import Profile, Survey, bypassed, dependencies_of, has_same_rules
 
-# Until all hosts run this version, no dependency blocks anything.
-_SINCE = '1.7.0'
-_LOST_FILES_SINCE = '1.16.0'
 _KEY = 'surroundings'
 # Facts of this age are good enough for a deployment or a move, and for the regular look.
 _FRESH_S, _RECENT_S = 5.0, 60.0
@@ -70,14 +66,13 @@ class Surroundings:
     """
 
     def __init__(self, machine: Host, *, clock: Clock, hints: Hints, host: str,
-                 host_versions: HostVersions, last_pass: LastPass, me: HostRow, members: Membership,
+                 last_pass: LastPass, me: HostRow, members: Membership,
                  not_passed_on: Callable[[], Collection[str]],
                  passed_on: Callable[[], Collection[str]], records: HostFiles, settings: Settings,
                  store: Store, workloads: Workloads) -> None:
         self._clock = clock
         self._hints = hints
         self._host = host
-        self._host_versions = host_versions
         self._last_pass = last_pass
         self._me = me
         self._members = members
@@ -133,7 +128,7 @@ class Surroundings:
         self._computed.retain(found)
         passed_on = self._passed_on() if any(found.values()) else ()
         pinned = {name: reasons for name, each in found.items()
-                  if (reasons := dependencies.pins(each, passed_on)) and self._is_enforced()}
+                  if (reasons := dependencies.pins(each, passed_on))}
         if pinned != self.pinned:
             self.pinned = pinned
             self._last_pass.look_again()
@@ -160,7 +155,7 @@ class Surroundings:
                                 self._known().get(workload.name, ()))
         self._record({workload.name: found})
         passed_on = self._passed_on() if found else ()
-        return dependencies.pins(found, passed_on) if self._is_enforced() else ()
+        return dependencies.pins(found, passed_on)
 
     def lost_files(self, name: str) -> tuple[str, ...]:
         """Why a move would leave the Compose file behind. Call ``blocking_reasons`` first.
@@ -173,8 +168,7 @@ class Surroundings:
             return dependency.kind == TWO_FOLDERS
 
         return tuple('%s, or set the label %s' % (each.text, each.overruling)
-                     for each in self._known().get(name, ()) if is_lost(each)
-                     if not self._host_versions.has_older(_LOST_FILES_SINCE))
+                     for each in self._known().get(name, ()) if is_lost(each))
 
     def _dependencies(self, name: str, profile: Profile) -> tuple[Dependency, ...] | None:
         """None while the firewall is unknown."""
@@ -210,7 +204,7 @@ class Surroundings:
         """{(application, port) that this host must not pass on: why}, by a new read."""
         protected = [(name, each) for name, its in self._read().items() for each in its
                      if each.kind in FIREWALLS and self._is_current(name)]
-        if not protected or not self._is_enforced():
+        if not protected:
             return {}
         try:
             here = self._facts_within(_RECENT_S), self._read_firewall(), self._addresses()
@@ -254,7 +248,7 @@ class Surroundings:
         known = self._known() if is_fresh or is_rehearsal else self._read()
         found = [each for other, its in known.items() for each in its if other == name or (
             is_replica(other) and application_of(other) == name and self._is_current(other))]
-        if not found or not self._is_enforced():
+        if not found:
             return []
         return list(dict.fromkeys(self._conflicts(found)))
 
@@ -337,6 +331,3 @@ class Surroundings:
     def _addresses(self) -> list[str]:
         return [address for each in self._members.hosts() if each.state != LEFT
                 for address in (each.address, *of_version(6, each.more_addresses))]
-
-    def _is_enforced(self) -> bool:
-        return not self._host_versions.has_older(_SINCE)

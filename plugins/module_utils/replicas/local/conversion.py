@@ -17,7 +17,6 @@ from ...cluster.last_pass import LastPass
 from ...cluster.locks.lock import lock_of
 from ...cluster.name_conflict import is_same_project, rival_of
 from ...cluster.spec_store import Spec
-from ...cluster.versions import HostVersions
 from ...cluster.workload_status import LEFTOVER
 from ...engine.interface import Engine
 from ...engine.labels import replicas_of
@@ -27,7 +26,7 @@ from ...model import Placement, WorkloadRow
 from ...names import LABEL_PROJECT, LABEL_REPLICAS
 from ...store.interface import Store
 from ...workloads.workloads import Workloads
-from .. import rollout, versions
+from .. import rollout
 from ..replica_set import SETTLED, Replica, ReplicaSet
 from ..sets import Sets
 from ..versions import VersionStore
@@ -43,13 +42,12 @@ def is_last(found: ReplicaSet, host: str) -> bool:
 class Conversion:
     """:param note_plans: is called when a set may have planned replicas."""
 
-    def __init__(self, *, clock: Clock, engine: Engine, host: str, host_versions: HostVersions,
+    def __init__(self, *, clock: Clock, engine: Engine, host: str,
                  key: bytes, last_pass: LastPass, note_plans: Callable[[], None], sets: Sets,
                  store: Store, version_store: VersionStore, workloads: Workloads) -> None:
         self._clock = clock
         self._engine = engine
         self._host = host
-        self._host_versions = host_versions
         self._key = key
         self._last_pass = last_pass
         self._note_plans = note_plans
@@ -131,8 +129,6 @@ class Conversion:
         self._last_pass.look_again()
 
     def _check(self, found: ReplicaSet, workload: Any) -> None:
-        if not self._host_versions.all_have(versions.SINCE):
-            raise ScaleRefused('runs once until all hosts have ringfleet %s' % versions.SINCE)
         if found.replicas.keys() <= {self._host}:
             return
         rival = rival_of(self._store, self._key,

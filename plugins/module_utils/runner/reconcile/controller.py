@@ -229,7 +229,7 @@ class Reconciler:
             problems.setdefault(local.name, Problem(kinds.SERVICE_MISSING, text, 'Run "ringfleet compose up -d", or take the service out of the Compose file'))
         elif found is not None and (found.replaced or found.rebuilt):
             problems.setdefault(local.name, found.replaced or Problem(kinds.IMAGE_REBUILT, found.rebuilt))
-        elif found is not None and found.unstored and not found.waits_for_upgrade and standby_s(summary.labels):
+        elif found is not None and found.unstored and standby_s(summary.labels):
             text = 'Application %s gets no copies and no restore points of its present version: %s' % (local.name, found.unstored)
             problems.setdefault(local.name, Problem(kinds.COPY_IMPOSSIBLE, text))
         local = self._follow_mode(local, summary, found, row, problems)
@@ -261,7 +261,7 @@ class Reconciler:
 
     def _with_lease(self, local, summary, found, row):
         """The LocalWorkload with which new containers enter their row."""
-        wanted = self._modes.choose(summary, found, row).has_lease
+        wanted = self._modes.choose(summary, found).has_lease
         # A lease ends only in _follow_mode, which gives the containers their restart policies back.
         is_ending = local.exclusive and not wanted and row.owner == self._host
         return replace(local, exclusive=wanted or is_ending, is_lease_ending=is_ending)
@@ -269,7 +269,7 @@ class Reconciler:
     def _follow_mode(self, local, summary, found, row, problems):
         """Publish the failover mode. Returns the LocalWorkload with the lease that its row must have now."""
         # Both sides of a move follow its plan, which has the lease of its beginning.
-        choice = self._modes.choose(summary, found, row) if not row.move else None
+        choice = self._modes.choose(summary, found) if not row.move else None
         if choice is None:
             return replace(local, exclusive=row.exclusive)
         if choice.refusal:
@@ -458,4 +458,4 @@ class Reconciler:
         """Whether a pass is needed, because something that waited is due."""
         now = self._clock.monotonic()
         is_due = any(due is not None and due <= now for due in (self._refused_until, *self._created.values()))
-        return is_due or self._modes.is_outdated() or self._pending_removals.pending() or bool(self._stops.unrecorded(only_certain=True))
+        return is_due or self._pending_removals.pending() or bool(self._stops.unrecorded(only_certain=True))

@@ -9,9 +9,8 @@ from collections.abc import Callable, Container
 from dataclasses import replace
 
 from ...cluster.standby_copies import change_copies, copies_of
-from ...cluster.versions import HostVersions
 from ...engine import failover_label
-from ...engine.failover_label import IMMEDIATE, SINCE, WAIT, Choice, asked
+from ...engine.failover_label import IMMEDIATE, WAIT, Choice, asked
 from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
 from ...model import WorkloadRow
@@ -24,15 +23,12 @@ from .inspector import Inspection
 class FailoverModes:
     """Only the reconciler calls it."""
 
-    def __init__(self, store: Store, host_versions: HostVersions) -> None:
+    def __init__(self, store: Store) -> None:
         self._store = store
-        self._host_versions = host_versions
         # {application: (the epoch in which its mode was published, that mode)}
         self._published: dict[str, tuple[int, str]] = {}
-        self._older: dict[str, bool] | None = None
 
-    def choose(self, workload: Workload, found: Inspection | None,
-               row: WorkloadRow | None) -> Choice | None:
+    def choose(self, workload: Workload, found: Inspection | None) -> Choice | None:
         """None while that is unknown; then nothing must change."""
         labels = workload.labels
         wish = failover_label.choose(labels)
@@ -43,20 +39,10 @@ class FailoverModes:
             return wish
         if wish.mode == IMMEDIATE and found is None:
             return None
-        older = self._older = self._host_versions.lacking(SINCE)
-        if older and not any(older.values()) and row is not None and row.owner:
-            # A watcher that restarts, or a host that joins, must not bring the lease back.
-            if copies_of(self._store, row.name).failover:
-                older = {}
-        return failover_label.choose(labels, found.hazard if found else '', ', '.join(older))
-
-    def is_outdated(self) -> bool:
-        """Whether the versions of the hosts have changed since a choice depended on them."""
-        return self._older is not None and self._older != self._host_versions.lacking(SINCE)
+        return failover_label.choose(labels, found.hazard if found else '')
 
     def begin(self, names: Container[str]) -> None:
         """Begin a pass over the applications with these names."""
-        self._older = None
         self._published = {name: each for name, each in self._published.items() if name in names}
 
     def publish(self, row: WorkloadRow, mode: str, has_time: Callable[[], bool]) -> None:

@@ -25,7 +25,7 @@ from ...names import LABEL_PROJECT, is_replica
 from ...store.encryption import canonical
 from ...workloads.data import bound_to_host, data_in
 from ...workloads.hazards import hazard_of
-from ...workloads.pinned import SINCE, unmarked
+from ...workloads.pinned import unmarked
 from . import missing_services
 
 _FILES_S = 60.0
@@ -46,8 +46,8 @@ class Inspection:
     ``devices``: those that another host must have. ``has_data``: whether it has data that a move copies. ``at``: when the inspection began, in
     wall-clock milliseconds. ``replaced``: the Problem if other data is in the place of its data, or None.
     ``rebuilt``: what is wrong if an image was built again and the engine has removed the one that it uses, or ''. ``names``: as in its creation request.
-    ``profile``: its network.surroundings.survey.Profile. ``unstored``: why its creation request cannot be stored, or ''. ``waits_for_upgrade``: it is
-    stored when all hosts know requests of workloads that cannot move. ``missing``: its services that should run and have no container.
+    ``profile``: its network.surroundings.survey.Profile. ``unstored``: why its creation request cannot be stored, or ''.
+    ``missing``: its services that should run and have no container.
     """
     pinned: tuple = ()
     spec_hash: str = ''
@@ -61,7 +61,6 @@ class Inspection:
     names: dict = field(default_factory=dict)
     profile: object = None
     unstored: str = ''
-    waits_for_upgrade: bool = False
     missing: tuple = ()
     # The part of ``pinned`` that is about missing services with data.
     lacks_data: tuple = ()
@@ -73,15 +72,14 @@ class Inspector:
     """Inspects each workload after every start of this watcher, and again after every change of its containers or configuration files.
 
     :param clock: ``monotonic()`` seconds and ``wall()`` milliseconds. :param jobs: as lib.workers.Workers. :param done: called after each inspection.
-    :param surroundings: network.surroundings.controller.Surroundings. :param ledger: data.ledger.Ledger. :param host_versions: cluster.versions.HostVersions.
+    :param surroundings: network.surroundings.controller.Surroundings. :param ledger: data.ledger.Ledger.
     :param recorder: data.history.recorder.VersionRecorder, which hears of each inspection.
     :param services: runner.reconcile.missing_services.MissingServices. :param files: workloads.host_files.HostFiles.
     """
 
-    def __init__(self, store, workloads, clock, key, jobs, done, surroundings, ledger, recorder, host, host_versions, services, files):
+    def __init__(self, store, workloads, clock, key, jobs, done, surroundings, ledger, recorder, host, services, files):
         self._files = files
         self.services = services
-        self._host_versions = host_versions
         self._host = host
         self._ledger = ledger
         self._recorder = recorder
@@ -127,18 +125,8 @@ class Inspector:
         :param found: its Inspection, or None while it is under way.
         """
         rival = self.rival(row)
-        has_data = rival.has_data or not row.spec_hash and self._stores_pinned() and self._ledger.holder(row.name) == row.owner
+        has_data = rival.has_data or not row.spec_hash and self._ledger.holder(row.name) == row.owner
         return not (has_data or found is not None and found.has_data) and is_same_project(workload.labels, rival) is not False
-
-    def _stores_pinned(self):
-        return self._host_versions.all_have(SINCE)
-
-    def notice_upgrade(self):
-        """Inspect the workloads again that have waited for the upgrade of the last host, or for its first heartbeat."""
-        with self._lock:
-            waiting = [key[1] for key, each in self._found.items() if each.waits_for_upgrade]
-        if waiting and self._stores_pinned():
-            self.forget_writers(waiting)
 
     def of(self, workload, stored=''):
         """The Inspection of a Workload, or None while it is under way.
@@ -236,8 +224,6 @@ class Inspector:
         # A new request would lack a folder that is gone, and so would the next copy.
         if mounts.faults or is_replica(workload.name):
             return found
-        if not self._stores_pinned():
-            return replace(found, waits_for_upgrade=True, unstored='it cannot move, and a host has a version of ringfleet before %s' % SINCE)
         try:
             return self._with_spec(found, workload, containers, stored, before)
         except (EngineUnavailable, NoSuchContainer):
@@ -247,7 +233,7 @@ class Inspector:
 
     def _missing(self, workload, containers):
         """(the Spec that the row of a project names or None, its missing services)."""
-        if LABEL_PROJECT not in workload.labels or is_replica(workload.name) or self._host_versions.has_older(SINCE):
+        if LABEL_PROJECT not in workload.labels or is_replica(workload.name):
             return None, ()
         self.services.note(workload.name, containers)
         row = self._store.read(WorkloadRow, workload.name)

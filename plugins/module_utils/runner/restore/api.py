@@ -16,7 +16,6 @@ from ...cluster.membership import Membership
 from ...cluster.scheduler.placement_labels import replaces
 from ...cluster.spec_store import Spec, kept
 from ...cluster.standby_copies import end_copies
-from ...cluster.versions import HostVersions
 from ...data.history.access import Access
 from ...data.history.branches import Branch, branch_of, can_replace
 from ...data.history.catalogue import Catalogue, History
@@ -61,9 +60,6 @@ from .present import Present
 from .restorer import Restorer
 from .trials import Trials, copy_name
 
-# The first version with a history.
-SINCE = '1.9.0'
-_EXACT_SINCE = '1.15.0'
 _RECENT_S = 30.0
 Answer = dict[str, Any]
 
@@ -77,7 +73,7 @@ class HistoryApi:
     """
 
     def __init__(self, jobs: Workers, *, access: Access, catalogue: Catalogue, clock: Clock,
-                 host: str, host_versions: HostVersions, hurry: Hurry, key: bytes, ledger: Ledger,
+                 host: str, hurry: Hurry, key: bytes, ledger: Ledger,
                  lookups: Lookups, members: Membership, new_id: Callable[[], str],
                  of_replicas: Callable[[str], Spec | None], operations: OperationRunner,
                  restorer: Restorer, settings: Settings, backups: Backups, store: Store,
@@ -94,7 +90,6 @@ class HistoryApi:
         self._catalogue = catalogue
         self._clock = clock
         self._host = host
-        self._host_versions = host_versions
         self._hurry = hurry
         self._key = key
         self._ledger = ledger
@@ -176,7 +171,6 @@ class HistoryApi:
             raise HistoryError('The fleet keeps no history', 'Raise the setting history_percent.')
         if row.move:
             raise HistoryError('Application %s is moving' % name, 'Try again when it has arrived.')
-        self._check_versions()
         if row.owner != self._host:
             return self._ask(row.owner, 'history.backup', name=name, check=check)
         return self._backups.start(row, check)
@@ -203,7 +197,7 @@ class HistoryApi:
             return {'is_new': not is_recorded, 'is_stale': self._present.is_stale(row)}
         if owner is None or owner.state == DOWN:
             end_copies(self._store, name)
-        elif not self._host_versions.has_older(SINCE):
+        else:
             # The restore itself reports a host that cannot be reached.
             with contextlib.suppress(EngineError):
                 return self._ask(row.owner, 'history.deployment', name=name)
@@ -298,7 +292,6 @@ class HistoryApi:
         until = 0
         try:
             if exact:
-                self._check_versions(_EXACT_SINCE)
                 found, until = for_exact(name, history.points, head, self._wal_logs.spans(name), to,
                                          now, self._clock.zone(), copy)
                 copy = None
@@ -365,7 +358,6 @@ class HistoryApi:
     def _host_for(self, row: WorkloadRow, point: Point) -> str:
         """The host of a restore in place. :raises HistoryError: there can be none now."""
         name, lock = row.name, lock_of(row, self._clock.wall())
-        self._check_versions()
         if row.move or lock is not None and not self._may_take_lock(row):
             raise HistoryError('Application %s is %s' % (name, lock or 'moving'), 'Try again.')
         states = {each.host: each.state for each in self._catalogue.keepers()}
@@ -398,11 +390,6 @@ class HistoryApi:
         """``is_watching``: a lock is that of a deployment of this host that only watches."""
         return {'is_watching': self._is_watching(locked_by)}
 
-    def _check_versions(self, since: str = SINCE) -> None:
-        if self._host_versions.has_older(since):
-            raise HistoryError('A host has a version of ringfleet before %s' % since,
-                               'Upgrade it first.')
-
     @method('history.restore')
     def restore(self, name: str, point: str, host: str, version: str = '', copy: str = '',
                 folder: str = '', is_trial: bool = False, check: bool = False,
@@ -411,10 +398,9 @@ class HistoryApi:
         or as a trial. Returns ``host`` and ``id`` of the operation, which ``rollback`` names.
         """
         if host != self._host:
-            more = {'rollback': True} if rollback and self._host_versions.all_have('1.13.0') else {}
             return self._ask(host, 'history.restore', name=name, point=point, host=host,
                              version=version, copy=copy, folder=folder, is_trial=is_trial,
-                             check=check, **more, **({'until': until} if until else {}))
+                             check=check, rollback=rollback, until=until)
         if bool(copy) + bool(folder) + is_trial > 1:
             raise HistoryError('A restore cannot be a copy, a folder and a trial at once',
                                'Choose one of them.')

@@ -15,12 +15,10 @@ from ...cluster.scheduler import placement_labels, select_host
 from ...cluster.scheduler.constraints import HOST, Rules, Term
 from ...cluster.scheduler.host_view import Need
 from ...cluster.spec_store import Spec
-from ...cluster.versions import HostVersions
 from ...data.history import manifest
 from ...data.history.branches import with_compose_files
 from ...data.history.fetch import Fetcher
 from ...data.history.points import Point
-from ...data.history.timeline import SINCE
 from ...data.ledger import Ledger
 from ...data.transfer.ssh import SshTransfer
 from ...engine.create_request import name_of
@@ -43,14 +41,13 @@ from .restorer import Restorer
 class Arrivals:
     """The scheduler chooses a host, and that host may decline, as in a failover."""
 
-    def __init__(self, *, fetcher: Fetcher, host: str, host_versions: HostVersions,
+    def __init__(self, *, fetcher: Fetcher, host: str,
                  key: bytes, ledger: Ledger, members: Membership,
                  new_admission: Callable[[], Admission], new_id: Callable[[], str],
                  operations: OperationRunner, records: HostFiles, restorer: Restorer,
                  scheduler: ClusterSnapshot, store: Store, transfer: SshTransfer) -> None:
         self._fetcher = fetcher
         self._host = host
-        self._host_versions = host_versions
         self._key = key
         self._ledger = ledger
         self._members = members
@@ -81,7 +78,7 @@ class Arrivals:
         :param near: the host to prefer. :param awaited: applications that will follow, so that it
             need not find them on its host; separated by spaces.
         """
-        if self._ledger.holder(name) or self._host_versions.has_older(SINCE):
+        if self._ledger.holder(name):
             return ''
         if host != self._host:
             return str(self._ask(host, 'history.find_host', name=name, point=point, host=host,

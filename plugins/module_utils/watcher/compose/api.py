@@ -14,7 +14,6 @@ from ...cluster.lookups import Lookups
 from ...cluster.name_conflict import rival_of
 from ...cluster.spec_store import kept
 from ...cluster.standby_copies import copies_of
-from ...cluster.versions import HostVersions
 from ...cluster.workload_status import STRAY
 from ...data.ledger import Ledger
 from ...errors import EngineError, EngineUnavailable, FilesError, NotPermitted, StateRefused
@@ -31,19 +30,17 @@ from .renewed import RenewedFiles
 
 _UNIX = 'unix://'
 _CONNECT_S = 10.0
-_DEPLOYS_SINCE = '1.14.0'
 
 
 class ComposeApi:
     """Finds the host of a project, and sends it the project's files."""
 
     def __init__(self, files: ProjectFiles, renewed: RenewedFiles, *, host: str,
-                 host_versions: HostVersions, key: bytes,
+                 key: bytes,
                  last_pass: LastPass, ledger: Ledger, lookups: Lookups, records: HostFiles,
                  replicas: Replicas, settings: Settings, store: Store,
                  workloads: Workloads) -> None:
         self._host = host
-        self._host_versions = host_versions
         self._key = key
         self._last_pass = last_pass
         self._ledger = ledger
@@ -98,8 +95,7 @@ class ComposeApi:
             'key_file': self._settings.ssh_key_file,
             'move': row.move if row is not None else '',
             'has_copy': owner != self._host and self._is_here(name),
-            'is_watched': not replicas and row is not None and row.owner == owner and (
-                owner == self._host or not self._host_versions.has_older(_DEPLOYS_SINCE)),
+            'is_watched': not replicas and row is not None and row.owner == owner,
             'is_exclusive': row is not None and (
                 row.exclusive or bool(copies_of(self._store, name).failover)),
             **({'replicas': replicas} if replicas else {}),

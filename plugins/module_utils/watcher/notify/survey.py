@@ -13,7 +13,6 @@ from ...cluster.detector.probes import Routes
 from ...cluster.host_states import LEFT
 from ...cluster.membership import Membership
 from ...cluster.scheduler.cooldown import DOWN
-from ...cluster.versions import HostVersions
 from ...errors import RingfleetError
 from ...lib.problems import kinds
 from ...lib.problems.problem import Problem, fields_of, is_former
@@ -22,8 +21,6 @@ from ...rpc.registry import Registry
 from ..status.host_problems import OF_LIVENESS, is_reporting
 from ..status.problems import AskedOnce, examine, while_unknown
 
-# The first version whose problems have keys.
-_SINCE = '1.13.0'
 # A new watcher needs some minutes to find the problems of its host again.
 _YOUNG_S = 180.0
 # Whichever host is the sender reports these.
@@ -71,10 +68,9 @@ class FleetState:
 class Surveyor:
     """:param uptime_s: returns that of the watcher of a host."""
 
-    def __init__(self, api: Registry, versions: HostVersions, members: Membership,
+    def __init__(self, api: Registry, members: Membership,
                  routes: Routes, uptime_s: Callable[[str], float]) -> None:
         self._api = api
-        self._versions = versions
         self._members = members
         self._routes = routes
         self._uptime_s = uptime_s
@@ -125,11 +121,10 @@ class Surveyor:
     def _by_key(self, problems: Iterable[Problem], told: Collection[str]) -> dict[str, Problem]:
         """Older hosts share the journal. Under a new key, a problem would end and begin again."""
         found: dict[str, Problem] = {}
-        has_older = self._versions.has_older(_SINCE)
         for each in problems:
             key = (replace(each, host='') if each.kind in _OF_THE_SENDER else each).key
             former = former_texts.key_of_problem(each.text)
-            if key not in told and (has_older or former in told):
+            if key not in told and former in told:
                 key = former
             if key in found:
                 found[key] = replace(each, text='%s; %s' % (found[key], each.text))

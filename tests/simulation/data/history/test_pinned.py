@@ -81,21 +81,6 @@ def test_versions_are_recorded_and_undone_while_a_backup_container_reads_its_vol
     assert (running(host)[CONTAINER], read(host)) == ("db:2", "db:2")
 
 
-def test_it_has_no_specification_until_the_last_host_is_upgraded():
-    fleet = new_fleet()
-    fleet["h3"].watcher.heartbeats._version = "1.11.0"
-    fleet.run(10)
-    write(fleet["h1"], "first")
-    deploy(fleet["h1"], **POWERS)
-    fleet["h1"].boot()
-    fleet.run(30)
-    assert fleet.row("shop").spec_hash == ""
-    with pytest.raises(RingfleetError, match="a host has a version of ringfleet before 1.12.0"):
-        backup(fleet)
-    fleet["h3"].boot()
-    fleet.run_until(lambda: points(fleet), 60)
-
-
 def test_accept_does_not_hide_why_it_has_no_points():
     fleet = new_fleet()
     write(fleet["h1"], "first")

@@ -169,13 +169,3 @@ def test_an_expired_point_is_not_copied_back():
     fleet["h2"].watcher.keeper._retention_at = 0
     fleet.run(400)
     assert (places(fleet, old), problems(fleet)) == (["h3"], [])
-
-
-def test_nothing_is_copied_or_refused_beside_an_older_host():
-    fleet, point = with_old_point(size=4)
-    lose_repository(fleet[point["places"][0]])
-    for host in fleet.hosts.values():
-        host.watcher.host_versions.has_older = lambda version: version == "1.12.0"
-    drain(fleet, point["places"][1])
-    fleet.run(300)
-    assert (places(fleet, point), fleet["h1"].call("exit.check", host=point["places"][1])["waits_for"]) == (point["places"][1:], "")

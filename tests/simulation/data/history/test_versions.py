@@ -289,15 +289,6 @@ def test_an_edit_on_one_replica_does_not_make_a_rollback_undo_the_deployment_bef
     assert replicas.healthy(fleet) == dict.fromkeys(fleet.hosts, "web:1")
 
 
-def test_nor_does_an_edit_during_the_upgrade(fleet):
-    fleet["h2"].watcher.heartbeats._version = "1.11.0"
-    fleet.run(10)
-    web(fleet, "web:1", "web:2")
-    assert "web:1" in rollback(fleet, "--dry-run")
-    fleet["h1"].host_files.edit(CONF, "wrong")
-    assert f"{CONF} on h1" in rollback(fleet, code=2)
-
-
 def test_a_restart_that_no_watcher_has_seen_ends_an_edit(fleet):
     web(fleet, "web:1")
     for text in ("better", "wrong"):

@@ -185,7 +185,7 @@ def test_a_folder_is_compared_by_content_with_all_that_has_changed_since_its_own
     assert 1 < seen[0] <= written_ns
 
 
-def test_each_folder_that_an_older_version_has_filled_is_compared_once_outside_the_pause():
+def test_each_folder_is_compared_once_outside_the_pause():
     fleet, compared = new_fleet(), []
     copied = fleet['h1'].transfer.copy
 
@@ -193,14 +193,10 @@ def test_each_folder_that_an_older_version_has_filled_is_compared_once_outside_t
         compared.extend([state(fleet['h1'])] if (row.host, since_ns) == ('h2', 1) else [])
         return copied(row, move, number, path, since_ns, **limit)
 
-    fleet['h2'].watcher.heartbeats._version = '1.10.0'
     fleet['h1'].transfer.refuses = True
     fleet.run(20)
     fleet['h1'].transfer.copy, fleet['h1'].transfer.refuses = copy, False
     fleet.run_until(lambda: len(copies(fleet)) == 2)
-    assert not compared
-    fleet['h2'].watcher.heartbeats._version = '1.11.0'
-    fleet.run(310)
     assert compared == ['running']
     for row in ('row 2', 'row 3'):
         write(fleet['h1'], row)

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
-from ansible_collections.ringfleet.core.plugins.module_utils.version import VERSION
 from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.exclusive import cut_off, power_off, power_on, reconnect
 from simulator.fixtures.metrics import number
@@ -19,10 +18,8 @@ def deploy(fleet, mode, **labels):
     recreate(fleet["h1"], {**LABELS, LABEL: mode, **labels})
 
 
-def fleet_in(mode, old="", **labels):
+def fleet_in(mode, **labels):
     fleet = new_fleet()
-    if old:
-        fleet[old].watcher.heartbeats._version = "1.14.0"
     deploy(fleet, mode, **labels)
     fleet.run_until(lambda: len(copies(fleet)) == 2)
     fleet.run(20)
@@ -128,21 +125,6 @@ def test_a_database_that_appears_later_gets_a_lease():
     fleet["h1"].host_files.write(VOLUME.replace("_data/rows", "_data/pgdata/PG_VERSION"), "17")
     fleet.run(150)
     assert lease(fleet) and "it has a database in volume rows" in problems(fleet)
-
-
-def test_the_label_counts_only_while_all_hosts_know_it():
-    fleet = fleet_in("immediate", old="h2")
-    assert lease(fleet) and "Upgrade or remove h2" in problems(fleet)
-    power_off(fleet["h2"])
-    fleet.run(30)
-    fleet["h1"].boot()
-    fleet.run(30)
-    assert lease(fleet)
-    power_on(fleet["h2"])
-    for version in (VERSION, "1.14.0", VERSION):
-        fleet["h2"].watcher.heartbeats._version = version
-        fleet.run(30)
-        assert lease(fleet) == (version != VERSION)
 
 
 def test_the_lease_follows_a_changed_label():

@@ -94,11 +94,7 @@ def stop(fleet):
     fleet['h2'].engine.stop('db', 0)
 
 
-def start_older_version(fleet):
-    fleet['h3'].watcher.heartbeats._version = '1.0.0'
-
-
-@pytest.mark.parametrize('event', [accept, empty, open_old_data, change_old_data, stop, start_older_version])
+@pytest.mark.parametrize('event', [accept, empty, open_old_data, change_old_data, stop])
 def test_it_stays_without_proof(fleet, event):
     event(fleet)
     fleet.run(GRACE_S + 200)

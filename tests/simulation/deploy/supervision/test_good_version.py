@@ -247,13 +247,6 @@ def test_a_failed_version_stays_a_problem(event):
     assert image(shop) == "web:2" and "deployment-failed" in shop.problems()
 
 
-def test_an_older_host_that_prevents_the_watch_is_a_problem(monkeypatch):
-    shop = Shop()
-    monkeypatch.setattr(shop.host.watcher.host_versions, "has_older", lambda since: since == "1.14.0")
-    shop.up("web:2")
-    assert "before 1.14.0" in shop.problems()["deployment-unwatched"]
-
-
 def test_going_back_does_not_run_the_former_migration():
     shop = Migrating()
     migrate(shop, "mig:2")

@@ -15,7 +15,6 @@ from simulator.fake_images import image_of
 from simulator.fixtures import standby
 from simulator.fixtures.drill import drill, settled, steps, traces
 from simulator.fixtures.host_down import die, recover
-from simulator.fleet import Fleet
 
 
 def reconfigure(host, **settings):
@@ -251,15 +250,6 @@ def test_a_drain_that_begins_meanwhile_is_no_failure(drained):
     answer = fleet["h1"].call("drill.info")
     assert (steps(answer, "failed"), traces(fleet)) == ([], []), answer["lines"]
     assert any(line.endswith("its drain ends the drill.") for line in answer["lines"])
-
-
-def test_nothing_starts_beside_an_older_version():
-    fleet = Fleet()
-    fleet["h3"].watcher.heartbeats._version = "1.5.1"
-    fleet.run(20)
-    answer = drill(fleet)
-    assert (answer["outcome"], fleet.row("ringfleet.drill")) == ("skipped", None)
-    assert "a host runs a version before 1.6.0" in answer["summary"]
 
 
 def test_one_busybox_is_enough_for_each_architecture():

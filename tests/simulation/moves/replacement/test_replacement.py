@@ -92,12 +92,3 @@ def test_another_version_of_the_same_database_may_have_the_data(fleet):
     deploy(fleet['h2'], services=renamed(image='registry:5000/team/db:2'))
     fleet.run(60)
     assert (running(fleet), read(fleet['h2'])) == ({'h2': ['2']}, ['row 1'] * 2)
-
-
-def test_nothing_is_replaced_while_a_host_has_an_older_version(fleet):
-    fleet['h3'].watcher.heartbeats._version = '1.2.0'
-    fleet.run(5)
-    deploy(fleet['h2'])
-    fleet.run(60)
-    assert (running(fleet), read(fleet['h1'])) == ({'h1': ['1']}, ['row 1'] * 2)
-    assert 'Deploy on h1, and remove this copy' in problem(fleet)

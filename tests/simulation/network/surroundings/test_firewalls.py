@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import NetworkError
-from ansible_collections.ringfleet.core.plugins.module_utils.watcher import wiring
 from simulator.fixtures.exclusive import power_off
 from simulator.fixtures.surroundings import command, new_fleet, routes, run
 
@@ -96,14 +95,6 @@ def test_a_port_is_not_claimed_while_the_rules_cannot_be_read():
     fleet.run(45)
     assert routes(fleet) == ["", "", ""]
     assert "iptables-save failed" in command(fleet["h1"], "status")[1]
-
-
-def test_nothing_is_blocked_while_a_host_has_an_older_version(monkeypatch):
-    fleet, _seen = protected("h1")
-    monkeypatch.setattr(wiring, "VERSION", "1.6.0")
-    fleet["h3"].boot()
-    fleet.run(45)
-    assert routes(fleet)[1] == "h1"
 
 
 def test_a_rule_for_the_address_of_a_container_counts_while_that_is_stopped():

@@ -114,20 +114,6 @@ def test_other_words_change_no_behaviour(monkeypatch):
     assert (len(messages) >= 6, "host h1: down" in str(messages), "host h1: down" in str(others)) == (True, True, False)
 
 
-def test_an_upgrade_neither_ends_nor_repeats_a_problem():
-    fleet = notifying()
-    heartbeats = fleet["h3"].watcher.heartbeats
-    version, heartbeats._version = heartbeats._version, "1.12.1"
-    texts = problem_of(fleet["h2"], "the disk of /srv is nearly full: 3 GiB are free")
-    fleet.run(100)
-    assert "host h2: the disk of /srv is nearly full" in fleet["h1"].watcher.notifier._journal.now.problems
-    heartbeats._version = version
-    fleet.run(150)
-    texts.clear()
-    fleet.run(100)
-    assert titles(fleet) == ["1 new problem", "1 problem over"]
-
-
 def test_a_rollback_is_told():
     fleet = notifying(history.fleet_with_history())
     history.deploy(fleet["h1"], "db:2")
@@ -346,20 +332,6 @@ def test_nor_does_the_death_of_a_host():
     power_off(fleet["h3"])
     fleet.run(200)
     assert not is_over(fleet)
-
-
-def test_nor_do_other_words_after_an_upgrade():
-    fleet = notifying()
-    heartbeats = fleet["h3"].watcher.heartbeats
-    version, heartbeats._version = heartbeats._version, "1.12.1"
-    texts = problem_of(fleet["h2"], "volume db is gone")
-    fleet.run(100)
-    heartbeats._version, texts[0] = version, "the data of shop is in doubt"
-    fleet.run(150)
-    assert not is_over(fleet)
-    texts.clear()
-    fleet.run(100)
-    assert is_over(fleet)
 
 
 def test_a_failover_is_told_by_a_sender_whose_clock_is_ahead():

@@ -66,7 +66,6 @@ CASES = {
     'new data without copies': (found('c2', 'f2', OTHER), Known(ENTRY), Verdict(Kind.AHEAD, identity='c2')),
     'another host has only other parts': (Found('c2', used=ADDED), Known(LATER, holder='h2'), Verdict(Kind.AHEAD, identity='c2')),
     'an anonymous volume': (Found('c2', used={DB: Place('/db', 'f1', False)}), Known(LATER, holder='h2'), Verdict(Kind.AHEAD, identity='c2')),
-    'an older host may have moved new data': (NEW, Known(LATER, holder='h2', is_binding=False), Verdict(Kind.AHEAD, identity='c2')),
     'copies of an older version': (NEW, Known(copies=copies('')), Verdict(Kind.AHEAD, identity='c2')),
     'an older version moved it here': (NEW, Known(copies=copies(), moved=NEW.instance), Verdict(Kind.AHEAD, identity='first')),
     'the upgraded last host': (found(generation='', number=None), Known(UNRELATED, holder='h2', is_last_host=True), AHEAD),
@@ -74,7 +73,6 @@ CASES = {
     'a new ring': (found(), Known(), AHEAD),
     'it has just arrived': (found(number=None), Known(LATER, copies(), 'h2', is_last_host=True), AHEAD),
     'the newer data no longer exists': (found(), Known(LATER, copies(generation=5)), AHEAD),
-    'an older host may have moved it back': (found(), Known(LATER, holder='h2', is_binding=False), AHEAD),
 
     'another host has a later generation': (found(), Known(LATER, holder='h2'), replace(OLDER, holder='h2')),
     'the same number with another id': (found(number=6), Known(LATER, holder='h2'), replace(OLDER, holder='h2')),

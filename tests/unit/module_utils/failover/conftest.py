@@ -13,7 +13,6 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.arming import Arming
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.config import ClusterConfig
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_copies import StandbyCopies, StandbyCopy, change_copies
-from ansible_collections.ringfleet.core.plugins.module_utils.cluster.versions import HostVersions
 from ansible_collections.ringfleet.core.plugins.module_utils.failover.controller import FailoverController
 from ansible_collections.ringfleet.core.plugins.module_utils.failover.copy_delay import CopyDelay
 from ansible_collections.ringfleet.core.plugins.module_utils.failover.early_plans import EarlyPlans
@@ -55,7 +54,7 @@ class Core:
     """The parts of a watcher in a fleet of four hosts.
 
     A test sets ``losses``: {host: why it may be marked down}, ``silent``: {host: (what is silent, for how many seconds)}, ``suspects``,
-    ``targets``: the hosts with room, ``refused``: {host: reasons from its rehearsals}, ``reports``: {workload: LoadReport}, and ``versions``.
+    ``targets``: the hosts with room, ``refused``: {host: reasons from its rehearsals}, and ``reports``: {workload: LoadReport}.
     It reads ``hurried``: names of tasks, ``jobs``: names of jobs for worker threads, ``decided``, ``sent`` and ``told``: refusals, events and hooks.
     """
 
@@ -65,14 +64,13 @@ class Core:
         self.time, self.store, self.log, self._ids = VirtualTime(), Ring(), logging.getLogger('h2'), itertools.count(1)
         self.clock, self.config = VirtualClock(self.time), ClusterConfig(self.store)
         self.settings = SimpleNamespace(host='h2', standby_delay_s=120.0, docker_wait_s=300.0)
-        self.losses, self.silent, self.suspects, self.targets, self.refused, self.reports, self.versions = {}, {}, [], ['h3', 'h4'], {}, {}, {}
+        self.losses, self.silent, self.suspects, self.targets, self.refused, self.reports = {}, {}, [], ['h3', 'h4'], {}, {}
         self.hurried, self.jobs, self.decided, self.sent, self.told = [], [], [], [], []
         self.members = SimpleNamespace(hosts=lambda: self.store.scan(HostRow), refresh=lambda: self.store.scan(HostRow), maintenance_left_s=lambda _row: 0,
                                        of=lambda host: self.store.read(HostRow, host))
         self.detector = SimpleNamespace(losses=lambda: self.losses, judgement=self._judgement, suspects=lambda: self.suspects, backups=dict,
                                         silent_s=lambda _host: 0.0, may_claim=lambda _row: True, awaited_s=lambda _host: self.clock.boottime())
         self.failsafe_time = SimpleNamespace(of=lambda _row: 0.0)
-        self.heartbeats = SimpleNamespace(heartbeat_of=lambda host: SimpleNamespace(version=self.versions.get(host, '9.0.0')))
         self.scheduler = SimpleNamespace(weights=Weights, moving=lambda *_args: 'moving', views=self._views, reports=lambda _host: self.reports)
         self.refusals = SimpleNamespace(all=lambda: SimpleNamespace(against=lambda _name, _backups: dict(self.refused)))
         self.decisions = SimpleNamespace(refuse=lambda request, reason, *_more: self.decided.append((request.name, reason)))
@@ -83,7 +81,7 @@ class Core:
         self.lease_watch = SimpleNamespace(runs_out_s=lambda _row: 25.0)
         for name in ('h1', 'h2', 'h3', 'h4'):
             self.store.change(HostRow, name, state='normal')
-        self.arming, self.host_versions = Arming(self.host, self.store, self.members, self.config, self.detector), wired(HostVersions, self)
+        self.arming = Arming(self.host, self.store, self.members, self.config, self.detector)
         self.pending = wired(PendingWorkloads, self, own_reasons=lambda: self.failover.reasons, own_timed=lambda: set(self.failover.timed()))
         self.early_plans = wired(EarlyPlans, self, new_forecast=None)
         self.failover = wired(FailoverController, self, placing=self.rescheduler(), copy_delay=wired(CopyDelay, self), pending_workloads=self.pending,

@@ -89,7 +89,6 @@ def test_workloads_that_may_still_run_stay(core, docker):
     (lambda core: core.store.change(HostRow, 'h2', state='leaving'), 'h2 is leaving'),
     (lambda core: core.store.tables.rows[HostRow].pop('h2'), 'h2 is no member'),
     (lambda core: setattr(core.members, 'maintenance_left_s', lambda _row: 600), 'h2 is away for 10 min more'),
-    (lambda core: core.versions.update(h3='1.2.0'), 'not all hosts have version 1.3.0'),
     (lambda core: core.config.set_pause(Pause('tests')), 'the fleet is paused'),
     (lambda core: core.workload(owner='h2', locked_by='ada', locked_until=core.clock.wall() + 1), 'it is locked by ada'),
     (lambda core: core.reports.update(web=LoadReport('web', pinned=('a device',), data=DATA)), 'it cannot run elsewhere (a device)'),
@@ -169,7 +168,7 @@ def test_data_that_cannot_be_checked_does_not_hold_up_the_other_workloads(disk):
     lambda core, _disk: core.workload('db'), lambda core, _disk: core.workload('db', owner='h2', desired_state='stopped'),
     lambda core, _disk: core.workload('db', owner='h2', exclusive=False), lambda core, _disk: core.workload('db', owner='h2', move='9-a'),
     lambda core, _disk: core.workload('db', owner='h2', locked_by='ada', locked_until=FOR_EVER), lambda core, _disk: core.add_copies('db'),
-    lambda core, _disk: core.config.set_pause(Pause('tests')), lambda core, _disk: core.versions.update(h3='1.1.0'),
+    lambda core, _disk: core.config.set_pause(Pause('tests')),
     lambda _core, disk: disk.up.append('db id'), lambda _core, disk: disk.gone.clear()])
 def test_only_an_unlocked_workload_that_should_run_here_and_has_a_copy_leaves(core, disk, act):
     act(core, disk)

@@ -19,8 +19,9 @@ def test_a_job_can_finish_while_another_one_loads_the_same_image(monkeypatch) ->
     clock = types.SimpleNamespace(monotonic=lambda: 1.0, wall=lambda: 1000)
     pull = peer_pull.PeerPull(
         None, None, clock, transfer, lambda: [HostRow("h1", "normal", 1), HostRow("h2", "normal", 1)], lambda: ("h1",),
-        lambda: f"turn {next(numbers)}", types.SimpleNamespace(host="h2", transfer_s=60.0), lambda: False)
+        lambda: f"turn {next(numbers)}", types.SimpleNamespace(host="h2", transfer_s=60.0))
     image = types.SimpleNamespace(id="sha256:1", layers=())
+    monkeypatch.setattr(peer_pull.images, "is_free", lambda *_args: True)
     monkeypatch.setattr(peer_pull.peers, "send", lambda *_args: "request")
     monkeypatch.setattr(peer_pull.peers, "answer", lambda _store, _ident: "sum")
     assert pull.bring("web:1", image) == "requested from h1"
@@ -41,8 +42,9 @@ def test_no_other_host_is_asked_while_the_stream_of_the_first_is_open(monkeypatc
     clock = types.SimpleNamespace(monotonic=lambda: 1.0, wall=lambda: 1000)
     pull = peer_pull.PeerPull(
         None, None, clock, transfer, lambda: [HostRow("h1", "normal", 1), HostRow("h3", "normal", 1)], lambda: ("h1",),
-        lambda: "turn", types.SimpleNamespace(host="h2", transfer_s=60.0), lambda: False)
+        lambda: "turn", types.SimpleNamespace(host="h2", transfer_s=60.0))
     image = types.SimpleNamespace(id="sha256:1", layers=())
+    monkeypatch.setattr(peer_pull.images, "is_free", lambda *_args: True)
     monkeypatch.setattr(peer_pull.peers, "send", lambda *_args: "request")
     monkeypatch.setattr(peer_pull.peers, "answer", lambda _store, _ident: None)
     pull.bring("web:1", image)

@@ -26,7 +26,7 @@ def migrations():
 def api(ring, h1, migrations):
     lookups = wired(Lookups, h1.parts, engine_watch=None, has_replicas=None, heartbeats=ring, last_pass=None)
     return wired(MigrationApi, h1.parts, store=h1.store, members=ring, for_each=one_after_the_other, migrations=migrations,
-                 host_versions=None, hurry=None, last_pass=None, lookups=lookups)
+                 hurry=None, last_pass=None, lookups=lookups)
 
 
 def info(api, move):

@@ -231,7 +231,7 @@ def test_data_has_vanished_if_its_workload_is_down_and_no_person_has_stepped_in(
 def is_deleted(ring, ident):
     """Whether h2 deletes the unused data that a failed move has brought. h1 answers its question."""
     hosts = {name: wired(ProvenDeletion, ring[name].parts, store=ring.store, plan_of_move=lambda each: readable_plan(ring.store.move(each)),
-                         host_versions=Mock(), log=Mock(), replica_check=Mock(unverified_reason=lambda _row: '')) for name in ('h1', 'h2')}
+                         log=Mock(), replica_check=Mock(unverified_reason=lambda _row: '')) for name in ('h1', 'h2')}
     aside, asked = ring['h2'].workloads.data.aside, {}
     ring['h2'].host_files.edit('/srv/brought/rows', 'row 1')
     aside.plan('web', 'brought', {'/srv/brought': None})
