@@ -43,6 +43,7 @@ action_groups:
     - rollback
     - scale
     - target_info
+    - upgrade_step
     - workload
     - workload_info
     - workload_lock

@@ -1,5 +1,5 @@
 ---
-# Upgrades the hosts in ringfleet_target, by default all members, to the version of this collection, one after the other. See docs/operate.md#upgrade.
+# Upgrades the hosts in ringfleet_target, by default all members, to the version of this collection. See docs/operate.md#upgrade.
 - name: Check the variables and find a member that answers
   hosts: "{{ ringfleet_hosts | default('ringfleet') }}"
   gather_facts: false
@@ -14,27 +14,29 @@
       ansible.builtin.import_role:
         name: ringfleet.core.fleet
 
+    - name: Wait for what an interrupted run has begun
+      ringfleet.core.upgrade_step:
+        step: settle
+      # The plan names the members that do not answer. Other machines of the inventory may lack Python or sudo.
+      ignore_unreachable: true
+      ignore_errors: true  # noqa: ignore-errors
+
     - name: Find a member that answers
       ansible.builtin.import_role:
         name: ringfleet.core.fleet
         tasks_from: speaker
 
+    - name: Plan the upgrade
+      ansible.builtin.include_role:
+        name: ringfleet.core.maintenance
+        tasks_from: plan
+
     - name: Check the names of the hosts
       ansible.builtin.include_role:
         name: ringfleet.core.member
         tasks_from: identity
-      # Other machines of the inventory may lack Python or sudo. The role checks each host again before it changes that host.
+      # The role checks each host again before it changes that host.
       when: fleet_answer.observer is defined
-
-    - name: Select the hosts to upgrade
-      ansible.builtin.include_role:
-        name: ringfleet.core.maintenance
-
-    - name: Compare the versions
-      ansible.builtin.include_role:
-        name: ringfleet.core.maintenance
-        tasks_from: versions
-      when: inventory_hostname == fleet_speaker
 
     - name: Show what the surroundings of the applications will hold back
       ansible.builtin.include_role:
@@ -43,8 +45,7 @@
       when:
         - ansible_check_mode
         - inventory_hostname in fleet_members
-        - not fleet_answer.unreachable | default(false)
-        - not hostvars[fleet_speaker].maintenance_together
+        - maintenance_upgrade.has_applications
 
     - name: Check that no client is cut off
       ansible.builtin.include_role:
@@ -52,25 +53,12 @@
         tasks_from: clients
       when:
         - inventory_hostname in fleet_members
-        - fleet_answer.hosts is defined
-        - not hostvars[fleet_speaker].maintenance_together
-        # A watcher that needs the tunnel shows this field for all hosts.
-        - upgrade_seen | selectattr('load', 'defined') | selectattr('load') | rejectattr('load.unreached_ports', 'defined') | list | length > 0
-      vars:
-        upgrade_seen: "{{ ansible_play_hosts | map('extract', hostvars) | map(attribute='fleet_answer.hosts', default=[]) | flatten }}"
+        - maintenance_upgrade.may_cut_clients
 
-    - name: Resume automatic moves that an interrupted run has paused
-      ansible.builtin.include_role:
-        name: ringfleet.core.maintenance
-        tasks_from: resume
-      when: inventory_hostname == fleet_speaker and not maintenance_together
-
-- name: Upgrade one host after the other
+- name: Switch to the new program
   hosts: "{{ ringfleet_hosts | default('ringfleet') }}"
   gather_facts: false
-  serial: 1
   any_errors_fatal: true
-  max_fail_percentage: 0
   vars_files:
     - fleet/roles.yml
   vars: &members
@@ -81,34 +69,50 @@
       {{ groups[ringfleet_hosts | default('ringfleet')] | select('in', fleet_members) | list
          + fleet_members.keys() | difference(groups[ringfleet_hosts | default('ringfleet')]) }}
   tasks:
-    - name: Upgrade the host
+    - &selected
+      name: Leave out the hosts that are not selected
+      ansible.builtin.meta: end_host
+      when: inventory_hostname not in maintenance_hosts
+
+    - name: Install, try, switch and migrate
       ansible.builtin.include_role:
         name: ringfleet.core.maintenance
-        tasks_from: upgrade
-      when:
-        - inventory_hostname in maintenance_hosts
-        - not hostvars[fleet_speaker].maintenance_together
+        tasks_from: switch
 
-- name: Upgrade the hosts that do not work together with newer ones
+- name: Restart the other services, on one host after the other
   hosts: "{{ ringfleet_hosts | default('ringfleet') }}"
   gather_facts: false
+  serial: 1
   any_errors_fatal: true
+  max_fail_percentage: 0
   vars_files:
     - fleet/roles.yml
   vars: *members
   tasks:
-    - name: Upgrade all hosts together
+    - *selected
+
+    - name: Restart what has changed
       ansible.builtin.include_role:
         name: ringfleet.core.maintenance
-        tasks_from: together
-      when:
-        - inventory_hostname in maintenance_hosts
-        - hostvars[fleet_speaker].maintenance_together
+        # Smaller fleets never can do without a ring node.
+        tasks_from: "{{ 'upgrade' if member_installed.outdated and fleet_members | length > 2 else 'install' }}"
+      vars:
+        maintenance_part: start
+        # Only until the ring node has stopped, which other runs see too. The run after an interrupted one waits for so long.
+        maintenance_upgrade_timeout: 60
 
 - name: Try the hosts that have changed
   hosts: "{{ ringfleet_hosts | default('ringfleet') }}"
   gather_facts: false
+  any_errors_fatal: true
   tasks:
+    - *selected
+
+    - name: Wait until the logs of databases have caught up
+      ringfleet.core.upgrade_step:
+        step: streams
+      when: not ansible_check_mode
+
     - name: Run a drill, which only warns
       ansible.builtin.include_role:
         name: ringfleet.core.maintenance

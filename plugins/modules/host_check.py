@@ -96,10 +96,14 @@ options:
     type: int
     default: 1
     version_added: 1.16.0
+  protocol:
+    description: The protocol of the fleet, if a member has answered; 0 for one that does not name it. Only an upgrade may change it.
+    type: int
+    version_added: 2.0.0
   membership:
     description: A host that is V(rotating) its keys or has V(left) the fleet may have other keys.
     type: str
-    choices: [usual, rotating, left]
+    choices: [usual, rotating, upgrading, left]
     default: usual
     version_added: 1.16.0
   systems:
@@ -195,6 +199,11 @@ clock_ahead:
   type: list
   elements: float
   sample: [-0.3, 0.8]
+program:
+  description: The folder of the program that the host runs.
+  returned: success
+  type: str
+  version_added: 2.0.0
 java:
   description: Path and version of a Java that can run the ring node, null if there is none.
   returned: success
@@ -212,7 +221,7 @@ from ..module_utils.host_state.preflight import gather, problems, warnings
 from ..module_utils.rpc.client import Client
 
 RETURNED = ('busybox', 'restic', 'joined', 'node_running', 'seeds', 'hostname', 'system', 'architecture', 'python', 'java', 'ssh_unit',
-            'virtual_interface')
+            'virtual_interface', 'program')
 
 
 def check(wanted, warn):
@@ -239,8 +248,8 @@ def main():
         'tunnel_encryption_port': {'type': 'int', 'default': 0}, 'tunnel_range': {'type': 'str', 'default': '198.18.0.0/15'},
         'datacenter': {'type': 'str', 'default': 'dc1'}, 'rack': {'type': 'str', 'default': 'rack1'}, 'tokens': {'type': 'int', 'default': 16, 'no_log': False},
         'authority': {'type': 'str', 'required': True}, 'systems': {'type': 'dict', 'required': True}, 'memory_mb': {'type': 'int', 'default': 0},
-        'generation': {'type': 'int', 'default': 1}, 'membership': {'type': 'str', 'default': 'usual', 'choices': ['usual', 'rotating', 'left']},
-        'disk_mb': {'type': 'int', 'default': 0}}, supports_check_mode=True)
+        'generation': {'type': 'int', 'default': 1}, 'membership': {'type': 'str', 'default': 'usual', 'choices': ['usual', 'rotating', 'upgrading', 'left']},
+        'protocol': {'type': 'int'}, 'disk_mb': {'type': 'int', 'default': 0}}, supports_check_mode=True)
     report(module, lambda: check(module.params, module.warn))
 
 

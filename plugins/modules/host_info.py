@@ -41,6 +41,12 @@ observer:
   returned: success
   type: str
   sample: h1
+protocol:
+  description: The number of the fleet's protocol. Only the playbook ringfleet.core.upgrade raises it.
+  returned: success
+  type: int
+  sample: 12
+  version_added: 2.0.0
 suspects:
   description: Hosts that the answering host suspects to be down, because all three signals are silent.
   returned: success

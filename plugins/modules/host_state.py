@@ -28,6 +28,14 @@ options:
     type: bool
     default: false
     version_added: 1.2.0
+  way_back:
+    description:
+      - V(begin) if the changes are the switch to a new program. Keeps copies of the files, units and links, and puts them back if the new watcher does
+        not come up. The copies stay for M(ringfleet.core.upgrade_step).
+      - V(end) deletes these copies.
+    type: str
+    choices: [begin, end]
+    version_added: 2.0.0
   users:
     description: System users that must exist. Each has a group of the same name and no password.
     type: list
@@ -291,6 +299,7 @@ def main():
         'links': items(path=text, target=text),
         'ssh_keys': dict(items(path=text, comment=optional), no_log=False),
         'absent': names, 'stopped': names, 'without_placeholders': {'type': 'bool', 'default': False},
+        'way_back': {'type': 'str', 'choices': ['begin', 'end']},
         'files': items(path=text, content=optional, secret={'type': 'str', 'no_log': True}, owner=root, group=root,
                        mode={'type': 'str', 'default': '0644'}, validate=names, reload=optional),
         'units': items(name=text, content={'type': 'str'}, config=optional, start={'type': 'bool', 'default': True}),

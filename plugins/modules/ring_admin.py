@@ -17,14 +17,15 @@ options:
       - V(create) sets up a new ring whose nodes have just started, and V(update) keeps the users, the replication and the tables up to date.
       - V(find) finds the ring that this host can join, V(wait) waits until this node is up, V(others) waits until all other nodes are up, and V(removed) shows
         whether this node was removed from the ring.
-      - V(admit) lets the watcher of a host log in, V(settle) drops the password that older versions share, V(expel) takes the access of a host that has left,
+      - V(admit) lets the watcher of a host log in, V(expel) takes the access of a host that has left,
         and V(readmit) lets the other ring nodes accept its address again.
       - V(listens) waits until this node accepts clients. Like V(wait), it shows the journal of a node that fails to start.
+      - V(migrate_host) and V(migrate) end an upgrade. They are commands of the program C(ringfleet.migrations.main).
       - V(split) shows whether running nodes keep taking each other for dead.
       - V(replication) and V(lower) change the number of copies by one. V(forget) deletes the fleet's tables. V(status) shows the nodes.
     type: str
     required: true
-    choices: [admit, create, expel, find, forget, listens, lower, others, readmit, removed, replication, settle, split, status, update, wait]
+    choices: [admit, create, expel, find, forget, listens, lower, migrate, migrate_host, others, readmit, removed, replication, split, status, update, wait]
   config:
     description: Settings of the command, see C(ringadmin/config.py).
     type: dict
@@ -94,8 +95,8 @@ import json
 
 from ansible.module_utils.basic import AnsibleModule
 
-COMMANDS = ('admit', 'create', 'expel', 'find', 'forget', 'listens', 'lower', 'others', 'readmit', 'removed', 'replication', 'settle', 'split', 'status',
-            'update', 'wait')
+COMMANDS = ('admit', 'create', 'expel', 'find', 'forget', 'listens', 'lower', 'migrate', 'migrate_host', 'others', 'readmit', 'removed', 'replication',
+            'split', 'status', 'update', 'wait')
 
 
 def main():

@@ -47,7 +47,7 @@ def _scenario(name: str, what: str, minutes: float, product: str, others: str = 
 
 def _upgrade(name: str, commit: str) -> Part:
     return _slow(_on_lab(name, f"a fleet of {commit} is upgraded", f"{_UPGRADE}[{commit}]"), 8,
-                 ". mesh transfer store ringadmin host_state", "roles/maintenance playbooks")
+                 ". migrations store ringadmin host_state", "roles/maintenance playbooks")
 
 
 def _variants(number: int) -> Part:
@@ -142,7 +142,7 @@ SHARES = (
     Plan("share 8", setup=(_LAB, _FLEET), on_lab=(
         _slow(_on_lab("servers", "ring nodes heal; drills; full disks, noexec and hardened SSH servers", "tests/integration/servers"), 15,
               "cluster/ring data/transfer failover/drill host_state", "roles/member"),
-        _slow(_on_lab("formats", "fleets with tables of version 6 are upgraded", "tests/life/test_5_first_format.py"), 14, ". store ringadmin"),
+        _slow(_on_lab("formats", "fleets with tables of version 6 are upgraded", "tests/life/test_5_first_format.py"), 14, ". migrations store ringadmin"),
     )),
     Plan("share 9", setup=(_LAB_DISKS, _FLEET), on_lab=(
         _slow(_on_lab("streaming", "PostgreSQL's log survives power cuts, and is restored to a second", "tests/integration/streaming"), 10,

@@ -6,9 +6,11 @@
 from __future__ import annotations
 
 import os
+import re
 import shutil
 import subprocess
 import sys
+import sysconfig
 from pathlib import Path
 
 from gates import counting
@@ -18,6 +20,7 @@ STAGE = CACHE / "stage" / "ansible_collections" / "ringfleet" / "core"
 HOME = CACHE / "ansible-test-home"
 # The version of pip that ansible-test of the pinned ansible-core installs in its environments.
 PIP = "25.2"
+DILL = "0.4.1"
 # If fewer tests run, ansible-test did not recognise the copy as a collection.
 AT_LEAST = 20
 
@@ -61,6 +64,12 @@ def substitute_pip() -> None:
     script.write_text(_GET_PIP.format(wheel=str(wheel)), encoding="utf-8")
 
 
+def take_dill_from_the_index() -> None:
+    """ansible-test would download a commit of it from GitHub, which may be unreachable. Only Python 3.15 needs that commit."""
+    path = Path(sysconfig.get_path("purelib"), "ansible_test", "_data", "requirements", "sanity.pylint.txt")
+    path.write_text(re.sub(r"(?m)^dill @ .*", f"dill=={DILL}", path.read_text(encoding="utf-8")), encoding="utf-8")
+
+
 def user_pip_settings() -> None:
     """Write the current pip settings (index, certificate) to the stage's home, because ansible-test does not pass PIP_* variables on."""
     listed = subprocess.run([sys.executable, "-m", "pip", "config", "list"], check=True, capture_output=True, text=True).stdout
@@ -83,6 +92,7 @@ def run(log: Log) -> Outcome:
         return Outcome(0, len(ignored), f"ignore files are not allowed: {', '.join(ignored)}")
     stage(log)
     substitute_pip()
+    take_dill_from_the_index()
     user_pip_settings()
     python = f"{sys.version_info.major}.{sys.version_info.minor}"
     code = log.run(["ansible-test", "sanity", "--local", "--color", "no", "--python", python], env=environment(), cwd=STAGE, minutes=IDLE_MINUTES)

@@ -39,15 +39,15 @@ LEVELS = (
 )
 # Separate programs, and the only folders that each may import.
 STANDALONE = {
-    # Only the paths that units and forced commands run.
-    "mesh": set(), "transfer": set(),
-    "guard": set(), "host_state": {"errors", "version", "tunnel_range"},
+    "guard": set(), "host_state": {"errors", "version", "tunnel_range", "rpc"},
     "cli": {"errors", "names", "model", "settings", "lib", "rpc", "version", "notation"},
-    "ringadmin": {"errors", "names", "model", "settings", "lib", "store"},
+    "ringadmin": {"errors", "names", "model", "settings", "lib", "store", "version"},
+    "migrations": {"errors", "names", "settings", "lib", "engine", "rpc", "ringadmin", "version"},
     "rotation": {"errors", "keyring", "names", "settings", "lib", "engine", "store", "cluster", "network", "data", "failover", "ringadmin"},
 }
 # The watcher and the guard exchange files and share the code that reads and writes them.
-SHARED = {("cluster", "guard"), ("watcher", "guard")}
+# The watcher migrates the records of its host when it starts.
+SHARED = {("cluster", "guard"), ("watcher", "guard"), ("watcher", "migrations")}
 PURE = (
     "cluster/scheduler/c*.py", "cluster/scheduler/evacuate.py", "cluster/scheduler/host_view.py", "cluster/scheduler/r*.py", "cluster/scheduler/s*.py",
     "cluster/detector/liveness.py", "cluster/detector/loss_vote.py", "cluster/detector/backup_hosts.py", "cluster/detector/fault_tolerance.py",

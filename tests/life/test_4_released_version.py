@@ -1,40 +1,33 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A fleet of a released version is upgraded host by host while people use its applications.
+"""A fleet of a released version is upgraded while people use its applications.
 
-Nothing is lost, no container is restarted, and no request fails. Before its upgrade, the first host
-works together with newer ones for $MIXED_MINUTES. The fleet stays for later tests."""
+Nothing is lost, no container is restarted, and no request fails. The fleet stays for later tests."""
 
 from __future__ import annotations
 
-import itertools
 import json
-import os
 import time
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 import pytest
+from integration.client import Requests
 from integration.fleet import IMAGE, Fleet
-from lab import engine, hosts, inventory, jars
-from lab.shell import succeeds
+from lab import hosts, jars
 
 from ansible_collections.ringfleet.core.plugins.module_utils.version import VERSION
 
-from life.released import unpack
+from life.released import WITH_POINTS, join
 from life.visitors import Visitors
 
-WITH_POINTS = ("8b20fec0", "3316a51")
 RELEASES = (*WITH_POINTS, "91df784", "f63470f")
-# An older Cassandra, so that the upgrade restarts the ring nodes too.
-CASSANDRA = "5.0.8"
 # A firewall that does not know the tunnel, which f63470f does not have.
 NO_TUNNEL = ("INPUT", "-p", "udp", "--dport", "9045:9046", "-j", "DROP")
 # A second interface, as where the fleet has a private network, and a rule that names it.
 PUBLIC, PUBLIC_RULE = "198.51.100.1", "DOCKER-USER -i public -p tcp -j DROP"
-MIXED_S = 60 * float(os.environ.get("MIXED_MINUTES", "0"))
 APPLICATIONS = ("up-web", "up-files", "up-moved")
 # Only in versions with replicas and placeholders.
 REPLICATED = "up-twice"
@@ -48,18 +41,7 @@ KEPT = ("owner", "epoch", "instance", "desired_state", "move", "moved_at", "prev
 @pytest.fixture
 def old_fleet(release: str, tmp_path: Path) -> Iterator[Fleet]:
     """Bare hosts that have joined with the released version."""
-    engine.ensure()
-    if not all(succeeds("docker", "exec", host, "test", "!", "-e", "/etc/ringfleet") for host in hosts.existing()):
-        hosts.down()
-    names = hosts.up(3)
-    inventory.write(names)
-    fleet = Fleet(names)
-    archive = jars.archive(CASSANDRA)
-    cassandra = {"ringfleet_cassandra_archive": str(archive), "ringfleet_cassandra_checksum": f"sha256:{jars.sha256(archive)}"}
-    # The drill comes after the upgrade. The older releases have none, and refuse its variable.
-    variables = dict(cassandra, ringfleet_drill=False) if release in WITH_POINTS else cassandra
-    code, output = fleet.playbook("join", "-e", json.dumps(variables), collections=unpack(release, tmp_path / "released"))
-    assert code == 0, output
+    fleet = join(release, tmp_path)[0]
     yield fleet
     fleet[3].sh("iptables", "-D", *NO_TUNNEL, check=False)
     fleet[1].sh("timeout", "60", "ringfleet", "scale", REPLICATED, "0", check=False)
@@ -160,29 +142,12 @@ def _assert_refused(fleet: Fleet) -> None:
     assert (code != 0, [each for each in reasons if each not in output]) == (True, []), output
 
 
-def _work_together(fleet: Fleet, seconds: float) -> None:
-    """Let an application with data move between hosts of both versions."""
-    until = time.monotonic() + seconds
-    for number in itertools.count():
-        if time.monotonic() > until:
-            return
-        before = fleet.row("up-moved")
-        owner = next(host for host in fleet.hosts if host.name == before["owner"])
-        owner.docker("exec", "up-moved", "sh", "-c", f"echo {number} > /data/number")
-        target = fleet.hosts[number % len(fleet.hosts)]
-        if target is not owner:
-            asker = fleet.hosts[number // 2 % len(fleet.hosts)]
-            asker.sh("ringfleet", "move", "up-moved", target.name)
-            fleet.until(lambda target=target: fleet.row("up-moved")["owner"] == target.name, "the move")
-        assert fleet.until(lambda target=target: target.run_in("up-moved", "cat /data/number"), "an answer") == f"{number}\n"
-        fleet.assert_runs_once("up-moved")
-        assert fleet.row("up-web")["owner"] == fleet[1].name
-        assert len(_copies(fleet)) == 2
-        # The tasks that clean up run while nothing moves.
-        time.sleep(max(0.0, min(40.0, until - time.monotonic())))
+def _paused_at(fleet: Fleet) -> float:
+    """The time if the fleet is paused, otherwise 0."""
+    return time.monotonic() if fleet[1].call("fleet.info")["pause"]["reason"] else 0.0
 
 
-@pytest.mark.timeout(1800 + MIXED_S)
+@pytest.mark.timeout(1800)
 @pytest.mark.parametrize("release", RELEASES)
 def test_an_upgrade_loses_nothing(old_fleet: Fleet, release: str) -> None:
     _start_applications(old_fleet)
@@ -201,16 +166,11 @@ def test_an_upgrade_loses_nothing(old_fleet: Fleet, release: str) -> None:
     choice = ("-e", "ringfleet_tunnel_port=0") if release == "f63470f" else ()
     if choice:
         _assert_refused(old_fleet)
-    with Visitors(urls, pause_s=0.5 if MIXED_S else 0.05) as visitors:
-        if MIXED_S:
-            code, output = old_fleet.playbook("upgrade", *choice, "-e", f"ringfleet_target={old_fleet[2].name}")
-            assert code == 0, output
-            _work_together(old_fleet, MIXED_S)
-            old_fleet[1].sh("ringfleet", "move", "up-moved", before["rows"]["up-moved"]["owner"], check=False)
-            before = old_fleet.until(lambda: _state(old_fleet), "answers of all hosts")
+    with Visitors(urls) as visitors, Requests(lambda: _paused_at(old_fleet), 0.5) as pause:
         code, output = old_fleet.playbook("upgrade", *choice, drill=True)
         assert (code, " UTC passed in " in output) == (0, True), output
         old_fleet.until(lambda: _versions(old_fleet) == {VERSION}, "all hosts to report the new version")
+    print(f"failovers were off for {max(pause.answers) - min(pause.answers - {0.0}):.0f} s")
     assert old_fleet.until(lambda: _state(old_fleet), "answers of all hosts") == before
     old_fleet.until(lambda: all(_is_in_the_ledger(old_fleet, name) for name in APPLICATIONS[1:]), "the ledger")
     assert [each for each in old_fleet[1].call("fleet.status")["problems"] if "accept-data" in each] == []

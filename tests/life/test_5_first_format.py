@@ -134,6 +134,5 @@ def test_a_fleet_with_the_first_format_is_upgraded_as_a_whole(old_fleet: Fleet) 
         "up-first": (old_fleet.hosts[-1].name, "ada", "backup of up-first"),
         "shop": (old_fleet[1].name, "ada", "backup of shop-web-1")}
     assert _state(old_fleet) == before
-    # The playbook upgrade needs three hosts from now on.
     code, output = old_fleet.playbook("join")
     assert (code, set(old_fleet.changes(output).values())) == (0, {0}), output

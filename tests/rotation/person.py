@@ -6,13 +6,10 @@
 from __future__ import annotations
 
 import json
-import os
-import signal
-import subprocess
-import time
 
 from ansible_collections.ringfleet.core.plugins.module_utils.data.history.restic import Location, Restic
-from lab import inventory, restic, storage
+from lab import restic, storage
+from life.killed import kill_playbook
 
 FIRST_SECRET = "the first secret of the lab, which opens nothing"
 SECOND_SECRET = "the second secret of the lab, which opens nothing"
@@ -40,19 +37,7 @@ class Operator:
 
     def kill_rotation(self, play, task, after_s):
         """Run the playbook, and kill it soon after a task of a play has begun."""
-        argv = ["ansible-playbook", "-i", str(inventory.FILE), "ringfleet.core.rotate", "-e", json.dumps(self.variables)]
-        with subprocess.Popen(argv, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, start_new_session=True) as process:
-            output = ""
-            for line in process.stdout:
-                output += line
-                if f"PLAY [{play}" in output and line.startswith("TASK") and task in line:
-                    time.sleep(after_s)
-                    # Ansible's workers have sessions of their own.
-                    workers = subprocess.run(["pgrep", "-P", str(process.pid)], capture_output=True, check=False).stdout.split()
-                    os.kill(process.pid, signal.SIGKILL)
-                    subprocess.run(["kill", "-9", "--", *(b"-" + each for each in workers)], capture_output=True, check=False)
-                    return
-        raise AssertionError(f"it ended before {task}: {output[-3000:]}")
+        kill_playbook("rotate", ("-e", json.dumps(self.variables)), play, task, after_s)
 
     def wait_until_outside(self, shop, point):
         self.fleet.until(lambda: any(each["id"] == point and "offsite" in each["places"] for each in shop.points()), "the point outside", 400)

@@ -12,6 +12,7 @@ from .detector.fault_tolerance import Tolerance, tolerance
 from .detector.loss_vote import too_few
 from .host_states import DOWN, LEFT
 from .membership import Membership
+from .protocol import FleetProtocol
 
 # A coordinator whose watcher is silent for this long is replaced.
 _STUCK_S = 30.0
@@ -21,7 +22,8 @@ class Arming:
     """Methods that read the ring raise as the store does."""
 
     def __init__(self, host: str, store: Store, members: Membership, config: ClusterConfig,
-                 detector: FailureDetector) -> None:
+                 detector: FailureDetector, protocol: FleetProtocol) -> None:
+        self._protocol = protocol
         self._host = host
         self._store = store
         self._members = members
@@ -38,7 +40,7 @@ class Arming:
 
     def _reason(self, pause: Pause) -> str:
         paused = 'the fleet is paused (%s)' % pause.reason if pause.reason else ''
-        return too_few(self._members.hosts()) or paused
+        return too_few(self._members.hosts()) or paused or self._protocol.reason()
 
     def suspended_reason(self) -> str:
         """Why this host cannot judge the others now, or ''."""

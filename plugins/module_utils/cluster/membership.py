@@ -38,6 +38,8 @@ class Membership:
         self._maintenance = {}
         self._registered_facts = None
         self._returned = False
+        # Whether this watcher is the first since the boot, as far as the ring knows.
+        self.has_rebooted = False
 
     def register(self, facts):
         """Bring the row of this host up to date. A new or returned host becomes ``joining``, then ``normal``, in a new generation.
@@ -52,6 +54,7 @@ class Membership:
         before = self._store.read(HostRow, self._me.host)
         if before is not None and before.state == LEFT:
             raise StateRefused('Host %s has %s' % (before.host, describe(before)), remedy(before))
+        self.has_rebooted = self.has_rebooted or before is not None and before.boot_id != self._me.boot_id
         joins = before is None or before.state in ('', DOWN)
         completes = before is not None and before.state == JOINING
         kept = {name: text for name, text in (before.facts if before else {}).items() if name in RESERVED_FACTS}

@@ -14,9 +14,6 @@ from ..lib.files.record import RecordFiles
 from .entries import Holding, Place
 
 _RECORD = 'data'
-# Before 1.8, one record had the folders of the data, and another one its history.
-_PLACES, _ANCESTRY = 'places', 'ancestry'
-_ANONYMOUS = 'volume at '
 
 
 class Holdings:
@@ -25,13 +22,7 @@ class Holdings:
     def __init__(self, files: RecordFiles) -> None:
         self._files = files
         self._lock = threading.Lock()
-        # Converted in memory, so that a full disk does not keep the watcher from starting. The
-        # former records win: if they are there, an older version has run last.
-        ancestry, former = files.read_record(_ANCESTRY), files.read_record(_PLACES)
-        self._has_former = bool(former)
-        self._all = {
-            **{name: _parsed(known) for name, known in files.read_record(_RECORD).items()},
-            **{name: _converted(known, ancestry.get(name)) for name, known in former.items()}}
+        self._all = {name: _parsed(known) for name, known in files.read_record(_RECORD).items()}
 
     def names(self) -> list[str]:
         """The applications that have a Holding, sorted."""
@@ -48,9 +39,7 @@ class Holdings:
             if found == self._all:
                 return
             self._files.write_record(_RECORD, {key: asdict(each) for key, each in found.items()})
-            for record in (_PLACES, _ANCESTRY) if self._has_former else ():
-                self._files.write_record(record, {})
-            self._all, self._has_former = found, False
+            self._all = found
 
     def paths(self, name: str) -> dict[str, str]:
         """{part: its recorded path} of the parts that an application uses."""
@@ -72,10 +61,3 @@ def _parsed(known: Mapping[str, Any]) -> Holding:
     return Holding(known['identity'], known['instance'], places, known['generation'],
                    known['number'], tuple(known['history']), known['forks'],
                    known.get('replays', {}))
-
-
-def _converted(known: Mapping[str, Any], ancestry: Mapping[str, Any] | None) -> Holding:
-    places = {part: Place(path, folder, not part.startswith(_ANONYMOUS))
-              for part, (path, folder) in known['places'].items()}
-    seals = ancestry['seals'] if ancestry and ancestry['lineage'] == known['lineage'] else ()
-    return Holding(known['lineage'], known['instance'], places, history=tuple(seals))

@@ -13,6 +13,9 @@ import shutil
 from .files import point
 from .host import HostError, run
 
+# A link with this suffix leads to the version that an upgrade may go back to.
+FORMER = '.former'
+
 
 def missing(archives):
     """Paths of the folders that do not exist and whose archives are not on this host."""
@@ -55,5 +58,5 @@ def _switch(link, path):
     previous = os.path.realpath(link)
     point(link, path)
     for other in glob.glob('%s-*' % path.rpartition('-')[0]):
-        if other not in (path, previous):
+        if other not in (path, previous, os.path.realpath(link + FORMER)):
             shutil.rmtree(other)

@@ -13,6 +13,8 @@ import subprocess
 
 from ..errors import RingfleetError
 
+LOCK = '/run/lock/ringfleet-host-state'
+
 
 class HostError(RingfleetError):
     """A host cannot be brought to its wanted state."""

@@ -18,7 +18,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from .. import tunnel_range
 from ..errors import RingfleetError
-from ..version import VERSION
+from ..version import PROTOCOL, VERSION
 from . import sshd
 
 ARCHITECTURES = ('x86_64', 'aarch64')
@@ -50,6 +50,7 @@ def gather(wanted, root='/', watcher=None):
 
     data, config = path('var/lib/ringfleet/node'), _read(path('etc/ringfleet/node/cassandra.yaml'))
     running, settings = _runs(NODE_UNIT), _read(path('etc/ringfleet/watcher.json'))
+    program = ''.join(map(_read, glob.glob(path('opt/ringfleet/venv/lib/python*/site-packages/ringfleet/version.py'))))
     becomes_witness = wanted['witness'] and settings and '"docker_url": ""' not in settings
     return {
         'hostname': socket.gethostname(),
@@ -67,8 +68,8 @@ def gather(wanted, root='/', watcher=None):
         'docker_command': shutil.which('docker') is not None,
         'docker_api': _numbers(r'^(\d+)\.(\d+)$', _output('docker', 'version', '--format', '{{.Server.APIVersion}}')),
         'applications': applications(watcher) if becomes_witness else '',
-        'missing_programs': [program for program in (*PROGRAMS, *(['keepalived'] if wanted['virtual_ip'] and not wanted['witness'] else []),
-                                                     *(['wg'] if wanted['tunnel_encryption_port'] else [])) if not shutil.which(program)],
+        'missing_programs': [name for name in (*PROGRAMS, *(['keepalived'] if wanted['virtual_ip'] and not wanted['witness'] else []),
+                                               *(['wg'] if wanted['tunnel_encryption_port'] else [])) if not shutil.which(name)],
         **sshd.gather(wanted['address'], wanted.get('ssh_port', 0), wanted['peers'], root, _output),
         'limits_memory': _limits_memory(path('sys/fs/cgroup/cgroup.controllers')),
         'memory_mb': _memory_mb(),
@@ -84,7 +85,9 @@ def gather(wanted, root='/', watcher=None):
         'place': _place(config, _read(path('etc/ringfleet/node/cassandra-rackdc.properties'))),
         'authority': _read(path('etc/ringfleet/tls/ca.pem')),
         'generation': int(_text(r'^    "generation": (\d+)', _read(path('etc/ringfleet/secret.json'))) or 0),
-        'version': _numbers(_VERSION, ''.join(map(_read, glob.glob(path('opt/ringfleet/venv/lib/python*/site-packages/ringfleet/version.py'))))),
+        'version': _numbers(_VERSION, program),
+        'protocol': int(_text(r'^PROTOCOL = (\d+)', program) or 0) if program else PROTOCOL,
+        'program': os.path.realpath(path('opt/ringfleet/venv')),
         'ports_in_use': [] if running else [port for port in wanted['own_ports'] if _connect(wanted['address'], port) == ''],
         'tunnel_port_in_use': _has_other_user(wanted['tunnel_port'], path('sys/class/net/ringfleet')),
         'tunnel_encryption_port_in_use': _has_other_user(wanted['tunnel_encryption_port'], path('sys/class/net/ringfleet-wg')),
@@ -182,6 +185,11 @@ def _resource_problems(facts, wanted):
 def _ring_problems(facts, wanted):
     if facts['has_data'] and facts['ring'] not in (None, wanted['ring']):
         yield 'the host belongs to the ring %r, not to %r. Set ringfleet_ring, or remove the host from its ring first' % (facts['ring'], wanted['ring'])
+    # If no member answers, the program on this host tells.
+    protocol = wanted['protocol'] if wanted['protocol'] is not None else facts['protocol'] if facts['joined'] else PROTOCOL
+    if protocol != PROTOCOL and wanted['membership'] != 'upgrading':
+        yield ('the fleet does not work together with version %s of this collection. Use the version that the fleet runs%s'
+               % (VERSION, ', or run the playbook ringfleet.core.upgrade first' if protocol < PROTOCOL else ''))
     if not facts['joined']:
         return
     yield from _other_keys(facts, wanted)

@@ -6,11 +6,10 @@ from __future__ import annotations
 
 import os
 
-from . import archives, files, helpers, placeholders, units
-from .host import lock, run
+from . import archives, files, helpers, placeholders, units, way_back
+from .host import LOCK, lock, run
 
 UNIT_FOLDERS = ('/etc/systemd/', '/run/systemd/')
-LOCK = '/run/lock/ringfleet-host-state'
 
 
 def ensure(host, wanted):
@@ -21,6 +20,9 @@ def ensure(host, wanted):
     :param host: host.Host. :param wanted: the parameters of the module host_state.
     """
     with lock(LOCK):
+        if wanted.get('way_back') == 'begin' and not host.check_mode:
+            with way_back.switching(wanted):
+                return _ensure(host, wanted)
         return _ensure(host, wanted)
 
 
@@ -30,6 +32,8 @@ def _ensure(host, wanted):
         return {'changed': False, 'changes': [], 'outdated': [], 'missing': missing}
     # The services run as users of their own, whatever root's umask is.
     os.umask(0o022)
+    if wanted.get('way_back') == 'end':
+        way_back.forget(host)
     units.ensure_stopped(host, wanted['stopped'])
     if wanted.get('without_placeholders'):
         placeholders.ensure_absent(host)

@@ -64,6 +64,16 @@ def reload(name):
     run('systemctl', 'try-restart' if _show([socket])[socket]['ActiveState'] == 'active' else 'try-reload-or-restart', name)
 
 
+def restart(name):
+    """Restart a service, whatever its configuration."""
+    _restart(name, _show([name])[name]['ActiveState'])
+
+
+def process_of(name):
+    """The id of the main process of a service, or 0."""
+    return int(_show([name])[name]['MainPID'])
+
+
 def _digest(unit):
     return hashlib.sha256('\0'.join([unit['content'], unit['config']]).encode('utf-8')).hexdigest()[:16]
 

@@ -6,9 +6,6 @@
 Each watcher has a role of its own. A ring node proves its membership with a certificate, which
 cannot be withdrawn but is valid for one address only. So the members block the addresses of hosts
 that have left, see moves/exit/blocked_nodes.py.
-
-The watchers of older versions share one role. It is dropped as soon as no host needs it: each host
-records in the table ``fleet`` that its watcher no longer uses it.
 """
 
 from __future__ import annotations
@@ -35,7 +32,7 @@ from .session import (
     conditional,
     connect,
 )
-from .status import OWN, POLL_S, members
+from .status import POLL_S, members
 
 GRANTS = (
     'SELECT ON KEYSPACE ringfleet',
@@ -43,8 +40,6 @@ GRANTS = (
     'SELECT ON KEYSPACE system',
     'SELECT ON KEYSPACE system_views',
 )
-# Keys of the table fleet that start with this text end with the host id of a ring node.
-OWN_ROLE_KEY = 'own_role/'
 _CONNECT_TIMEOUT_S = 3.0
 _PASSWORD_S = 15.0
 Answer = typing.Dict[str, typing.Any]
@@ -56,7 +51,7 @@ def role_of(host: str, generation: int = 1) -> str:
 
 
 def admit(config: Config) -> Answer:
-    """Let the watcher of ``host`` log in. ``shared``: whether the role of older versions exists."""
+    """Let the watcher of ``host`` log in."""
     name = role_of(config.host, config.generation)
     role = _quoted(name)
     with connect(config, ADMIN, config.admin_password) as session:
@@ -64,7 +59,7 @@ def admit(config: Config) -> Answer:
         deadline = time.monotonic() + _PASSWORD_S
         while not accepted(config, name, config.host_password):
             # The role of an earlier machine with this name has another password.
-            verb = 'ALTER ROLE' if name in _roles(session) else 'CREATE ROLE IF NOT EXISTS'
+            verb = 'ALTER ROLE' if name in roles(session) else 'CREATE ROLE IF NOT EXISTS'
             login = f"WITH LOGIN = true AND PASSWORD = '{config.host_password}'"
             try:
                 session.execute(f'{verb} {role} {login}')
@@ -80,51 +75,34 @@ def admit(config: Config) -> Answer:
         for each in GRANTS:
             session.execute(f'GRANT {each} TO {role}')
         changed = changed or _permissions(session, role) != before
-        return {'changed': changed, 'shared': WATCHER in _roles(session)}
-
-
-def settle(config: Config) -> Answer:
-    """Record that the watcher of this host uses its own role, and drop the shared one if possible.
-
-    Run this after the watcher has started with its own role.
-    """
-    with connect(config, ADMIN, config.admin_password) as session:
-        own = str(session.execute(OWN).one()['host_id'])
-        recorded = _insert(session, OWN_ROLE_KEY + own, config.address)
-        return {'changed': _drop_shared(config, session) or recorded}
+        return {'changed': changed}
 
 
 def expel(config: Config) -> Answer:
-    """Take the access of ``host``, which has left for good, and of its ring node at ``leaving``.
-
-    ``shared``: whether the host can still use the role of older versions, because others need it.
-    """
+    """Take the access of ``host``, which has left for good, and of its ring node at ``leaving``."""
     with connect(config, ADMIN, config.admin_password) as session:
-        roles = _roles(session)
-        own = {each for each in roles if each.partition('/')[0] == role_of(config.host)}
+        own = {each for each in roles(session) if each.partition('/')[0] == role_of(config.host)}
         # Also if it is gone, because an interrupted run may have left it in the caches.
         for name in sorted({*own, role_of(config.host, config.generation)}):
-            _drop(config, session, name)
+            drop(config, session, name)
         # Another host may have its address by now.
-        blocked = config.leaving not in members(session, config.address) and _block(
+        blocked = config.leaving not in members(session, config.address) and block(
             session, config.leaving, config.host)
-        dropped = WATCHER in roles and _drop_shared(config, session)
-        return {'changed': bool(own) or blocked or dropped,
-                'shared': WATCHER in roles and not dropped}
+        return {'changed': bool(own) or blocked}
 
 
 def drop_former(config: Config, session: typing.Any, generation: int) -> None:
     """Drop the roles that watchers had before a generation."""
-    for name in sorted(_roles(session)):
+    for name in sorted(roles(session)):
         if name.partition('@')[0] == WATCHER and not name.endswith(f'/{generation}'):
-            _drop(config, session, name)
+            drop(config, session, name)
 
 
 def foreign_roles(session: typing.Any) -> list[str]:
     """The roles that belong to no member, and that no playbook has created."""
     hosts = session.execute(certain('SELECT host, state FROM ringfleet.hosts'))
     own = {role_of(row['host']) for row in hosts if row['state'] != 'left'}
-    return sorted(each for each in _roles(session) - {ADMIN, READER}
+    return sorted(each for each in roles(session) - {ADMIN, READER}
                   if each.partition('/')[0] not in own)
 
 
@@ -177,24 +155,8 @@ def _opens(address: str, port: int) -> bool:
     return True
 
 
-def _drop_shared(config: Config, session: typing.Any) -> bool:
-    """Drop the role that older versions share, unless the host of a ring node may need it."""
-    peers = session.execute('SELECT host_id FROM system.peers_v2')
-    nodes = {str(row['host_id']) for row in (session.execute(OWN).one(), *peers)}
-    if nodes - {key[len(OWN_ROLE_KEY):] for key in _fleet_keys(session)}:
-        return False
-    # A host of an older version that left long ago now cannot find out that it has left. It would
-    # start its ring node with outdated data.
-    used = members(session, config.address)
-    for row in session.execute(certain('SELECT host, state, address FROM ringfleet.hosts')):
-        if row['state'] == 'left' and row['address'] and row['address'] not in used:
-            _block(session, row['address'], row['host'])
-    session.execute(f'DROP ROLE IF EXISTS {WATCHER}')
-    _forget(config, session, WATCHER)
-    return True
-
-
-def _drop(config: Config, session: typing.Any, role: str) -> None:
+def drop(config: Config, session: typing.Any, role: str) -> None:
+    """Drop a role, and end its connections."""
     session.execute(f'DROP ROLE IF EXISTS {_quoted(role)}')
     _forget(config, session, role)
 
@@ -220,7 +182,8 @@ def _forget(config: Config, session: typing.Any, role: str) -> None:
     ask_each(forget, members(session, config.address))
 
 
-def _roles(session: typing.Any) -> set[str]:
+def roles(session: typing.Any) -> set[str]:
+    """The names of all roles."""
     return {row['role'] for row in session.execute(certain('SELECT role FROM system_auth.roles'))}
 
 
@@ -240,14 +203,10 @@ def _fleet_keys(session: typing.Any) -> set[str]:
     return {row['key'] for row in session.execute(certain('SELECT key FROM ringfleet.fleet'))}
 
 
-def _block(session: typing.Any, address: str, host: str) -> bool:
-    return _insert(session, BLOCKED_KEY + address, host)
-
-
-def _insert(session: typing.Any, key: str, whose: str) -> bool:
-    """Insert a row into the table fleet. Returns whether it was missing. People read the value."""
+def block(session: typing.Any, address: str, host: str) -> bool:
+    """Block the address of a host that has left. Returns whether it was open."""
     insert = 'INSERT INTO ringfleet.fleet (key, value, nonce) VALUES (%s, %s, %s) IF NOT EXISTS'
-    values = (key, json.dumps(whose), uuid.uuid4().hex)
+    values = (BLOCKED_KEY + address, json.dumps(host), uuid.uuid4().hex)
     return bool(session.execute(conditional(insert), values).one()['[applied]'])
 
 

@@ -30,15 +30,15 @@ COMMANDS = {
     'status': status.status,
     'readmit': access.readmit,
     'admit': setup.with_retries(access.admit),
-    'settle': setup.with_retries(access.settle),
     'expel': setup.with_retries(access.expel),
 }
 
 
-def main(argv=None):
+def main(argv=None, commands=None):
     """Run one command. Every failure is reported as one line of JSON."""
+    commands = commands or COMMANDS
     parser = argparse.ArgumentParser(prog='ringadmin', description=__doc__)
-    parser.add_argument('command', choices=sorted(COMMANDS))
+    parser.add_argument('command', choices=sorted(commands))
     parser.add_argument('--config', required=True, help='a JSON file, or - for standard input')
     options = parser.parse_args(argv)
     config = None
@@ -48,7 +48,7 @@ def main(argv=None):
         else:
             with open(options.config, encoding='utf-8') as stream:
                 config = load(stream)
-        result = COMMANDS[options.command](auth.with_valid_admin(config))
+        result = commands[options.command](auth.with_valid_admin(config))
     except RingAdminError as error:
         return _failed(str(error), config)
     except Exception as error:  # pylint: disable=broad-except

@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 import uuid
 
+from ..version import PROTOCOL
 from .config import RingAdminError
 from .session import ADMIN, READER, agree_once, conditional, connect
 
@@ -25,20 +26,19 @@ GRACES = "SELECT table_name, gc_grace_seconds FROM system_schema.tables WHERE ke
 
 
 def ensure(config):
-    """Upgrade the tables to this program's version and grant permissions. ``changed``: whether tables, permissions or the version changed.
+    """Add missing tables and columns, and grant permissions. ``protocol``: that of the fleet, which only migrations/main.py raises.
 
-    Tables of a newer version are refused, so that an older program cannot take over the fleet. Nothing is dropped and no column's type is
-    changed. The version is set last, by a conditional write, so that only one of two concurrent upgrades sets it.
+    Tables of a newer version are refused, so that an older program cannot take over the fleet. Nothing is dropped and no column's type is changed.
     """
     if TABLES_ERROR is not None:
         raise RingAdminError(f'the definition of the tables is missing: {TABLES_ERROR}')
     with connect(config, ADMIN, config.admin_password) as session:
         roles, grants = ((READER,), READER_GRANTS) if config.reader_password else ((), ())
         before = _snapshot(session, roles)
-        known = _version(session, before[0])
+        known = number(session) if any(column[0] == 'fleet' for column in before[0]) else (0, None)
         check(known[0])
         added = additions(before[0])
-        if added or known[0] != tables.SCHEMA_VERSION:
+        if added or known[0] != PROTOCOL:
             with agree_once(session):
                 for statement in (*tables.statements(_factor(session, config.datacenter), config.datacenter), *added):
                     session.execute(statement)
@@ -49,30 +49,27 @@ def ensure(config):
                     session.execute(statement)
         for statement in grants:
             session.execute(statement)
-        set_here = known[0] != tables.SCHEMA_VERSION and _set_version(session, known)
+        set_here = not known[0] and set_number(session, known)
         after = _snapshot(session, roles)
-    return {'changed': before != after or set_here or bool(graces), 'before': known[0], 'version': tables.SCHEMA_VERSION,
-            'tables': sorted({column[0] for column in after[0]})}
+    return {'changed': before != after or set_here or bool(graces), 'protocol': known[0] or PROTOCOL}
 
 
 def check(version):
     """Refuse tables of a newer version. version: that of the tables, 0 if it was never set."""
-    if version > tables.SCHEMA_VERSION:
-        raise RingAdminError(f'the tables of this fleet have version {version}, but this program only knows version {tables.SCHEMA_VERSION}. Nothing was '
+    if version > PROTOCOL:
+        raise RingAdminError(f'the tables of this fleet have version {version}, but this program only knows version {PROTOCOL}. Nothing was '
                              f'changed. Use the release of the collection that the fleet runs')
 
 
-def _version(session, columns):
-    """(version, nonce) of the tables; (0, None) if the version was never set."""
-    if not any(column[0] == 'fleet' for column in columns):
-        return 0, None
+def number(session):
+    """(protocol, nonce) of the fleet; (0, None) if it was never set."""
     row = session.execute(conditional('SELECT value, nonce FROM ringfleet.fleet WHERE key = %s'), (tables.VERSION_KEY,)).one()
     return (0, None) if row is None else (int(json.loads(row['value'])), row['nonce'])
 
 
-def _set_version(session, known):
-    """Set the version if it is still ``known``. Returns whether this call set it."""
-    nonce, value = uuid.uuid4().hex, json.dumps(tables.SCHEMA_VERSION)
+def set_number(session, known):
+    """Set the protocol of the fleet to that of this program if it is still ``known``. Returns whether this call set it."""
+    nonce, value = uuid.uuid4().hex, json.dumps(PROTOCOL)
     if known[1] is None:
         done = session.execute(conditional('INSERT INTO ringfleet.fleet (key, value, nonce) VALUES (%s, %s, %s) IF NOT EXISTS'),
                                (tables.VERSION_KEY, value, nonce))
@@ -82,9 +79,9 @@ def _set_version(session, known):
     if done.one()['[applied]']:
         return True
     # Another program was faster. That is fine if it set the same version.
-    now = _version(session, [('fleet',)])[0]
+    now = number(session)[0]
     check(now)
-    if now != tables.SCHEMA_VERSION:
+    if now != PROTOCOL:
         raise RingAdminError(f'an older program set the version of the tables to {now} at the same time. Run this again')
     return False
 

@@ -41,10 +41,10 @@ def _create(config, nodes):
 
 
 def update(config):
-    """Create or repair the users, raise the number of copies by one if necessary, and upgrade the tables. Returns the answer of replication.ensure()."""
+    """Create or repair the users, raise the number of copies by one if necessary, and add to the tables. Returns the answer of replication.ensure()."""
     deadline = time.monotonic() + config.timeout
     users, copies, tables = [_try_until(deadline, config, lambda step=step: step(config)) for step in (auth.ensure, replication.ensure, schema.ensure)]
-    return dict(copies, changed=users['changed'] or copies['changed'] or tables['changed'], version=tables['version'])
+    return dict(copies, changed=users['changed'] or copies['changed'] or tables['changed'], protocol=tables['protocol'])
 
 
 def with_retries(command):

@@ -47,9 +47,13 @@ class Method:
 
 
 class Registry:
-    """Methods by name. Filled at start and only read after that."""
+    """Methods by name. Filled at start and only read after that.
 
-    def __init__(self):
+    :param admit: is called with the name of each method that a request from outside names, unless it only reads. It may raise.
+    """
+
+    def __init__(self, admit=lambda name: None):
+        self._admit = admit
         self._methods = {}
 
     def add(self, name, call, params=None, optional=()):
@@ -58,7 +62,7 @@ class Registry:
 
     def queries(self, and_also=()):
         """A Registry that refuses all methods but those that only read, and those whose names begin with one of ``and_also``."""
-        found = Registry()
+        found = Registry(self._admit)
         found._methods = {name: each if each.is_query or name.startswith(tuple(and_also)) else replace(each, call=_refuse)
                           for name, each in self._methods.items()}
         return found
@@ -106,6 +110,8 @@ class Registry:
         ident = envelope.ident_of(text)
         try:
             ident, name, params = envelope.parse_request(text)
+            if name in self._methods and not self._methods[name].is_query:
+                self._admit(name)
             return envelope.result(ident, self.call(name, **params))
         except RingfleetError as exc:
             return envelope.failure(ident, exc)

@@ -27,8 +27,6 @@ from ..workloads.start_order import jobs_of
 from .decision import Stopper
 
 _RECORD = 'runs'
-# Before 1.8, each key of the record was a record of its own.
-_FORMER = {'seen': 'last-run', 'own': 'own-stops', 'interrupted': 'interrupted'}
 # Docker's events arrive within this time. If Docker is still up after it, it was not shutting down.
 SETTLED_S = 10.0
 # A signal may begin a stop, which takes up to this long. The event "stop" follows "die" at once.
@@ -81,10 +79,8 @@ class Stops:
         self._fenced = fenced
         self._log = log
         self._lock = threading.RLock()
-        former = {key: files.read_record(name) for key, name in _FORMER.items()}
-        self._has_former = any(former.values())
         known = files.read_record(_RECORD)
-        self._written = {key: each or known.get(key, {}) for key, each in former.items()}
+        self._written = {key: known.get(key, {}) for key in ('seen', 'own', 'interrupted')}
         # {id: wall-clock millisecond}: when it was last seen running; when the fleet stopped it;
         # when the fleet stopped it to start it again as after a reboot.
         self._seen: dict[str, int] = dict(self._written['seen'])
@@ -186,9 +182,7 @@ class Stops:
             if found == self._written:
                 return
             self._files.write_record(_RECORD, {**found, 'at': self._clock.wall()})
-            for name in _FORMER.values() if self._has_former else ():
-                self._files.write_record(name, {})
-            self._written, self._has_former = found, False
+            self._written = found
 
     # -- what the fleet does ----------------------------------------------------------------------
 

@@ -143,11 +143,6 @@ class CassandraStore(Store):
             raise StoreUnavailable('The ring is out of reach: %s' % self._problem, _CHECK_NODE)
         return self._statements
 
-    def earlier_locks(self, containers):
-        statement = self._prepared.earlier_lock
-        found = [row for name in containers for row in self._read_rows(statement, (name,), LWT)] if statement is not None else []
-        return [(row.hold_by, row.hold_for, row.hold_until) for row in found if row.hold_by]
-
     # -- what the local ring node knows -----------------------------------------------------------------------------
 
     def _local(self):

@@ -169,13 +169,6 @@ class Store(ABC):
     def _empty(kind, key):
         return kind(**{CONDITIONAL[kind][1]: key})
 
-    @abstractmethod
-    def earlier_locks(self, containers):
-        """Locks on these containers in tables of version 6, which have a row for each container instead of each workload.
-
-        :return: a list of (name of the user, reason, deadline in wall-clock milliseconds). Locks may have expired.
-        """
-
     # -- what the local ring node knows -----------------------------------------------------------------------------
 
     @abstractmethod

@@ -29,7 +29,6 @@ class Tables:
     open_moves: dict = field(default_factory=dict)
     events: dict = field(default_factory=dict)
     decisions: dict = field(default_factory=dict)
-    earlier_locks: dict = field(default_factory=dict)
     endpoints: dict = field(default_factory=dict)
     ring: dict = field(default_factory=lambda: {'copies': 3})
     lock: threading.RLock = field(default_factory=threading.RLock)
@@ -59,9 +58,6 @@ class MemoryStore(Store):
                 return False
             rows[self.key_of(row)] = row
             return True
-
-    def earlier_locks(self, containers):
-        return [self.tables.earlier_locks[name] for name in containers if name in self.tables.earlier_locks]
 
     def gossip(self):
         with self.tables.lock:

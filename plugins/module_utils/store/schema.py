@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The tables of keyspace ``ringfleet``, and the idempotent CQL that creates them.
 
-Every change needs a new SCHEMA_VERSION and may only add tables and columns. Do not lower ``gc_grace_seconds`` of conditional tables:
+Every change needs a new version.PROTOCOL and may only add tables and columns. Do not lower ``gc_grace_seconds`` of conditional tables:
 Cassandra keeps their Paxos state for that long.
 """
 from __future__ import annotations
@@ -11,8 +11,7 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 
-SCHEMA_VERSION = 11
-# Key of the row in table fleet that holds the version of the tables.
+# Key of the row in table fleet that holds the fleet's protocol, which is also the version of its tables.
 VERSION_KEY = 'schema'
 # Keys in the same table that start with this text end with the address of a host that has left for good. No member accepts its ring node.
 BLOCKED_KEY = 'blocked/'
@@ -92,7 +91,7 @@ TABLES = (
 
 
 def longer_graces(graces):
-    """CQL that makes tables keep their tombstones for DELETIONS_GRACE_S. Older versions work with it, so it needs no new SCHEMA_VERSION.
+    """CQL that makes tables keep their tombstones for DELETIONS_GRACE_S.
 
     :param graces: {table: its gc_grace_seconds}.
     """

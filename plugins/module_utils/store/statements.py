@@ -41,11 +41,6 @@ class Statements:
                 table, ', '.join('"%s"' % name for name in names), ', '.join('?' * len(names))))
             self.update[kind] = prepare('UPDATE {ks}.%s SET %s WHERE %s=? IF nonce=?' % (
                 table, ', '.join('"%s"=?' % name for name in others), key))
-        # None unless the fleet was created with tables of version 6 or older.
-        self.earlier_lock = None
-        if session.execute("SELECT table_name FROM system_schema.tables WHERE keyspace_name='%s' AND table_name='containers'" % KEYSPACE).one():
-            self.earlier_lock = prepare('SELECT hold_by, hold_for, hold_until FROM {ks}.containers WHERE name=?')
-            self.earlier_lock.consistency_level = ConsistencyLevel.SERIAL
         self.put_heartbeat = prepare(
             'INSERT INTO {ks}.heartbeats (shard, host, boot_id, started_at, counter, heartbeat_at, version, load, routes, suspects, repaired_at,'
             ' detector_suspended) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) USING TIMESTAMP ?')

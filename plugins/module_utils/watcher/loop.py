@@ -44,13 +44,14 @@ class Loop:
 
     ``threads``: {name: call} of the calls that are repeated on threads of their own. Each returns the seconds until its next run.
 
-    :param metrics: lib.observability.prometheus.Metrics.
+    :param metrics: lib.observability.prometheus.Metrics. :param may_run: says by its name whether a task may run now.
     """
 
     # Called between tasks, once a second. It resets systemd's watchdog, which would otherwise kill the watcher when many tasks are slow in one cycle.
     alive = staticmethod(lambda: None)
 
-    def __init__(self, clock, metrics, log):
+    def __init__(self, clock, metrics, log, may_run=lambda name: True):
+        self._may_run = may_run
         self._clock = clock
         self._metrics = metrics
         self._log = log
@@ -117,6 +118,9 @@ class Loop:
             if task.due > now + _TOGETHER_S and not is_hurried and not retries:
                 continue
             self._hurried.discard(task.name)
+            if not self._may_run(task.name):
+                task.due = now + _RETRY_S
+                continue
             if task.jobs is None:
                 self._run(task)
             else:
@@ -153,6 +157,8 @@ class Loop:
 
     def _do(self, name, call, otherwise=None):
         """Returns the result of ``call``. If it fails, records the error and returns ``otherwise``."""
+        if not self._may_run(name):
+            return otherwise
         try:
             result = call()
             self._failures.drop(name)

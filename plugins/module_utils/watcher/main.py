@@ -51,6 +51,7 @@ from ..rpc.server import DEPLOYING, Server
 from ..store.cassandra import CassandraStore
 from ..store.connection import cluster_of
 from ..workloads.host_files import HostFiles
+from . import trial
 from .notify.receivers import Courier, receivers_of
 from .outside import Outside
 from .status.server import serve as serve_page
@@ -179,9 +180,9 @@ def serve(settings, secrets, make_store=_ring_store):
     servers = list(_servers(watcher, settings, log, on_bug))
     for each in servers:
         each.start()
-    data_server = DataServer(os.path.join(settings.state_dir, 'transfer'), watcher.migrations.path_of_data, watcher.logs.read,
+    data_server = DataServer(os.path.join(settings.state_dir, 'transfer'), watcher.protocol.checked(watcher.migrations.path_of_data), watcher.logs.read,
                              lambda text: watcher.peer_api.answer(text, on_bug), watcher.compose.connect, watcher.migrations.note_arrival,
-                             watcher.stored_logs.answer)
+                             watcher.protocol.checked(watcher.stored_logs.answer))
     data_server.start()
     watcher.engine_events.start()
     repeaters = [Repeater(*each, on_bug) for each in watcher.loop.threads.items()]
@@ -244,6 +245,7 @@ def main(argv=None):
     parser = argparse.ArgumentParser(prog='ringfleet-watcher', description=__doc__.split('\n', 1)[0])
     parser.add_argument('--config', default='/etc/ringfleet/watcher.json')
     parser.add_argument('--check', action='store_true', help='check the configuration and exit')
+    parser.add_argument('--trial', action='store_true', help='also read what is stored, beside the running watcher, and exit')
     parser.add_argument('--check-secrets', metavar='FILE', help='check a new file of secrets, also its URLs with Apprise, and exit')
     arguments = parser.parse_args(argv)
     try:
@@ -253,10 +255,13 @@ def main(argv=None):
             return 0
         settings = settings_module.load(arguments.config)
         secrets = check(settings)
+        if arguments.trial:
+            with trial.with_copies(settings) as copies:
+                trial.read_all(_build(copies, secrets, logging.getLogger('ringfleet'), lambda: None, _ring_store)[0])
     except RingfleetError as exc:
         sys.stderr.write('%s\n' % exc)
         return _EXIT_CONFIG
-    if arguments.check:
+    if arguments.check or arguments.trial:
         return 0
     logging.basicConfig(level=settings.log_level, format='%(levelname)s %(message)s', stream=sys.stderr)
     # The driver logs a traceback for every lost connection. The loop's status message already reports an unreachable ring.

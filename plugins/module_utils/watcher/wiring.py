@@ -54,6 +54,7 @@ from ..cluster.lookups import Lookups
 from ..cluster.maintenance_api import MaintenanceApi
 from ..cluster.membership import Membership
 from ..cluster.owner_check import ReplicaCheck
+from ..cluster.protocol import FleetProtocol
 from ..cluster.ring import monitor as ring_monitor
 from ..cluster.ring.monitor import Monitor, Ports
 from ..cluster.ring.peers import KEY as RING_KEY
@@ -154,6 +155,7 @@ from ..lib.observability.prometheus import Metrics
 from ..lib.problems.heartbeat import encoded, work_under_way
 from ..lib.problems.problem import Problem
 from ..lib.workers import Workers
+from ..migrations.records import migrate
 from ..model import HostLoad, MovePlan
 from ..moves.balance.api import RebalanceApi
 from ..moves.balance.controller import Balancer
@@ -258,7 +260,7 @@ from ..store.recent_rows import RecentRows
 from ..version import VERSION
 from ..workloads.workload import Workload
 from ..workloads.workloads import Workloads
-from . import gauges, summary
+from . import gauges, standing_by, summary
 from .compose.api import ComposeApi
 from .compose.files import ProjectFiles
 from .compose.renewed import RenewedFiles
@@ -372,12 +374,13 @@ class Watcher:
         self.key, self.clock, self.log = keyring(outside.key), outside.clock, outside.log
         self.new_pool, self.new_lock, self.for_each = outside.pool, outside.lock, outside.for_each
         self.records, self.free_disk = outside.host_files, outside.free_disk
+        migrate(self.records)
         self.transfer, self.netfilter = outside.transfer, outside.netfilter
         self.engine_events = outside.engine_events
         self.metrics, self.own_problems = Metrics(), OwnProblems(self.clock.monotonic)
-        self.loop = Loop(self.clock, self.metrics, self.log)
+        self.loop = Loop(self.clock, self.metrics, self.log, self._may_run)
         # Methods for this host's socket, and methods that other hosts call.
-        self.api, self.peer_api = Registry(), Registry()
+        self.api, self.peer_api = Registry(self._admit), Registry(self._admit)
         self.hooks = Hooks(
             self.settings.hook_command, self.host, self.clock, self.new_pool('hooks', 2),
             outside.run_command, self.metrics.hook_ran, self.log)
@@ -399,6 +402,7 @@ class Watcher:
 
     def _build_cluster(self, outside: Outside) -> None:
         self.last_pass = LastPass(self._wake)
+        self.protocol = FleetProtocol(self.store, self.records, self.last_pass.look_again)
         self.events = ClusterEvents(
             self.store, self.clock, self.host, self.new_id, self.hints.broadcast)
         self.drains, self.config = Drains(self.store), ClusterConfig(self.store)
@@ -417,7 +421,8 @@ class Watcher:
             self._probes, clock=self.clock, detector=self.detector, heartbeats=self.heartbeats,
             hints=self.hints, host=self.host, hurry=self.hurry, members=self.members,
             routes=self.routes, settings=self.settings)
-        self.arming = Arming(self.host, self.store, self.members, self.config, self.detector)
+        self.arming = Arming(
+            self.host, self.store, self.members, self.config, self.detector, self.protocol)
         ports = Ports(
             canonical(self.settings.address), self.settings.storage_port, self.settings.native_port)
         self.ring = Monitor(
@@ -809,7 +814,7 @@ class Watcher:
             self.takeovers, self.stops, self.ledger, self.host, self.settings.recreate_s,
             self.last_pass, self._more_problems, lambda: self.runner.dependents(),
             FailoverModes(self.store),
-            self.journal.switching, lambda: self.supervisor.deploying())
+            self.journal.switching, lambda: self.supervisor.deploying(), self.protocol.stands_by)
         self.runner = Runner(
             self.host, self.last_pass, self.workloads, self.starter, self.stops,
             self.reconciler.record_stop, lambda: self.members.registered, self.clock,
@@ -1206,7 +1211,7 @@ class Watcher:
         for lane in range(LANES):
             apart('log shipping %d' % (lane + 1), partial(self.streamer.ship, lane))
 
-        every(lambda: 5.0 if self.members.registered else 1.0, 'members', self._refresh_members)
+        every(lambda: 1.0 if self._is_unsettled() else 5.0, 'members', self._refresh_members)
         every(5.0, 'events', self._receive_events)
         every(1.0, 'hook', self.hooks.run)
         aside(_RARELY_S, 'news', self._read_news)
@@ -1383,7 +1388,8 @@ class Watcher:
                 heartbeats=self.heartbeats, host=self.host, key=self.key, last_pass=self.last_pass,
                 lease=self.lease, lease_watch=self.lease_watch, leases=self.leases,
                 lookups=self.lookups, loop=self.loop, members=self.members,
-                own_problems=self.own_problems, reconciler=self.reconciler, refusals=self.refusals,
+                own_problems=self.own_problems, protocol=self.protocol,
+                reconciler=self.reconciler, refusals=self.refusals,
                 replicas=self.replicas, routes=self.routes, scheduler=self.scheduler,
                 settings=self.settings, store=self.store, transfer=self.transfer,
                 version=self.version, workloads=self.workloads))
@@ -1411,6 +1417,8 @@ class Watcher:
         register(self.supervision_api)
         self.peer_api.register(self.supervision_api)
         self.api.add('history.password', self.history.password)
+        self.api.add(
+            'stream.behind', lambda: self.streamer.behind() if self.settings.docker_url else [])
         self.api.add('load.host', self._announced)
         self.api.add(
             'load.reports', lambda: self.load.reports_to_share(self.heartbeats.shared or {}))
@@ -1427,7 +1435,7 @@ class Watcher:
     def _register_problems(self) -> None:
         """Their problems reach every host with the heartbeat, and "ringfleet status" shows them."""
         checks: list[Callable[[], Iterable[Problem]]] = [
-            self.ring.problems,
+            self.protocol.problems, self.ring.problems,
             lambda: summary.overdue_repair(
                 self._outside.ring_node.complete_at(), self.clock.wall()),
             self.engine_watch.problems,
@@ -1496,7 +1504,20 @@ class Watcher:
 
     # -- tasks that only join parts ---------------------------------------------------------------
 
+    def _may_run(self, task: str) -> bool:
+        return not self.protocol.stands_by() or standing_by.runs(task, self.members.has_rebooted)
+
+    def _admit(self, method: str) -> None:
+        if not method.startswith(standing_by.METHODS):
+            self.protocol.check()
+
+    def _is_unsettled(self) -> bool:
+        return not self.members.registered or self.protocol.stands_by()
+
     def _refresh_members(self) -> None:
+        # The number rises only while all members stand by.
+        if self._is_unsettled():
+            self.protocol.read()
         facts = self._attributes.known()
         if not self.members.has_registered(facts):
             self.members.register(facts)
@@ -1505,6 +1526,7 @@ class Watcher:
         rows = self.members.refresh()
         self.transfer.admit(rows)
         self.removed_hosts.follow(rows)
+        self.protocol.save()
 
     def _receive_events(self) -> None:
         events = self.events.receive()

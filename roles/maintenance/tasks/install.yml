@@ -1,4 +1,5 @@
 ---
-- name: Install the new version and restart what has changed
+- name: Install, and restart what has changed
   ansible.builtin.include_role:
     name: ringfleet.core.member
+    tasks_from: "{{ maintenance_part }}"

@@ -1,5 +1,5 @@
 ---
-# One host, in a play with serial 1 that ends with the first failure.
+# Restarts the services of one host for the playbooks upgrade and rotate, in a play with serial 1 that ends with the first failure.
 - name: Check that the fleet can do without this host
   ringfleet.core.fleet_health:
     timeout: "{{ maintenance_before }}"
@@ -13,7 +13,7 @@
 - name: Upgrade
   when: not ansible_check_mode
   block:
-    # The ring node restarts first. The restart of the watcher ends the maintenance.
+    # The ring node restarts first. A restart of the watcher ends the maintenance.
     - name: Start the maintenance, so that no other host restarts meanwhile
       ansible.builtin.command:
         cmd: "{{ maintenance_command }} away --for {{ maintenance_upgrade_timeout }}"
@@ -40,8 +40,6 @@
       delegate_to: "{{ maintenance_witness }}"
       when: maintenance_ended.rc | default(1) != 0
       changed_when: false
-      # An older version rejects the argument, but it does not keep the lease either.
-      failed_when: false
 
 - name: Wait until the fleet is healthy
   ringfleet.core.fleet_health:

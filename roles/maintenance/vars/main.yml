@@ -4,14 +4,14 @@ maintenance_command: /usr/local/bin/ringfleet
 maintenance_restart: restart.yml
 # The file that upgrades the host. Tests replace it.
 maintenance_install: install.yml
+# What it runs of the role member.
+maintenance_part: main
 # Differs after each boot.
 maintenance_boot_file: /proc/sys/kernel/random/boot_id
 # Seconds to wait for a healthy fleet before a host is changed, and after an upgrade.
 maintenance_before: 20
 maintenance_after: 300
-# Reason of the pause while all hosts are upgraded together.
-maintenance_pause: the playbook upgrade is running
-# The longest time for which the host of an interrupted run counts as being upgraded.
+# The longest time for which the host of an interrupted run counts as being restarted.
 maintenance_upgrade_timeout: 900
 maintenance_reboot_timeout: "{{ ringfleet_reboot_timeout | default(900) | ringfleet.core.seconds }}"
 

@@ -19,10 +19,12 @@
     tokens: "{{ member_cassandra_settings.num_tokens | default(member_tokens) }}"
     authority: "{{ member_root | ringfleet.core.ca_certificate(member_ca_certificate, member_ca_key) }}"
     generation: "{{ member_key_generation }}"
-    membership: "{{ 'rotating' if member_rotation else 'left' if inventory_hostname in member_left else 'usual' }}"
+    membership: "{{ 'rotating' if member_rotation else 'upgrading' if member_upgrade else 'left' if inventory_hostname in member_left else 'usual' }}"
+    protocol: "{{ member_answers[-1].protocol | default(0) if member_answers else omit }}"
     systems: "{{ member_systems }}"
     memory_mb: "{{ member_min_memory_mb }}"
     disk_mb: "{{ member_min_disk_mb }}"
   register: member_checked
   vars:
+    member_answers: "{{ member_asked.results | default([]) | selectattr('hosts', 'defined') | list }}"
     member_left: "{{ member_known | selectattr('state', 'equalto', 'left') | map(attribute='host') }}"

@@ -15,4 +15,4 @@
     msg: >-
       WARNING: {{ member_leaving_host }} can still log in to the ring, because all hosts share one password until each of them has the present version. Run
       the playbook ringfleet.core.upgrade.
-  when: member_expelled.shared | default(true)
+  when: member_expelled.shared | default('invalid choice' in member_expelled.msg | default(''))

@@ -28,7 +28,21 @@
     ssh_keys:
       - { path: "{{ member_ssh_key }}", comment: "ringfleet {{ inventory_hostname }}" }
     absent: "{{ [] if member_step == 'trust' else ['/etc/ringfleet/tls/next.pem'] }}"
-    files:
+    way_back: "{{ omit if member_upgrade.migrates | default(false) else 'end' }}"
+    files: "{{ member_files + ([] if member_stages | default(false) else member_program_files) }}"
+    units: "{{ ([] if member_stages | default(false) else member_program_units) + member_units }}"
+  register: member_installed
+  vars:
+    member_authorities: "{{ member_certificate.ca ~ (member_rotation.authority if member_has_both_keys else '') }}"
+    member_archives:
+      - "{{ member_venv | combine({'link': ''} if member_stages | default(false) else {}) }}"
+      - path: "{{ member_home }}"
+        source: "{{ member_cassandra_archive }}"
+        checksum: "{{ member_cassandra_checksum }}"
+        strip_components: 1
+    # A host that joins an existing ring gets its seeds in start_node.yml.
+    member_current_seeds: "{{ member_seeds if member_checked.joined or member_creates_ring else member_checked.seeds }}"
+    member_files:
       - path: /etc/ringfleet/tls/ca.pem
         content: "{{ member_authorities }}"
       # The node keeps its certificate until all hosts trust the new authority.
@@ -72,9 +86,6 @@
         content: "{{ lookup('ansible.builtin.template', 'logging.properties.j2') }}"
         group: ringfleet-node
         mode: "0640"
-      - path: /usr/local/bin/ringfleet
-        content: "{{ lookup('ansible.builtin.template', 'ringfleet.j2') }}"
-        mode: "0755"
       - path: /etc/ssh/sshd_config.d/ringfleet.conf
         content: "{{ lookup('ansible.builtin.template', 'sshd.conf.j2') }}"
         validate: [/usr/sbin/sshd, -t, -f, "%s"]
@@ -85,16 +96,7 @@
         content: "{{ lookup('ansible.builtin.template', 'ringfleet-ring-view.service.j2') }}"
       - path: /etc/needrestart/conf.d/ringfleet.conf
         content: "{{ lookup('ansible.builtin.template', 'needrestart.conf.j2') }}"
-    units:
-      - name: ringfleet-guard.service
-        content: "{{ lookup('ansible.builtin.template', 'ringfleet-guard.service.j2') }}"
-        config: "{{ member_guard_code }}"
-      - name: ringfleet-away.service
-        content: "{{ lookup('ansible.builtin.template', 'ringfleet-away.service.j2') }}"
-      - name: ringfleet-mesh.service
-        content: "{{ lookup('ansible.builtin.template', 'ringfleet-mesh.service.j2') }}"
-      - name: ringfleet-localhost.service
-        content: "{{ lookup('ansible.builtin.template', 'ringfleet-localhost.service.j2') }}"
+    member_units:
       - name: ringfleet-repair.timer
         content: "{{ lookup('ansible.builtin.template', 'ringfleet-repair.timer.j2') }}"
       - name: ringfleet-node.service
@@ -105,17 +107,3 @@
              ~ lookup('ansible.builtin.template', 'cassandra-rackdc.properties.j2')
              ~ lookup('ansible.builtin.template', 'cassandra.yaml.j2', template_vars={'member_seeds': []}) }}
         start: false
-  register: member_installed
-  vars:
-    member_authorities: "{{ member_certificate.ca ~ (member_rotation.authority if member_has_both_keys else '') }}"
-    member_archives:
-      - path: "/opt/ringfleet/venv-{{ member_program.key }}"
-        source: "{{ member_program.path }}"
-        python: true
-        link: /opt/ringfleet/venv
-      - path: "{{ member_home }}"
-        source: "{{ member_cassandra_archive }}"
-        checksum: "{{ member_cassandra_checksum }}"
-        strip_components: 1
-    # A host that joins an existing ring gets its seeds in start_node.yml.
-    member_current_seeds: "{{ member_seeds if member_checked.joined or member_creates_ring else member_checked.seeds }}"

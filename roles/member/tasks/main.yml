@@ -1,54 +1,7 @@
 ---
 # All hosts of the play run these steps together. A host that fails does not stop the others.
-- name: Check the names of the hosts
-  ansible.builtin.import_tasks: identity.yml
+- name: Check and install
+  ansible.builtin.import_tasks: prepare.yml
 
-- name: Compare the keys with those of the fleet
-  ansible.builtin.import_tasks: generation.yml
-
-- name: Check the host
-  ansible.builtin.import_tasks: check.yml
-
-# Before Java is installed, so that a missing wheel leaves the host unchanged.
-- name: Pack the program on the controller
-  ansible.builtin.set_fact:
-    member_program: >-
-      {{ lookup('ringfleet.core.program', python=member_checked.python, architecture=member_checked.architecture,
-                packages=member_packages + (member_notify_packages if member_notify else []), wheels=member_wheels, cache=member_cache) }}
-
-- name: Determine who creates or joins a ring
-  ansible.builtin.import_tasks: plan.yml
-
-- name: Install Java
-  ansible.builtin.include_tasks: java.yml
-  when: not member_checked.java
-
-- name: Install BusyBox, from which drills make their image
-  ansible.builtin.apt:
-    name: busybox-static
-    install_recommends: false
-    update_cache: true
-  # Without it, the drill says what is missing.
-  failed_when: false
-  when: member_busybox and not member_witness and not member_checked.busybox and member_checked.system[0] in member_systems
-
-- name: Install ringfleet
-  ansible.builtin.import_tasks: install.yml
-
-- name: Check that a new ring does not get former keys
-  ansible.builtin.include_tasks: outdated.yml
-  when: member_creates_ring and not ansible_check_mode
-
-- name: Find the former keys of a rotated fleet
-  ansible.builtin.include_tasks: lineage.yml
-  when: member_is_rotated and not member_rotation
-
-- name: Start the ring node
-  ansible.builtin.import_tasks: ring.yml
-  when: not ansible_check_mode
-
-- name: Start the watcher
-  ansible.builtin.import_tasks: watcher.yml
-
-- name: Share the virtual IP address
-  ansible.builtin.import_tasks: virtual_ip.yml
+- name: Start
+  ansible.builtin.import_tasks: start.yml

@@ -32,7 +32,7 @@
 # A member may have got the address of a host that had left before this one. The watcher writes the rules again.
 - name: Remove the old rules of its packet filter
   ansible.builtin.command:
-    cmd: "{{ member_python }} -m ringfleet.mesh.netfilter"
+    cmd: "{{ member_python }} -m ringfleet.network.mesh.netfilter"
   changed_when: true
   when: member_removal.removed | default(false)
 

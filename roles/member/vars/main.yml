@@ -9,6 +9,15 @@ member_native_dir: /opt/ringfleet/native
 member_config_dir: /etc/ringfleet/node
 member_home: "/opt/ringfleet/cassandra-{{ member_cassandra_checksum.split(':') | last | truncate(12, true, '') }}"
 member_python: /opt/ringfleet/venv/bin/python
+member_venv:
+  path: "/opt/ringfleet/venv-{{ member_program.key }}"
+  source: "{{ member_program.path }}"
+  python: true
+  link: /opt/ringfleet/venv
+# The playbook upgrade passes its plan, see the filter upgrade_plan.
+member_upgrade: {}
+# In an upgrade, the new program is used before the link leads to it.
+member_new_python: "{{ member_venv.path ~ '/bin/python' if member_stages | default(false) else member_python }}"
 # In check mode, a missing Java has not been installed.
 member_java: "{{ member_checked.java or {'path': '/usr/bin/java', 'version': 17} }}"
 # The ring node is new to the ring, or was removed from it while the host was down.
@@ -90,7 +99,7 @@ member_repair_time: >-
   {{ ['Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat', 'Sun'][(member_repair_minute | int) // 1440] }}
   {{ '%02d:%02d' | format((member_repair_minute | int) % 1440 // 60, (member_repair_minute | int) % 60) }}
 
-member_ringadmin: ["{{ member_python }}", -m, ringfleet.ringadmin.main]
+member_ringadmin: ["{{ member_new_python }}", -m, ringfleet.ringadmin.main]
 member_passwords:
   admin: "{{ member_root | ringfleet.core.derived_password('ringfleet_admin') }}"
   watcher: "{{ member_root | ringfleet.core.derived_password('ringfleet_watcher') }}"
@@ -138,6 +147,34 @@ member_usual_secrets:
   offsite: "{{ member_offsite }}"
   notify: "{{ member_notify }}"
   ping_url: "{{ member_ping_url }}"
+
+# These name the program or are read by it, so an upgrade changes them together with the link.
+member_program_files:
+  - path: /usr/local/bin/ringfleet
+    content: "{{ lookup('ansible.builtin.template', 'ringfleet.j2') }}"
+    mode: "0755"
+member_program_units:
+  - name: ringfleet-guard.service
+    content: "{{ lookup('ansible.builtin.template', 'ringfleet-guard.service.j2') }}"
+    config: "{{ member_guard_code }}"
+  - name: ringfleet-away.service
+    content: "{{ lookup('ansible.builtin.template', 'ringfleet-away.service.j2') }}"
+  - name: ringfleet-mesh.service
+    content: "{{ lookup('ansible.builtin.template', 'ringfleet-mesh.service.j2') }}"
+  - name: ringfleet-localhost.service
+    content: "{{ lookup('ansible.builtin.template', 'ringfleet-localhost.service.j2') }}"
+member_secret_json:
+  path: /etc/ringfleet/secret.json
+  secret: "{{ member_watcher_secrets | to_nice_json }}\n"
+  mode: "0600"
+member_watcher_json:
+  path: /etc/ringfleet/watcher.json
+  content: "{{ member_watcher_config | to_nice_json }}\n"
+  mode: "0600"
+member_watcher_unit:
+  name: ringfleet-watcher.service
+  content: "{{ lookup('ansible.builtin.template', 'ringfleet-watcher.service.j2') }}"
+  config: "{{ [member_watcher_config, member_watcher_secrets | to_json | hash('sha256'), member_program.key] | to_json }}"
 
 member_tls:
   keystore: /etc/ringfleet/tls/node.pem

@@ -297,7 +297,7 @@ class SshTransfer:
 
         The file is replaced atomically, so that sshd never reads half of it, and only if its content changes.
         """
-        line = 'restrict,command="%s -m ringfleet.transfer.forced_command %s %s" %s\n'
+        line = 'restrict,command="%s -m ringfleet.data.transfer.forced_command %s %s" %s\n'
         text = ''.join(line % (self._settings.program_python, self._folder, row.host, row.ssh_user_key) for row in rows
                        if row.ssh_user_key and row.host != self._settings.host and row.state not in ('left', 'down'))
         path = os.path.join(self._folder, 'authorized_keys')

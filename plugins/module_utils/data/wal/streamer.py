@@ -55,9 +55,11 @@ class Streamer:
         self._lanes: list[HostRow | None] = [None] * LANES
         self._shippers: dict[int, tuple[object, Shipper]] = {}
         self._is_ending = False
+        self._has_looked = False
 
     def run(self) -> None:
         """Follow the containers and the backup hosts. Shipping continues if this fails or hangs."""
+        is_known = self._last_pass.last_run_at is not None
         view, failure = self._last_pass.view, None
         wanted = {each.name: each for each in view.managed
                   if any(wal_label.is_wanted(box.labels) for box in each.containers)}
@@ -84,6 +86,7 @@ class Streamer:
         self._lanes = [each or next(new, None) for each in staying]
         if failure:
             raise failure
+        self._has_looked = is_known
 
     def ship(self, lane: int) -> float:
         """Serve one backup host. Returns the seconds until the next call."""
@@ -157,6 +160,12 @@ class Streamer:
                   for row in self._lanes if row]
         found += [each for repairs in self._repairs.all().values() for each in repairs]
         return [each for each in found if each]
+
+    def behind(self) -> list[str]:
+        """Texts about the logs that have not caught up yet, and will by themselves."""
+        if not self._has_looked:
+            return ['the watcher has not looked for logs yet']
+        return [each.text for each in self.problems() if each.kind == kinds.STREAM_BEHIND]
 
     def _problem(self, name: str, host: str) -> Problem | None:
         if self._lag_ms(name, host) >= _BEHIND_MS:

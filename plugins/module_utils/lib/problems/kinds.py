@@ -56,6 +56,8 @@ UNCLASSIFIED = _kind('unclassified', WARNING)
 FLEET_UNKNOWN = _kind('fleet-unknown', CRITICAL)
 ROTATION_UNFINISHED = _kind('rotation-unfinished', WARNING,
                             'Unless it is running, run the playbook ringfleet.core.rotate again')
+UPGRADE_OPEN = _kind('upgrade-open', CRITICAL,
+                     'Unless it is running, run the playbook ringfleet.core.upgrade again.')
 FLEET_PAUSED = _kind('fleet-paused', WARNING, 'To end that: ringfleet unpause')
 FAILOVER_DISABLED = _kind('failover-disabled', WARNING, 'Add a host or a witness.')
 DETECTOR_SUSPENDED = _kind('detector-suspended', WARNING,

@@ -28,7 +28,7 @@ class LocalWorkload:
     """A managed container on this host, as its engine and its labels describe it.
 
     ``replaces``: whether it may replace the workload of its name on another host. ``spec_hash``: hash of its stored creation request, '' if it
-    cannot be stored, None while it is being inspected. ``containers``: the names of its containers. ``has_failed``: it has crashed or could not start
+    cannot be stored, None while it is being inspected. ``has_failed``: it has crashed or could not start
     right after its deployment.
     """
     name: str
@@ -40,7 +40,6 @@ class LocalWorkload:
     exclusive: bool = False
     replaces: bool = False
     spec_hash: str = ''
-    containers: tuple = ()
     has_failed: bool = False
     # It is exclusive only because its former version was.
     is_lease_ending: bool = False
@@ -50,8 +49,7 @@ class LocalWorkload:
 
 def local_workload(summary, priority=0):
     """LocalWorkload of a Workload. A container that the engine is restarting counts as running."""
-    return LocalWorkload(summary.name, summary.id, summary.state in UP, summary.labels.get(LABEL_MOVE, ''), summary.image, priority,
-                         containers=tuple(each.name for each in summary.containers))
+    return LocalWorkload(summary.name, summary.id, summary.state in UP, summary.labels.get(LABEL_MOVE, ''), summary.image, priority)
 
 
 def recovery_of(row):
@@ -113,9 +111,8 @@ class Adoption:
 
     def adopt(self, local, row):
         """Make this host the owner of a workload."""
-        # The row is missing once at most, so a lock that was released meanwhile cannot come back.
-        locks = self._store.earlier_locks(local.containers) if row is None else []
-        locked_by, locked_for, locked_until = max(locks, key=lambda lock: lock[2], default=('', '', 0))
+        # A row without an owner has a lock only if a migration has put it there.
+        locked_by, locked_for, locked_until = (row.locked_by, row.locked_for, row.locked_until) if row else ('', '', 0)
         # A replica that the fleet has started may have crashed since.
         should_run = local.running or local.has_failed or is_replica(local.name) and bool(local.move)
         after = WorkloadRow(name=local.name, owner=self._host, epoch=(row.epoch if row else 0) + 1,

@@ -55,10 +55,12 @@ class Reconciler:
     :param more_problems: () to {workload: problem} from other parts. :param dependents: as runner.controller.Runner.dependents.
     :param switching: () to the names of the workloads whose containers a restore is replacing. They are left alone.
     :param deploying: as deploy.supervision.supervisor.Supervisor.deploying. What Compose stops or removes meanwhile is not the wish of a user.
+    :param stands_by: as cluster.protocol.FleetProtocol.stands_by. Meanwhile only starts, stops and removals are written.
     """
 
     def __init__(self, store, workloads, clock, adoption, inspector, gate, takeovers, stops, ledger, host, recreate_s, last_pass, more_problems, dependents,
-                 modes, switching=frozenset, deploying=dict):
+                 modes, switching=frozenset, deploying=dict, stands_by=bool):
+        self._stands_by = stands_by
         self._modes = modes
         self._refused_modes = set()
         self._deploying = deploying
@@ -191,6 +193,9 @@ class Reconciler:
             if stray:
                 status, problems[name] = STRAY, Problem(kinds.NAME_CONFLICT, stray)
         if status in (ADOPT, VERSION, REPLACES):
+            if self._stands_by():
+                self._arriving.append(name)
+                return
             # Store the creation request before the row names the workload. If this host died in between, no other host could create it.
             found = self._inspector.of(summary)
             untouched = untouched_by(summary.id, self._workloads.inspect(summary.id)) if status == VERSION and rows[name].stopped else ()
@@ -222,6 +227,10 @@ class Reconciler:
     def _update(self, local, summary, rows, problems):
         """Update the row of a workload of this host: its failover mode and lease, desired state and creation request."""
         row = rows[local.name]
+        if self._stands_by():
+            if started := self._started(summary, row):
+                self._desired_state.write(rows, summary, started=started)
+            return
         # During a move the copy has a temporary restart policy, which must not get into the stored creation request.
         found = self._inspector.of(summary, row.spec_hash) if not row.move else None
         if found is not None and found.missing and local.name not in self._deploying():

@@ -18,6 +18,7 @@ from ...cluster.load.engine_watch import EngineWatch
 from ...cluster.locks.lock import lock_of, released
 from ...cluster.lookups import Lookups
 from ...cluster.membership import Membership
+from ...cluster.protocol import FleetProtocol
 from ...cluster.spec_store import kept_host_names
 from ...cluster.workload_status import OURS
 from ...data.transfer.ssh import SshTransfer
@@ -59,9 +60,9 @@ class StatusApi:
 
     def __init__(self, *, api: Registry, applications: Applications, clock: Clock, detector: FailureDetector, engine_watch: EngineWatch, for_each: ForEach,
                  heartbeats: Heartbeats, host: str, key: bytes, last_pass: LastPass, lease: Lease, lease_watch: ExpiryWatch, leases: LeaseController,
-                 lookups: Lookups, loop: Loop, members: Membership, own_problems: OwnProblems, reconciler: Reconciler, refusals: FleetRefusals,
-                 replicas: Replicas, routes: Routes, scheduler: ClusterSnapshot, settings: Settings, store: Store, transfer: SshTransfer, version: str,
-                 workloads: Workloads):
+                 lookups: Lookups, loop: Loop, members: Membership, own_problems: OwnProblems, protocol: FleetProtocol, reconciler: Reconciler,
+                 refusals: FleetRefusals, replicas: Replicas, routes: Routes, scheduler: ClusterSnapshot, settings: Settings, store: Store,
+                 transfer: SshTransfer, version: str, workloads: Workloads):
         self._api = api
         self._applications = applications
         self._clock = clock
@@ -79,6 +80,7 @@ class StatusApi:
         self._loop = loop
         self._members = members
         self._own_problems = own_problems
+        self._protocol = protocol
         self._reconciler = reconciler
         self._refusals = refusals
         self._replicas = replicas
@@ -122,7 +124,7 @@ class StatusApi:
                 'routes': dict(heartbeat.routes) if heartbeat else {},
                 'load': heartbeat.load.to_dict() if heartbeat else None})
         answer = {'observer': self._settings.host, 'suspects': list(detector.suspects()), 'detector_suspended': detector.detector_suspended(),
-                  'hosts': found}
+                  'protocol': self._protocol.number, 'hosts': found}
         return dict(answer, problems=[str(each) for each in host_problems.observed(answer)])
 
     def _clock_of(self, host):
@@ -258,7 +260,7 @@ class StatusApi:
         return {'host': self._settings.host, 'version': self._version, 'message': self._loop.message,
                 'notes': list(self._loop.notes), 'remarks': list(self._loop.remarks),
                 'applications': sum(status == OURS for status in self._last_pass.view.statuses.values()),
-                'arriving': list(self._last_pass.view.arriving), 'address': self._settings.address,
+                'arriving': list(self._last_pass.view.arriving), 'has_checked': self._last_pass.last_run_at is not None, 'address': self._settings.address,
                 'own_problem_details': [each.to_dict() for each in self._own_problems.all()],
                 'exclusive': [str(each) for each in self._leases.problems()], 'failures': self._loop.failures(), 'registered': self._members.registered,
                 'own_problems': list(self._own_problems.texts()), 'docker_silent_s': int(self._engine_watch.silent_s())}
