@@ -99,9 +99,9 @@ from ..module_utils.network.surroundings.host import Host
 
 def check(warn, docker_socket, members, ports, more_addresses, others):
     here = Check(Host(), members)
+    workloads = here.workloads(EngineReader(docker_socket), ports, more_addresses) if docker_socket else []
     for each in here.warnings:
         warn(each)
-    workloads = here.workloads(EngineReader(docker_socket), ports, more_addresses) if docker_socket else []
     return {'changed': False, 'workloads': workloads, 'refusals': list(here.refusals(others))}
 
 

@@ -60,7 +60,7 @@ PURE = (
     "replicas/placement.py", "replicas/progress.py", "replicas/replica_set.py", "replicas/rollout.py", "cluster/hints/message.py", "failover/power/ledger.py",
     "data/history/timeline.py", "data/history/branches.py", "data/history/probation.py",
     "data/entries.py", "data/verdict.py", "data/texts.py", "runner/decision.py", "lib/outcome.py", "network/surroundings/firewall/*.py",
-    "network/surroundings/addresses.py", "network/surroundings/compose_inputs.py", "network/surroundings/dependencies.py",
+    "network/surroundings/addresses.py", "lib/compose_file.py", "network/surroundings/dependencies.py",
     "network/surroundings/starters.py", "network/mesh/port_users.py",
     "cluster/ring/view.py", "cluster/ring/splits.py", "failover/drill/result.py", "failover/drill/route.py", "failover/drill/texts.py",
     "failover/drill/application.py", "watcher/notify/journal.py", "data/history/placement.py",

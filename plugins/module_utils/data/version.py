@@ -20,6 +20,7 @@ from typing import Any
 
 from ..cluster.spec_store import Spec
 from ..engine.create_request import ports_of
+from ..lib.compose_file import ComposeFile, parse
 from ..lib.files.archive import Content
 from ..names import LABEL_CONFIG_HASH, LABEL_SERVICE, application_of
 from ..store.encryption import spec_hash
@@ -60,8 +61,8 @@ class Part:
 @dataclass(frozen=True)
 class Version:
     """``parts``: their values, which may be secret. ``mounted``: the paths of its configuration.
-    ``data``: the paths of its data. ``services``: {container: its service}. ``declarations``: the
-    text of its Compose files. ``keys``: the paths of its keys and certificates, which are no parts.
+    ``data``: the paths of its data. ``services``: {container: its service}. ``declarations``:
+    its Compose files. ``keys``: the paths of its keys and certificates, which are no parts.
     ``stay_deleted``: the paths of logs, authorized keys and other files that no restore takes back.
     """
 
@@ -69,7 +70,7 @@ class Version:
     mounted: tuple[str, ...] = ()
     data: tuple[str, ...] = ()
     services: Mapping[str, str] = field(default_factory=dict)
-    declarations: str = field(default='', repr=False)
+    declarations: tuple[ComposeFile, ...] = field(default=(), repr=False)
     keys: frozenset[str] = frozenset()
     stay_deleted: frozenset[str] = frozenset()
 
@@ -92,7 +93,8 @@ def version_of(spec: Spec, packed: Mapping[str, Content], foreign: Collection[st
     parts = {part: value for each in spec.request['containers']
              for part, value in _of_container(each, spec)}
     mounted = {found for path in mounted_by(spec) for found in _way_to(path, packed)}
-    for_compose, is_own, keys = _for_compose(spec, packed), _own_files(spec), set()
+    for_compose, declarations = _for_compose(spec, packed)
+    is_own, keys = _own_files(spec), set()
     for path, content in packed.items():
         if is_below(path, data) or repository_of(path) or _way_to(path, packed)[0] != path:
             continue
@@ -106,22 +108,15 @@ def version_of(spec: Spec, packed: Mapping[str, Content], foreign: Collection[st
                 parts[Part(FILE, path)] = value
     services = {each['name']: (each['config'].get('Labels') or {}).get(LABEL_SERVICE, '')
                 for each in spec.request['containers']}
-    text = '\n'.join(os.fsdecode(packed[path].data) for path in sorted(for_compose & packed.keys()))
-    return Version(parts, tuple(sorted(mounted)), data, services, text, frozenset(keys),
+    return Version(parts, tuple(sorted(mounted)), data, services, declarations, frozenset(keys),
                    frozenset(filter(_STAY_DELETED.search, packed)))
-
-
-def declares(text: str, key: str) -> bool:
-    """Whether a Compose file may have a key. Its text may not be valid YAML."""
-    pattern = r"""(?m)(?:^|[{,])\s*["']?%s["']?\s*:(?![\w/])""" % re.escape(key)
-    return bool(re.search(pattern, text))
 
 
 def absent_from(old: Version, new: Version) -> set[str]:
     """The containers of services that the new version declares, and has none of just now."""
     return {name for name, service in old.services.items()
             if service and service not in new.services.values()
-            if declares(new.declarations, service)}
+            if any(each.may_declare(service) for each in new.declarations)}
 
 
 def differences(old: Version, new: Version) -> list[Part]:
@@ -239,29 +234,41 @@ def _way_to(path: str, packed: Mapping[str, Content]) -> list[str]:
     return [*links, path]
 
 
-def _for_compose(spec: Spec, packed: Mapping[str, Content]) -> set[str]:
-    """The files that Compose reads. Other files in the folder may be those of another project."""
+def _for_compose(spec: Spec,
+                 packed: Mapping[str, Content]) -> tuple[set[str], tuple[ComposeFile, ...]]:
+    """The paths of the files that Compose may read, and those files that may declare services.
+    Other files in the folder may be those of another project.
+    """
     containers = [{'Config': each} for each in spec.configs]
     if not working_dir(containers):
-        return set()
+        return set(), ()
     folder = _way_to(posixpath.normpath(working_dir(containers)), packed)[-1]
-    unread = [folder + '/.env', *(path for each in containers
-                                  for key in ('config_files', 'environment_file')
-                                  for path in compose_files([each], key))]
+    main = [path for each in containers for path in compose_files([each])]
+    unread = [folder + '/.env', *main,
+              *(path for each in containers for path in compose_files([each], 'environment_file'))]
     candidates, found = list(filter(_FOR_COMPOSE.fullmatch, packed)), set[str]()
+    files: dict[str, ComposeFile] = {}
     while unread:
         way = _way_to(unread.pop(), packed)
         if way[-1] in packed and way[-1] not in found:
-            unread += _named_in(packed[way[-1]].data, posixpath.dirname(way[0]), candidates)
-            unread += _named_in(packed[way[-1]].data, folder, candidates)
+            file = files[way[-1]] = parse(packed[way[-1]].data)
+            # Every word counts in a file that is not YAML, such as an env file or a template.
+            text = os.fsdecode(packed[way[-1]].data) if file.error else '\n'.join(file.texts)
+            unread += _named_in(text, {posixpath.dirname(way[0]), folder}, candidates)
         found.update(way)
-    return found
+    main = [_way_to(path, packed)[-1] for path in main]
+    has_more = any(files[path].may_have('include', 'extends') for path in main if path in files)
+    return found, tuple(file for path, file in sorted(files.items())
+                        if path in main or has_more and path.endswith(('.yml', '.yaml')))
 
 
-def _named_in(text: bytes, folder: str, candidates: Collection[str]) -> list[str]:
-    """The files that "env_file", "include" or "extends" may name in a Compose file."""
-    words = re.findall(r'[\w./${}-]+', re.sub(r'(?m)(^|\s)#.*', '', os.fsdecode(text)))
-    paths = {posixpath.normpath(posixpath.join(folder, word)) for word in words}
+def _named_in(text: str, folders: Collection[str], candidates: Collection[str]) -> list[str]:
+    """The files that values name outside shell comments. Stored digests include all of them, not
+    only those of "env_file", "include" and "extends".
+    """
+    words = re.findall(r'[\w./${}-]+', re.sub(r'(?m)(^|\s)#.*', '', text))
+    paths = {posixpath.normpath(posixpath.join(folder, word))
+             for folder in folders for word in words}
     # Such as ".env.${STAGE}".
     is_open = any('$' in word and _VARIABLES.fullmatch(posixpath.basename(word)) for word in words)
     return [path for path in candidates

@@ -12,7 +12,6 @@ from ...cluster.host_states import DOWN
 from ...cluster.membership import Membership
 from ...data.history.version_reader import VersionReader
 from ...data.transfer.ssh import SshTransfer
-from ...data.version import declares
 from ...errors import EngineError, ProtocolError
 from ...names import check_workload_name
 from ...replicas.rollback import Rollback
@@ -62,8 +61,8 @@ class SupervisionApi:
 
     def _supervising(self, name: str) -> list[str]:
         spec = self._rollback.present(name)
-        if spec and (declares(self._reader.of(spec, False).declarations, KEY) or (
-                self._rollback.is_rollback(name, spec.digest))):
+        if spec and (any(each.may_have(KEY) for each in self._reader.of(spec, False).declarations)
+                     or self._rollback.is_rollback(name, spec.digest)):
             return sorted(self._sets.read(name).replicas)
         return []
 

@@ -9,11 +9,11 @@ import subprocess
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from ...data.version import declares
 from ...engine.create_request import labels_of
 from ...engine.interface import Inspected
 from ...engine.restart_policy import in_compose
 from ...errors import ConfigError, FilesError
+from ...lib.compose_file import parse
 from ...lib.compose_output import parsed, printed
 from ...names import LABEL_PROJECT
 from ...workloads.host_files import FILE, LIMIT, HostFiles
@@ -79,8 +79,7 @@ class PolicyReader:
             with self._files.opened(path) as stream:
                 start = stream.read(LIMIT + 1)
             # Only Compose can tell what the rest of a large file has.
-            text = start.decode(errors='replace')
-            if len(start) > LIMIT or any(declares(text, key) for key in keys):
+            if len(start) > LIMIT or parse(start).may_have(*keys):
                 return True
         return False
 

@@ -10,7 +10,8 @@ from typing import Any
 
 from ...engine.labels import is_true
 from ...errors import NetworkError
-from ...names import LABEL_MESH
+from ...lib import compose_file
+from ...names import LABEL_MESH, LABEL_PROJECT
 from ...workloads.check import examine, workloads_of
 from ...workloads.host_files import HostFiles
 from . import dependencies
@@ -47,6 +48,9 @@ class Check:
         """
         workloads, survey = workloads_of(engine, self._files), Survey(self._files, self._host)
         listed, found = workloads.list(), {}
+        if not compose_file.HAS_YAML and any(LABEL_PROJECT in each.labels for each in listed):
+            self.warnings.append('The files that Compose files name were not checked: the Python '
+                                 'of this host lacks PyYAML. Install python3-yaml.')
         passed_on = ports or {port for each in listed for one in each.containers
                               for port in one.ports if is_true(each.labels.get(LABEL_MESH, 'true'))}
         for each in listed:

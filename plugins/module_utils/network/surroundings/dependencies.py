@@ -30,7 +30,7 @@ DATABASE, LIMITED = PRIVATE_PORTS = ('database', 'limited')
 # An address that each host has for itself, and one that stays with this host.
 LOCAL_ADDRESS, HOST_ADDRESS = 'local address', 'host address'
 # Outside the project's folder: what containers mount, and what Compose reads.
-MOUNTED, READ, NO_COMPOSE_FILE = 'mounted', 'read', 'no compose file'
+MOUNTED, READ, NO_COMPOSE_FILE, UNPARSED = 'mounted', 'read', 'no compose file', 'unparsed'
 # After "mv", Compose recreates only the services whose mounts have changed.
 TWO_FOLDERS = 'two folders'
 
@@ -56,6 +56,8 @@ _KINDS = {
                     'project, or on all hosts'),
     NO_COMPOSE_FILE: ('files', 'its Compose file %s is not on its host, so a move cannot bring it: '
                                'put it back there, with its whole folder if that was moved'),
+    UNPARSED: ('files', 'its Compose file %s cannot be read, so the fleet assumes that it still '
+                        'has all services: check it with "docker compose config"'),
     TWO_FOLDERS: ('files', 'its containers were deployed from %s, and a move brings only one '
                            'folder: run "docker compose up -d --force-recreate" in the right one'),
 }

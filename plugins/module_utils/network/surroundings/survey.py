@@ -13,6 +13,7 @@ from typing import Any
 
 from ...engine.create_request import name_of, ports_of
 from ...engine.labels import is_true
+from ...lib import compose_file
 from ...names import LABEL_MESH, LABEL_PROJECT, LABEL_SERVICE
 from ...workloads.data import VOLUME
 from ...workloads.file_versions import is_below
@@ -31,7 +32,6 @@ from ...workloads.mounts import (
 from ...workloads.workloads import Workloads
 from ..tunnel.peers import DEVICE
 from . import addresses, databases, dependencies, starters
-from .compose_inputs import named_paths
 from .dependencies import FIREWALL, FIREWALL_V6, Dependency
 from .firewall.protection import ANY_PORT, Path, fingerprint, protects_alike
 from .firewall.rules import SET_MARK, Firewall
@@ -219,8 +219,13 @@ class Survey:
             yield Dependency(dependencies.TWO_FOLDERS, ' and '.join(folders))
         else:
             yield from (Dependency(dependencies.NO_COMPOSE_FILE, each) for each in missing)
-        read = [*compose_files(containers, 'environment_file'), *named, *(
-            each for path, text in files.texts(named).items() for each in named_paths(path, text))]
+        read = [*compose_files(containers, 'environment_file'), *named]
+        for path, text in files.texts(named if compose_file.HAS_YAML else ()).items():
+            file = compose_file.parse(text.encode())
+            if file.error:
+                yield Dependency(dependencies.UNPARSED, '%s (%s)' % (path, file.error))
+            read += [posixpath.normpath(posixpath.join(posixpath.dirname(path), each))
+                     for each in file.inputs if each.startswith(('/', '..'))]
         copied = [*mounts.files, *([] if is_wide(folder) else [folder])]
         yield from (Dependency(dependencies.READ, each) for each in read
                     if not is_below(each, copied) and not files.network_storage(each)

@@ -11,11 +11,11 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 
 from ...cluster.spec_store import Spec
-from ...data.version import declares
 from ...engine.create_request import labels_of
 from ...engine.interface import Event, Inspected
 from ...engine.labels import standby_s
 from ...errors import FilesError
+from ...lib.compose_file import parse
 from ...lib.notes import Notes
 from ...model import WorkloadRow
 from ...names import LABEL_PROJECT, LABEL_SERVICE, is_one_off
@@ -77,10 +77,11 @@ class MissingServices:
                 return True
             try:
                 with self._files.opened(path) as stream:
-                    text = stream.read(LIMIT).decode(errors='replace')
-                if declares(text, 'include') or declares(text, service):
-                    return True
+                    start = stream.read(LIMIT + 1)
             except (FilesError, OSError):
+                return True
+            file = parse(start)
+            if len(start) > LIMIT or file.may_have('include') or file.may_declare(service):
                 return True
         return not paths
 

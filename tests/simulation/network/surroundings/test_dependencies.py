@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.lib import compose_file
 from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.check import Check
 from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.starters import Starter
 from simulator.fixtures import project, standby
@@ -200,3 +201,24 @@ def test_the_setting_compose_from_applies_and_a_refused_move_names_the_command(r
     renewed.run(10)
     assert "not open to h1" in command(renewed["h1"], "send-files", "shop")[1]
     assert "run there: ringfleet send-files shop" in command(renewed["h1"], "move", "shop", "h1")[1]
+
+
+@pytest.mark.parametrize("text, words", [
+    ("x-env: &env /etc/shop.env\nservices: {web: {env_file: *env}}", "Compose reads /etc/shop.env"),
+    ("services:\n  web: a: b", "compose.yaml (invalid YAML in line 2) cannot be read")])
+def test_the_compose_file_is_read_or_named_as_unreadable(text, words):
+    fleet = new_fleet()
+    deploy(fleet)
+    fleet["h1"].host_files.write("/etc/shop.env", "A=1")
+    fleet["h1"].host_files.edit(f"{project.FOLDER}/compose.yaml", text)
+    fleet.run(20)
+    assert [words in each for each in shown(fleet, "shop")[:2]] == [True] * 2
+
+
+def test_the_check_warns_on_a_host_without_pyyaml(monkeypatch):
+    fleet = new_fleet()
+    deploy(fleet)
+    monkeypatch.setattr(compose_file, "HAS_YAML", False)
+    monkeypatch.delattr(compose_file, "yaml")
+    check = Check(fleet["h1"].local_host, files=fleet["h1"].host_files)
+    assert check.workloads(fleet["h1"].engine) and "lacks PyYAML" in check.warnings[0]

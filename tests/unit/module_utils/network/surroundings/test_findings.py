@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings import addresses, starters
-from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.compose_inputs import named_paths
 from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.dependencies import HOST_ADDRESS, LOCAL_ADDRESS
 from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.starters import Starter
 
@@ -76,20 +75,3 @@ def test_only_units_count_that_run_or_will_start():
         ("a", "active", "UnitFileState=disabled"), ("b", "inactive", "UnitFileState=enabled"), ("c", "inactive", "TriggeredBy=c.timer"),
         ("d", "failed", "UnitFileState=disabled")])
     assert list(starters.units(shown)) == [Starter(f"the unit {name}", "docker compose up", "/srv") for name in "abc"]
-
-
-def test_the_files_that_a_compose_file_names_are_found():
-    text = """include:\r
-- ../common/compose.yaml
-services:
-  web:
-    env_file: [.env, "/etc/shop.env"]  # not /etc/comment
-    volumes:
-      - /var/data:/data
-    extends:
-      file: ../base.yaml
-
-      service: web
-    command: /bin/web
-"""
-    assert list(named_paths("/srv/shop/compose.yaml", text)) == ["/srv/common/compose.yaml", "/etc/shop.env", "/srv/base.yaml"]
