@@ -56,6 +56,17 @@ class Waiting:
         """The result of a call, which is repeated while the ring fails for a moment."""
         return self.until(call, lambda _found: True, _RING_S, 'the ring')
 
+    def recording(self, record: Callable[[], object]) -> Waits[str]:
+        """Record a version, as patiently as ``result``. Returns '', or a line for the Ending: the
+        version runs all the same.
+        """
+        try:
+            yield from self.result(record)
+        except RingfleetError as exc:
+            return '\nThis version is not in its history yet: %s. The watcher keeps trying.' % (
+                exc.message.rstrip('.'))
+        return ''
+
     def pause(self, seconds: float) -> Waits[None]:
         """Let time pass."""
         return self.until(lambda: None, bool, seconds)

@@ -114,6 +114,7 @@ class Standings:
         self._clock = clock
         self._files = records
         self._lock = lock
+        self._is_saved = True
         self.known = {name: Standing.from_dict(each)
                       for name, each in records.read_record(_RECORD).items()}
 
@@ -198,12 +199,13 @@ class Standings:
             self._save({name: each for name, each in self.known.items() if name in names})
 
     def _save(self, known: dict[str, Standing]) -> None:
-        if known != self.known:
-            self.known = known
-            # A full disk must not prevent a deployment.
+        if known != self.known or not self._is_saved:
+            self.known, self._is_saved = known, False
+            # A full disk must not prevent a deployment. Each pass calls ``retain``.
             with contextlib.suppress(FilesError):
                 self._files.write_record(
                     _RECORD, {name: each.to_dict() for name, each in known.items()})
+                self._is_saved = True
 
     def problems(self) -> list[Problem]:
         """The deployments that have failed, or could not be watched."""

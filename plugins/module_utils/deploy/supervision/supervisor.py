@@ -223,16 +223,16 @@ class Supervisor:
         if self._standings.of(name).operation != deployed.id:
             failure = deployed.twin_failure
             if deployed.end is ComposeEnd.SUCCEEDED and not failure:
-                failure = yield from self._watch_new(deployed)
+                failure, note = yield from self._watch_new(deployed)
                 if failure is None:
-                    return Ending('%s is deployed.' % name)
+                    return Ending('%s is deployed.%s' % (name, note))
                 if failure.kind == SUPERSEDED:
                     if not (self._store.read(WorkloadRow, name) or WorkloadRow(name)).move:
                         self._standings.change(
                             name, stopped=(*self._standings.of(name).stopped, failure.service))
                     return Ending('%s.' % failure, CANCELLED)
                 if deployed.tolerates(failure):
-                    return Ending('%s is deployed, but %s.' % (name, failure))
+                    return Ending('%s is deployed, but %s.%s' % (name, failure, note))
             self._standings.change(name, operation=deployed.id, is_returning=False,
                                    failure=failure or self._visible_failure(deployed))
         try:
@@ -246,7 +246,8 @@ class Supervisor:
         return [each for each in self._lookout.containers(deployed.name)
                 if not deployed.before.is_untouched(each)]
 
-    def _watch_new(self, deployed: Deployed) -> Steps[Failure | None]:
+    def _watch_new(self, deployed: Deployed) -> Steps[tuple[Failure | None, str]]:
+        """The failure, if any, and the result of WayBack.record."""
         name, policies, failure = deployed.name, deployed.policies, None
         containers = self._lookout.containers(name)
         again = policies.keys() & self.unproven(name)
@@ -276,8 +277,8 @@ class Supervisor:
             self._standings.settle(name, containers, proven, [failure.service] if failure else [])
             self._standings.accept(name, [each for each in judged if not deployed.before.has(each)])
             if watched:
-                self._way_back.record(name)
-        return failure
+                return failure, (yield from self._way_back.record(name))
+        return failure, ''
 
     def _visible_failure(self, deployed: Deployed) -> Failure | None:
         """What has made Compose give up, if a new container shows it."""
@@ -300,7 +301,7 @@ class Supervisor:
                 texts.cause(deployed.end, standing.failure), row.owner, name, row.image), FAILED)
         if standing.is_returning and (self._recreated(deployed) or resumed and (
                 resumed.outcome == DONE)):
-            return self._returned(deployed, resumed or Ending(''))
+            return (yield from self._returned(deployed, resumed or Ending('')))
         if standing.is_returning and deployed.version:
             return (yield from self._go_back(deployed, standing.good))
         yield Progress('looking at its containers', deployed.end is ComposeEnd.SUCCEEDED)
@@ -374,8 +375,9 @@ class Supervisor:
         keeps_tags = deployed.may_repeat and any(map(target.has_other_build, containers))
         if deployed.version:
             self._standings.change(name, is_returning=True)
-            return self._returned(deployed, (yield from way_back.replace_replicas(
-                deployed.id, name, target, deployed.version, keeps_tags)))
+            ending = yield from way_back.replace_replicas(deployed.id, name, target,
+                                                          deployed.version, keeps_tags)
+            return (yield from self._returned(deployed, ending))
         is_judged = deployed.end is ComposeEnd.SUCCEEDED
         if self.is_restoring(name) or is_judged and any(
                 each['Id'] not in standing.seen for each in containers):
@@ -400,7 +402,7 @@ class Supervisor:
         way_back.restore_tags(tags)
         if ending.outcome != DONE:
             raise HistoryError(ending.result['failure'])
-        return self._returned(deployed, ending)
+        return (yield from self._returned(deployed, ending))
 
     def _recreated(self, deployed: Deployed) -> list[Inspected]:
         return [each for each in self._lookout.containers(deployed.name)
@@ -408,10 +410,10 @@ class Supervisor:
 
     # -- endings ----------------------------------------------------------------------------------
 
-    def _returned(self, deployed: Deployed, ending: Ending) -> Ending:
+    def _returned(self, deployed: Deployed, ending: Ending) -> Steps[Ending]:
         name, containers = deployed.name, self._lookout.containers(deployed.name)
         recreated = containers if deployed.version else self._recreated(deployed)
-        self._way_back.record(name)
+        note = yield from self._way_back.record(name)
         standing, kept = self._standings.of(name), ending.result.get('kept', ())
         lines = [texts.runs_again(
             name, recreated, self._way_back.has_data(name, standing.good, containers),
@@ -428,7 +430,7 @@ class Supervisor:
         self._standings.end_watch(name, deployed.policies)
         if not deployed.version:
             self.note_seen(name)
-        return self._failed(deployed, '\n'.join(lines))
+        return self._failed(deployed, '\n'.join(lines) + note)
 
     def _unchanged(self, deployed: Deployed) -> str:
         name, containers = deployed.name, self._lookout.containers(deployed.name)
@@ -439,9 +441,13 @@ class Supervisor:
 
     def _leave(self, deployed: Deployed, obstacle: str = '') -> Steps[Ending]:
         name = deployed.name
+        lines = ['It was not taken back: %s.' % obstacle.rstrip('.')] if obstacle else []
         if not deployed.version:
-            with contextlib.suppress(HistoryError):
+            try:
                 yield from self._way_back.keep_down(name)
+            except HistoryError as exc:
+                lines.append('The containers that Compose has only created may yet be started: %s.'
+                             % exc.message)
         containers, standing = self._lookout.containers(name), self._standings.of(name)
         touched = self._changed(deployed)
         changed = set(map(service_of, touched))
@@ -458,7 +464,6 @@ class Supervisor:
             deployed.policies, changed - started))
         former = standing.good if standing.good.starts else deployed.before
         is_other = bool(former.starts) and not all(map(former.has, containers))
-        lines = ['It was not taken back: %s.' % obstacle.rstrip('.')] if obstacle else []
         lines.append(texts.what_runs(containers, former))
         if deployed.unreached and is_other:
             self._standings.change(name, outdated=(*standing.outdated, *deployed.unreached))
@@ -466,8 +471,8 @@ class Supervisor:
             lines.append(texts.TWIN_HAS_RUN % name)
         lines.append(texts.remedy(name, is_other))
         ending = self._failed(deployed, '\n'.join(lines))
-        self._way_back.judge_again(name)
-        return ending
+        note = yield from self._way_back.judge_again(name)
+        return Ending(ending.message + note, FAILED)
 
     def _report(self, deployed: Deployed, text: str) -> str:
         failure = self._standings.of(deployed.name).failure

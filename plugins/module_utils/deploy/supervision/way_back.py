@@ -17,7 +17,7 @@ from ...data.history.recorder import VersionRecorder
 from ...data.history.version_reader import VersionReader
 from ...engine.create_request import labels_of, name_of, shared_with
 from ...engine.interface import Engine, Inspected
-from ...errors import HistoryError, NoSuchImage, RingfleetError
+from ...errors import HistoryError, NoSuchImage
 from ...lib.clock import Clock
 from ...model import WorkloadRow
 from ...names import UP, is_compose_successor
@@ -229,18 +229,22 @@ class WayBack:
         self._recorder.record(row.name)
         return str(found.spec_hash)
 
-    def record(self, name: str) -> None:
-        """Record the present version, before the next deployment can pass for it."""
-        # The next pass also records it.
-        with contextlib.suppress(RingfleetError):
+    def record(self, name: str) -> Steps[str]:
+        """Record the present version, before the next deployment can pass for it. Returns what
+        Waiting.recording does.
+        """
+        def attempt() -> None:
             row = self._store.read(WorkloadRow, name)
             if row is not None and row.owner == self._host:
                 self._record(row)
 
-    def judge_again(self, name: str) -> None:
-        """Let the history know that the present version has failed."""
-        self.record(name)
+        return self._waiting.recording(attempt)
+
+    def judge_again(self, name: str) -> Steps[str]:
+        """Like ``record``, and let the history know that the present version has failed."""
+        note = yield from self.record(name)
         self._recorder.judge_again(name)
+        return note
 
     def differing_files(self, name: str, target: Baseline) -> dict[str, list[str]]:
         """{file that a version has otherwise: its digests now, and in that version}."""

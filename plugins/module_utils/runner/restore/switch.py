@@ -417,8 +417,12 @@ class Switch:
             # The former image has got the name of the present one.
             for name, image in kept(self._store, self._key, entry.name,
                                     before.spec_hash).images.items():
-                with contextlib.suppress(EngineError):
+                try:
                     images.for_creation(self._engine, name, image, entry.name)
+                except EngineError as exc:
+                    # The former containers must start all the same.
+                    self._log.warning('application %s: its image has not got the name %s back: %s',
+                                      entry.name, name, exc)
         return (row.owner, row.instance, row.move) == (self._host, before.instance, '')
 
     def _start_former(self, entry: Restore, before: WorkloadRow) -> None:
