@@ -154,6 +154,7 @@ class VersionRecorder:
         view, timelines = self._last_pass.view, self._timelines
         if self._last_pass.last_run_at is None:
             return
+        timelines.save_again()
         replicas = self._replicated('')
         names = {name for name, each in replicas.items() if self._replicas.get(name) != each}
         names.update(name for name, _number in self._queue.all() if view.statuses.get(name) == OURS)

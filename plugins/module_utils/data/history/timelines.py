@@ -56,6 +56,7 @@ class Timelines:
                        for point, idle in record.get('steps', ())]
         # {application: the id of its step that a command waits for}
         self._hurried = Notes()
+        self._is_saved = True
 
     def read(self, name: str) -> Timeline:
         """The Timeline in the ring. Without one, it has no step."""
@@ -135,12 +136,20 @@ class Timelines:
         self.known = {**self.known, point.name: line}
         self._save()
 
+    def save_again(self) -> None:
+        """Write the record if that has failed."""
+        if not self._is_saved:
+            with self._lock:
+                self._save()
+
     def _save(self) -> None:
+        self._is_saved = False
         # A full disk must not cost a standby copy. The repository reports it.
         with contextlib.suppress(FilesError):
             self._files.write_record(_RECORD, {
                 'known': {name: each.to_dict() for name, each in self.known.items()},
                 'steps': [[each.point.to_dict(), each.idle] for each in self._steps]})
+            self._is_saved = True
 
     def forget(self, name: str) -> None:
         """An application has left this host. Its Steps are still stored."""

@@ -61,8 +61,8 @@ class SupervisionApi:
 
     def _supervising(self, name: str) -> list[str]:
         spec = self._rollback.present(name)
-        if spec and (any(each.may_have(KEY) for each in self._reader.of(spec, False).declarations)
-                     or self._rollback.is_rollback(name, spec.digest)):
+        if spec and (self._rollback.is_rollback(name, spec.digest) or any(
+                each.may_have(KEY) for each in self._reader.of(spec, False).declarations)):
             return sorted(self._sets.read(name).replicas)
         return []
 

@@ -47,6 +47,7 @@ from ...model import HostRow, WorkloadRow
 from ...names import application_of, check_workload_name, selects
 from ...operations.runner import OperationRunner, State
 from ...operations.steps import Ending, Steps
+from ...operations.waiting import Waiting
 from ...rpc import operation_record as record
 from ...rpc.history import COPY
 from ...rpc.operation_record import Operation
@@ -81,6 +82,7 @@ class HistoryApi:
                  best_host: Callable[[str], str], for_each: ForEach,
                  check_restore: Callable[[str], None], is_watching: Callable[[str], bool],
                  wal_logs: FleetLogs) -> None:
+        self._waiting = Waiting(clock=clock, hurry=hurry, new_id=new_id, store=store)
         self._wal_logs = wal_logs
         self._is_watching = is_watching
         self._check_restore = check_restore
@@ -437,12 +439,14 @@ class HistoryApi:
         ending = yield from steps
         if ending.outcome != record.DONE:
             return ending
-        # The restore has succeeded, and the next pass also records it.
-        with contextlib.suppress(RingfleetError):
+
+        def attempt() -> None:
             row = self._store.read(WorkloadRow, name)
             if row is not None and row.owner == self._host:
                 self._present.record(row)
-        return ending
+
+        note = yield from self._waiting.recording(attempt)
+        return Ending(ending.message + note, result=ending.result)
 
     @query('history.operation')
     def operation(self, host: str, ident: str) -> Answer:

@@ -9,6 +9,7 @@ import json
 from unittest.mock import Mock
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.data.history import timelines
 from ansible_collections.ringfleet.core.plugins.module_utils.data.history.recorder import (
     VersionRecorder,
 )
@@ -26,11 +27,12 @@ from ansible_collections.ringfleet.core.plugins.module_utils.errors import (
     HistoryError,
     StoreUnavailable,
 )
-from simulator.fixtures.history import CONTAINER, fleet_with_history, restore, running
+from ansible_collections.ringfleet.core.plugins.module_utils.runner.restore.present import Present
+from simulator.fixtures.history import CONTAINER, begin, fleet_with_history, restore, running
 from simulator.fixtures.supervision import BACK, Shop
 
 NOTE = "not in its history yet: no quorum"
-RECORDS = [standings._RECORD]
+RECORDS = [standings._RECORD, timelines._RECORD]
 
 
 def fail(monkeypatch, owner, method, times):
@@ -95,9 +97,22 @@ def test_records_are_written_when_the_disk_has_room_again(monkeypatch):
     assert {name: files.read_record(name) for name in RECORDS} == json.loads(json.dumps(lost))
 
 
+@pytest.mark.parametrize("times", [2, 1000])
+def test_a_restore_records_its_version_or_says_why_not(monkeypatch, times):
+    fleet = fleet_with_history()
+    progress = begin(fleet)
+    fleet.run_until(fleet["h1"].watcher.operations.all)
+    calls = fail(monkeypatch, Present, "record", times)
+    fleet.run_until(lambda: progress()["outcome"] != "open")
+    assert len(calls) > 2
+    assert (progress()["outcome"], NOTE in progress()["message"]) == ("done", times > 2)
+
+
 def test_an_undone_restore_logs_an_image_that_does_not_get_its_name_back(monkeypatch, caplog):
     fleet = fleet_with_history()
     monkeypatch.setattr(images, "for_creation", Mock(side_effect=EngineError("no space")))
+    monkeypatch.setattr(fleet["h1"].engine, "create", Mock(side_effect=EngineError("no space")))
     restore(fleet, "failed")
     assert "its image has not got the name db:1 back: no space" in caplog.text
+    fleet.run(10)
     assert running(fleet["h1"]) == {CONTAINER: "db:1"}
