@@ -1,17 +1,6 @@
 ---
 # What the gates run with, and nothing older.
 requires_ansible: ">=2.22.0"
-plugin_routing:
-  modules:
-    # Former names, which playbooks still use.
-    broadcast_info:
-      redirect: ringfleet.core.event_info
-    container:
-      redirect: ringfleet.core.workload
-    container_hold:
-      redirect: ringfleet.core.workload_lock
-    container_info:
-      redirect: ringfleet.core.workload_info
 action_groups:
   ringfleet:
     - event_info

@@ -150,6 +150,9 @@ class NotAdopted(MoveRefused):
 class SameSource(MoveRefused):
     """The target of a move keeps its own project folder, which builds the same images."""
 
+    # rsync passes on nothing but a line of text, so the sender looks for this code in it.
+    CODE = '[same-source]'
+
 
 class AdoptionRefused(RingfleetError):
     """A workload cannot be adopted or released now, because it is being moved or no longer on its host."""

@@ -20,7 +20,7 @@ FILES = sorted(UTILS.rglob("*.py"))
 
 # Lowest level first. A folder may import from itself and from lower levels, but not from other folders on its level.
 LEVELS = (
-    ("errors", "former_texts", "from_dict", "version", "notation", "tunnel_range"),
+    ("errors", "from_dict", "version", "notation", "tunnel_range"),
     ("keyring", "names", "model"),
     ("settings",),
     ("lib",),

@@ -16,7 +16,6 @@ import pytest
 
 from gates.part import ROOT
 
-ADAPTER = "module_utils/former_texts.py"
 # {file below plugins: whose text it parses}
 PARSERS = {
     "module_utils/cli/compose_words.py": ".env files",
@@ -54,6 +53,7 @@ PARSERS = {
 }
 # {file: a constant of it}: keys and marks in stored data, which are no messages although they have a space.
 KEYS = {
+    "module_utils/cluster/scheduler/limits.py": "_SEPARATOR",
     "module_utils/cluster/standby_copies.py": "_KEY",
     "module_utils/data/history/timeline.py": "COMPOSE_FILE",
     "module_utils/data/history/timelines.py": "_KEY",
@@ -61,6 +61,7 @@ KEYS = {
     "module_utils/data/ledger.py": "_KEY",
     "module_utils/data/standby/controller.py": "_COMPARED",
     "module_utils/lib/files/moved_note.py": "NOTE",
+    "module_utils/lib/problems/heartbeat.py": "_TUNNEL",
     "module_utils/rpc/peers.py": "PREFETCH",
     "module_utils/runner/restore/restorer.py": "_COPY",
     "module_utils/watcher/status/devices.py": "_REQUIRED",
@@ -166,7 +167,7 @@ def readers() -> dict[str, list[str]]:
 
 
 def test_no_code_reads_a_sentence(readers: dict[str, list[str]]) -> None:
-    found = [f"{name}:{each}" for name, its in readers.items() if name not in (ADAPTER, *PARSERS) for each in its
+    found = [f"{name}:{each}" for name, its in readers.items() if name not in PARSERS for each in its
              if KEYS.get(name) not in re.findall(r"\w+", each)]
     assert not found, "Decide by a field or an error class:\n" + "\n".join(found)
 

@@ -130,7 +130,7 @@ def _deploy(client: Client, arguments: Namespace, project: Project, place: dict[
                 progress=arguments.progress).run(arguments.output == 'json'))
     if parsed.copy == ALWAYS and place.get('is_exclusive') and not words.is_dry_run:
         raise StateRefused(
-            '--copy needs "up -d" or "restart" with valid services, and version 1.14 on all hosts',
+            '--copy needs "up -d" or "restart" with valid services',
             'Run "ringfleet backup %s" instead.' % project.name)
     docker.rewind()
     run([each for each in arguments.words if each not in COPY_OPTIONS], environment)

@@ -14,7 +14,7 @@ import re
 from collections.abc import Callable
 from typing import Any
 
-from ..errors import ProtocolError, ScaleRefused, StoreError, WatcherUnavailable
+from ..errors import ScaleRefused, StoreError, WatcherUnavailable
 from ..rpc import operations
 from ..rpc.client import Client
 from . import tables
@@ -82,13 +82,8 @@ class AllReplicas:
         return 1 if found['failure'] else 0
 
     def _supervision(self, timeout_s: float) -> dict[str, Any]:
-        try:
-            return dict(self._client.poll(lambda answer: not answer['is_open'],
-                                          'compose.supervision', timeout_s=timeout_s, every_s=1.0,
-                                          name=self._name))
-        except ProtocolError:
-            # The watcher has an older version.
-            return {'is_open': False, 'failures': []}
+        return dict(self._client.poll(lambda answer: not answer['is_open'], 'compose.supervision',
+                                      timeout_s=timeout_s, every_s=1.0, name=self._name))
 
     def _wait_for_turn(self, ends: bool) -> str:
         hold = {**self._hold, 'ends': ends}

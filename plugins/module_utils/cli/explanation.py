@@ -114,7 +114,7 @@ class Explanation(NamedTuple):
         for host in self.load['hosts']:
             if host['host'] == self._row['owner'] and host['load'] and not host['not_reporting']:
                 load = host['load']
-                reported = heartbeat.decoded(load['problems'], load.get('problem_fields', ()))
+                reported = heartbeat.decoded(load['problems'], load['problem_fields'])
                 found += [str(each) for each in reported
                           if each.application == self.name or each.kind in of_all]
         return ('PROBLEM: %s' % text for text in dict.fromkeys(found) if text)

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from argparse import Namespace
 
-from ..errors import ConfigError, EngineError, ProtocolError
+from ..errors import ConfigError, EngineError
 from ..rpc.client import Client
 from .data import Answer
 
@@ -37,7 +37,7 @@ def _test(client: Client, hosts: list[str]) -> Answer:
     for host in hosts:
         try:
             results[host] = client.call('notify.test', host=host)
-        except (EngineError, ProtocolError) as exc:
+        except EngineError as exc:
             results[host] = {'its watcher': exc.message}
     if not any(results.values()):
         raise ConfigError('No host has a URL for notifications', _REMEDY)

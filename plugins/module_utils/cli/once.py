@@ -19,7 +19,7 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any
 
-from ..errors import JobRefused, ProtocolError, RingfleetError, StoreError, WatcherUnavailable
+from ..errors import JobRefused, RingfleetError, StoreError, WatcherUnavailable
 from ..lib.job_processes import JOB_VARIABLE, RUN_VARIABLE, JobProcess, of_run
 from ..rpc.client import Client
 from . import timer
@@ -75,12 +75,8 @@ def exec_options(client: Client, host: str, application: str) -> list[str]:
     name, ident = os.environ.get(JOB_VARIABLE), os.environ.get(RUN_VARIABLE)
     if not name or not ident:
         return []
-    enter = partial(client.call, 'job.enter', name=name, ident=ident, host=host)
-    try:
-        _repeated(partial(enter, application=application), _BEGIN_S)
-    except ProtocolError:
-        # During an upgrade, the watcher may still be older than this command.
-        _repeated(enter, _BEGIN_S)
+    _repeated(partial(client.call, 'job.enter', name=name, ident=ident, host=host,
+                      application=application), _BEGIN_S)
     return ['-e', '%s=%s' % (RUN_VARIABLE, ident)]
 
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 import time
 
-from ..errors import ProtocolError, StateRefused
+from ..errors import StateRefused
 from . import tables
 from .explanation import Explanation
 
@@ -52,10 +52,7 @@ def why(client, arguments):
             plan = client.call('failover.plan', hosts=[row['owner']])
     pending = []
     if row['not_reporting']:
-        fleet, going_on = client.call('fleet.info'), ()
-        # A watcher before 1.13 lacks the method.
-        with contextlib.suppress(ProtocolError):
-            going_on = client.call('failover.going_on')
+        fleet, going_on = client.call('fleet.info'), client.call('failover.going_on')
         pending = [dict(each, under_way=each['under_way'] or each['name'] in going_on, is_paused=bool(fleet['pause']['reason']))
                    for each in fleet['failover']['pending']]
     return dict(zip(('workloads', 'load', 'decisions', 'moves'), answers)), Explanation(name, *answers, files, plan, host_names, pending), True
@@ -113,7 +110,6 @@ def copies(client, _arguments):
     """Show the copies of data on other hosts, from which an application starts if its host fails."""
     answer = client.call('standby.info')
     names = {each['name'] for each in answer['copies']}
-    # During an upgrade, the watcher may still be older than this command.
     plans = client.call('failover.plan')['hosts'] if names else ()
     answer['costs'] = [cost for each in plans for cost in each.get('costs', ()) if cost['name'] in names]
     return answer, tables.copies(answer), not answer['problems'] and all(each['usable'] for each in answer['copies'])
@@ -128,6 +124,6 @@ def page(client, arguments):
         return answer, 'The page is turned off: metrics_port is 0.', True
     port = answer['url'].partition('//')[2].partition('/')[0].rpartition(':')[2]
     own = client.call('watcher.status')
-    # Only the inventory knows the host by its name. An older watcher gives no address.
-    tunnel = '\nIt is open to this host only. From your machine: ssh -L %s:localhost:%s USER@%s' % (port, port, own.get('address', own['host']))
+    # Only the inventory knows the host by its name.
+    tunnel = '\nIt is open to this host only. From your machine: ssh -L %s:localhost:%s USER@%s' % (port, port, own['address'])
     return answer, answer['url'] + tunnel * answer['local'], True

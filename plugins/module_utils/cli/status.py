@@ -38,9 +38,7 @@ def status(client: Client, arguments: Namespace) -> tuple[dict[str, Any], str, b
 
 
 def _lines(answer: dict[str, Any]) -> Iterator[str]:
-    # During an upgrade, the watcher may still be older than this command.
-    if not answer.get('problem_details'):
-        yield from ('PROBLEM: %s' % text for text in answer['problems'])
+    if not answer['problem_details']:
         return
     # The command starts faster without its dataclass.
     from ..lib.problems.problem import Problem

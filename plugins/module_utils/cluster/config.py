@@ -31,8 +31,8 @@ class Waits(FromDict):
     """Why workloads of a host that is down wait: {name: reason}, written by the coordinator ``by``."""
     by: str = ''
     reasons: dict = field(default_factory=dict)
-    # The names of those that go on by themselves. None from a version before 1.13.
-    timed: tuple | None = None
+    # The names of those that go on by themselves.
+    timed: tuple = ()
 
 
 class ClusterConfig:

@@ -13,7 +13,6 @@ from dataclasses import dataclass
 
 from ..engine.interface import Inspected
 from ..errors import StoreError
-from ..former_texts import COPYING_DATA
 from ..lib.clock import Clock
 from ..lib.notes import Notes
 from ..lib.texts import size_text
@@ -143,7 +142,7 @@ class Sender:
 def progress_text(done: int, total: int, seconds: float) -> str:
     """What is done, at which rate, and the time that is left. Sizes are in bytes."""
     rate = done / seconds if seconds > 0 else 0.0
-    text = COPYING_DATA + '%s of %s' % (size_text(done), size_text(max(done, total)))
+    text = 'copying data: %s of %s' % (size_text(done), size_text(max(done, total)))
     if done < min(_SMALL, total / 100):
         return text
     left_s = (total - done) / rate if rate else 0.0

@@ -17,7 +17,7 @@ from ..notation import unquoted
 PERIODS = ('hourly', 'daily', 'weekly', 'monthly', 'yearly')
 USUAL = {'hourly': 24, 'daily': 7, 'weekly': 4}
 MOST_POINTS = 1000
-# No version can parse this rule, so hosts of older versions also keep all points for it.
+# This rule cannot be parsed, so all points are kept for it.
 UNCLEAR = 'unclear'
 # About two wrong letters in the name of the label.
 _SIMILAR = 0.85

@@ -11,7 +11,6 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 
-from .. import former_texts
 from ..cluster.arming import Arming
 from ..cluster.config import ClusterConfig, Waits
 from ..cluster.detector.detector import FailureDetector
@@ -141,9 +140,7 @@ def _describe(row, host, reason, moves):
 
 
 def _timed_in(waits, coordinator):
-    if waits.by != coordinator:
-        return ()
-    return [name for name, reason in waits.reasons.items() if former_texts.is_timed_wait(reason)] if waits.timed is None else waits.timed
+    return waits.timed if waits.by == coordinator else ()
 
 
 def _bare(reasons):

@@ -12,7 +12,7 @@ from ..cluster.detector.liveness import HEARTBEAT
 from ..cluster.host_states import MEMBERS
 from ..cluster.membership import Membership
 from ..data.transfer.ssh import SshTransfer
-from ..errors import EngineError, ProtocolError
+from ..errors import EngineError
 from ..lib import job_processes
 from ..lib.clock import Clock
 from ..model import HostRow
@@ -67,9 +67,6 @@ class RunHosts:
             try:
                 found = (self.traces(ident) if row.host == self._me.host
                          else self._transfer.call(row, 'job.traces', ident=ident))
-            except ProtocolError:
-                # A host with an older version cannot tell, and must not block anything.
-                continue
             except EngineError:
                 if ident and row.host in run.entered:
                     silent.append(row.host)

@@ -8,7 +8,6 @@ of any user.
 from __future__ import annotations
 
 from ..errors import EngineError
-from ..former_texts import is_unknown_command
 from ..model import HostRow
 
 USER = 'ringfleet'
@@ -54,13 +53,6 @@ def ssh_command(row: HostRow, key_file: str, known_file: str, control_path: str)
 def refusal(host: str, output: str, status: int) -> EngineError:
     """The error for a command that failed on a host. :param output: what ssh and the host wrote."""
     last = output.strip().rpartition('\n')[2]
-    if is_unknown_command(last):
-        return EngineError(
-            '%s has an older version of ringfleet, which does not let other hosts use its Docker '
-            'engine' % host,
-            'Upgrade it with the playbook ringfleet.core.upgrade, or run "docker compose" on %s.'
-            % host,
-        )
     if status == _SSH_FAILED:
         return EngineError(
             '%s cannot be reached: %s' % (host, last or 'no answer'),

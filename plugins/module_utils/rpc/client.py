@@ -12,7 +12,6 @@ from datetime import datetime, timezone
 
 from ..errors import EngineError, ProtocolError, StoreUnavailable, WatcherUnavailable, report
 from . import envelope
-from .former_results import add_former_keys
 
 SOCKET = '/run/ringfleet/watcher.sock'
 _REMEDY = 'Run "systemctl status ringfleet-watcher" and "journalctl -u ringfleet-watcher" to find the cause.'
@@ -139,5 +138,4 @@ class ModuleClient(Client):
 
 def run(module, work):
     """Run a module: return the result of ``work(client)`` to Ansible, or report its error."""
-    # Ansible passes on the name by which the playbook calls the module.
-    report(module, lambda: add_former_keys(module._name, work(ModuleClient(module.params['socket']))))
+    report(module, lambda: work(ModuleClient(module.params['socket'])))

@@ -5,14 +5,12 @@
 
 from __future__ import annotations
 
-import contextlib
 import time
 from collections.abc import Callable
 from functools import partial
 from typing import Any
 
-from ..errors import HistoryError, ProtocolError
-from ..former_texts import obstacles_to_point
+from ..errors import HistoryError
 from ..notation import age, point_id_in, size_text
 from .client import Client
 from .operation_record import (
@@ -27,7 +25,7 @@ from .operation_record import (
     UNKNOWN,
     Operation,
 )
-from .operations import wait, wait_for_restore
+from .operations import wait
 
 Answer = dict[str, Any]
 Say = Callable[[str], object]
@@ -75,27 +73,11 @@ def plan(client: Client, name: str, check: bool = False, say: Say = bool, exact:
                            '"ringfleet status" on its host shows why.')
     if to == COPY and not check and not exact:
         options['to'] = client.call('history.keep_copy', name=name)['point']
-    if _has_timelines(client, name):
-        _await_points(client, name, to, say,
-                      bool(options.get('with_data') or not options.get('rollback')))
-    elif options.get('rollback') and to:
-        raise HistoryError('This host cannot roll back to a chosen version', 'Upgrade it first.')
-    else:
-        info(client, name)
-    if exact:
-        # Watchers before 1.15 refuse the parameter.
-        options['exact'] = True
-    found: Answer = patient(client, _RECALL_S).call('history.plan', name=name, **options)
+    _await_points(client, name, to, say,
+                  bool(options.get('with_data') or not options.get('rollback')))
+    found: Answer = patient(client, _RECALL_S).call('history.plan', name=name, exact=exact,
+                                                    **options)
     return found
-
-
-def _has_timelines(client: Client, name: str) -> bool:
-    """A module may talk to a watcher before 1.12, for example for a backup before the upgrade."""
-    try:
-        client.call('history.awaited', name=name, with_data=False)
-    except ProtocolError:
-        return False
-    return True
 
 
 def _await_points(client: Client, name: str, to: str, say: Say, with_data: bool) -> None:
@@ -118,38 +100,25 @@ def backup(client: Client, name: str, timeout_s: float, show: Show = bool) -> An
     client.poll(lambda now: not (now['is_new'] or now.get('is_stale')), 'history.deployment',
                 timeout_s=min(_NOTICED_S, timeout_s / 2), every_s=1.0, name=name)
     asked = client.call('history.backup', name=name)
-    if 'id' in asked:
-        with contextlib.suppress(ProtocolError):
-            found = wait(client, Operation(asked['id'], BACKUP, name, asked['host']), show,
-                         until - time.monotonic())
-            if found.outcome == DONE:
-                return dict(found.result)
-            if not found.is_open:
-                raise HistoryError(found.message)
-    return _look_for_point(client, name, asked, until)
+    found = wait(client, Operation(asked['id'], BACKUP, name, asked['host']), show,
+                 until - time.monotonic())
+    if found.outcome == DONE:
+        return dict(found.result)
+    if not found.is_open:
+        raise HistoryError(found.message)
+    # The time is over, but one host may have the point.
+    last = client.poll(lambda now: now['point'] and not now['waiting'], 'history.asked',
+                       timeout_s=5.0, every_s=1.0, name=name, asked=asked['asked'],
+                       after=asked['after'])
+    if not last['point']:
+        raise no_point(name, 'it takes too long')
+    return dict(last['point'], missing=last['missing'], problems=[])
 
 
 def no_point(name: str, cause: str) -> HistoryError:
     """The error of a backup that the hosts keep trying."""
     return HistoryError('No point of %s was made: %s' % (name, cause),
                         '"ringfleet history %s" shows whether it follows later.' % name)
-
-
-def _look_for_point(client: Client, name: str, asked: Answer, until: float) -> Answer:
-    """For a watcher before 1.13, and after the time limit, when one host may have the point."""
-    more = {'after': asked.get('after', 0)} if _has_timelines(client, name) else {}
-    began = time.monotonic()
-    while True:
-        now = client.poll(lambda now: now['point'] and not now['waiting'], 'history.asked',
-                          timeout_s=5.0, every_s=1.0, name=name, asked=asked['asked'], **more)
-        # A problem of the last attempt may still be shown.
-        problems = [] if time.monotonic() - began < 20 else obstacles_to_point(
-            name, client.call('fleet.status')['problems'])
-        is_late = time.monotonic() > until
-        if now['point'] and (problems or is_late or not now['waiting']):
-            return dict(now['point'], missing=now.get('missing', []), problems=problems)
-        if len(problems) >= max(1, len(now['waiting'])) or is_late:
-            raise no_point(name, '; '.join(problems) or 'it takes too long')
 
 
 def whereabouts(name: str, point: Answer) -> str:
@@ -179,7 +148,6 @@ def restore(client: Client, found: Answer, show: Show = bool, **options: object)
     :raises HistoryError: its host no longer answers.
     """
     client = patient(client)
-    # Only a watcher that knows the parameter has this key in its plans.
     if found.get('is_rollback'):
         options['rollback'] = True
     if found.get('until_ms'):
@@ -195,7 +163,7 @@ def restore(client: Client, found: Answer, show: Show = bool, **options: object)
 
 def end(client: Client, begun: Operation, show: Show = bool) -> Answer:
     """Wait for an operation. Returns and raises as ``restore``."""
-    found = wait_for_restore(client, begun, show)
+    found = wait(client, begun, show)
     if found.outcome == UNKNOWN:
         raise HistoryError(found.message)
     return {'outcome': DONE if found.outcome == DONE else FAILED, 'message': found.message}

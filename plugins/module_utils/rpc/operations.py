@@ -8,9 +8,8 @@ import contextlib
 import math
 import time
 
-from ..errors import DrillRefused, EngineError, MoveRefused, ProtocolError, ScaleRefused, StoreUnavailable, WatcherUnavailable
-from .envelope import INVALID_PARAMS
-from .operation_record import DRILL, MOVE, OPEN, UNKNOWN, Operation, of_replicas
+from ..errors import DrillRefused, EngineError, MoveRefused, ScaleRefused, StoreUnavailable, WatcherUnavailable
+from .operation_record import DRILL, MOVE, UNKNOWN, Operation, of_replicas
 
 _ENDED = ('done', 'unhealthy', 'aborted')
 # Rows follow new replicas within this time, unless their host has a problem that "ringfleet status" shows.
@@ -30,31 +29,17 @@ def wait(client, operation, show=bool, timeout_s=math.inf):
     """Wait for an Operation of any kind, and return it. It is still open only after ``timeout_s``.
 
     :param show: called with the Operation each time it was read.
-    :raises ProtocolError: a watcher has a version before 1.13.
     :raises WatcherUnavailable, StoreUnavailable: the watcher of this host or the ring has not answered for minutes.
     """
-    return _follow(client, operation, Operation.from_dict, show, 'operation.get', timeout_s=timeout_s, **naming(operation))
-
-
-def wait_for_restore(client, operation, show=bool):
-    """As ``wait``, also with a watcher before 1.13."""
-    def read(answer):
-        return operation._replace(step=answer['message']) if answer['outcome'] == OPEN else operation.ended(answer['outcome'], answer['message'])
-
-    try:
-        return wait(client, operation, show)
-    except ProtocolError:
-        return _follow(client, operation, read, show, 'history.operation', timeout_s=math.inf, host=operation.host, ident=operation.id)
-
-
-def _follow(client, operation, read, show, method, **params):
     def has_ended(answer):
-        show(read(answer))
-        return not read(answer).is_open
+        found = Operation.from_dict(answer)
+        show(found)
+        return not found.is_open
 
     show(operation)
     try:
-        return read(client.poll(has_ended, method, every_s=0.3 if operation.kind == MOVE else 0.5, patience_s=_SILENT_S, **params))
+        return Operation.from_dict(client.poll(has_ended, 'operation.get', timeout_s=timeout_s, every_s=0.3 if operation.kind == MOVE else 0.5,
+                                               patience_s=_SILENT_S, **naming(operation)))
     except EngineError:
         return operation.lost()
 
@@ -68,7 +53,7 @@ def move(client, name, host, by, timeout_s, show=None, **more):
     """
     ident, deadline = client.call('move.ask', name=name, target=host, by=by, **more)['id'], time.monotonic() + timeout_s
     if show:
-        with contextlib.suppress(ProtocolError, StoreUnavailable, WatcherUnavailable):
+        with contextlib.suppress(StoreUnavailable, WatcherUnavailable):
             found = wait(client, Operation(ident, MOVE, name), show, timeout_s)
             if found.outcome == UNKNOWN:
                 raise MoveRefused(found.message)
@@ -107,9 +92,7 @@ def drill(client, hosts, by, port=0, ended=lambda line: None, show=bool):
             has_ended(client.call('drill.info'))
         show(operation)
 
-    found = begun
-    with contextlib.suppress(ProtocolError):
-        found = wait(client, begun, seen)
+    found = wait(client, begun, seen)
     answer = client.poll(has_ended, 'drill.info', timeout_s=_DRILL_S, every_s=0.5, patience_s=_SILENT_S)
     # Only the operation knows what has interrupted it.
     return dict(answer, summary=found.message) if found.message and answer['outcome'] == 'interrupted' else answer
@@ -140,11 +123,5 @@ def replicas(client, name, timeout_s, changed=lambda text: None, show=bool):
 
 def drain(client, host, timeout_s, ended=lambda status: status['ended']):
     """Wait for the drain of a host. Returns its whole drain.status, also if it has not ended in time. :param ended: called with each brief status."""
-    try:
-        status = client.poll(ended, 'drain.status', timeout_s=timeout_s, every_s=1.0, host=host, brief=True)
-    except ProtocolError as exc:
-        if exc.code != INVALID_PARAMS:
-            raise
-        # A host that is not upgraded yet has no brief status.
-        return client.poll(ended, 'drain.status', timeout_s=timeout_s, every_s=1.0, host=host)
+    status = client.poll(ended, 'drain.status', timeout_s=timeout_s, every_s=1.0, host=host, brief=True)
     return status if status['ended'] else client.call('drain.status', host=host)

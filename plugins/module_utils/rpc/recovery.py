@@ -155,8 +155,7 @@ class Recovery:
                    for each in self._client.call('history.info', name=name)['applications'])
 
     def _host_for(self, plan: Answer, awaited: Collection[str]) -> str:
-        # A watcher before 1.12.0 names no former host, and cannot search.
-        ident = 'former_host' in plan and self._client.call(
+        ident = self._client.call(
             'history.find_host', name=plan['name'], point=plan['point']['id'], host=plan['host'],
             version=plan['version'], near=self._heirs.get(plan['former_host'], ''),
             awaited=' '.join(sorted(awaited)))

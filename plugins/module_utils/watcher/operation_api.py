@@ -14,7 +14,7 @@ from ..cluster.host_states import DOWN, DRAINED, LEAVING, LEFT
 from ..cluster.membership import Membership
 from ..cluster.scheduler import cooldown
 from ..data.transfer.ssh import SshTransfer
-from ..errors import EngineError, ProtocolError, StoreError, WatcherUnavailable
+from ..errors import EngineError, StoreError, WatcherUnavailable
 from ..model import FleetRow, WorkloadRow
 from ..operations.published import KEY, HostOperations
 from ..operations.runner import OperationRunner, check_cancel
@@ -81,9 +81,6 @@ class OperationApi:
             found = self._transfer.call(self._members.row(row.owner), 'operation.own', name=name)
         except (EngineError, WatcherUnavailable):
             return None
-        except ProtocolError:
-            # A host before 1.13 has no operations.
-            return []
         return list(map(Operation.from_dict, found))
 
     def _in_ring(self, name: str, ended: bool) -> list[Operation]:
@@ -103,10 +100,7 @@ class OperationApi:
 
     @query('operation.get')
     def get(self, ident: str, kind: str, subject: str, host: str) -> Answer:
-        """The present record of an operation. Can be repeated every second.
-
-        :raises ProtocolError: its host has a version before 1.13.
-        """
+        """The present record of an operation. Can be repeated every second."""
         return self._read(Operation(ident, kind, subject, host or self._host)).to_dict()
 
     @method('operation.cancel')

@@ -1077,7 +1077,7 @@ class Watcher:
                 catalogue=self.catalogue, clock=self.clock, host=self.host, hurry=self.hurry,
                 last_pass=self.last_pass, ledger=self.ledger, new_id=self.new_id,
                 operations=self.operations, standby=self.standby, store=self.store,
-                heartbeats=self.heartbeats, workloads=self.workloads),
+                workloads=self.workloads),
             present=self.present,
             access=self.access, catalogue=self.catalogue, clock=self.clock, host=self.host,
             hurry=self.hurry, key=self.key, ledger=self.ledger,

@@ -13,7 +13,6 @@ from concurrent.futures import Future
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cli import follow, main
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import NoSuchContainer, NotPermitted, RingfleetError, WatcherUnavailable
-from ansible_collections.ringfleet.core.plugins.module_utils.rpc.registry import Registry
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc.server import DEPLOYING
 from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.exclusive import power_off
@@ -155,12 +154,6 @@ def test_lost_answers_restarts_and_pauses_lose_no_line(fleet):
     many = [f"{number:0200}" for number in range(12000)]
     log(fleet["h1"]).extend(enumerate(many, fleet["h1"].clock.wall() * 10 ** 6))
     assert reader.read() == many
-
-
-def test_an_older_host_is_named(fleet):
-    fleet["h1"].watcher.peer_api = Registry()
-    reader = Reader(fleet)
-    assert reader.read() == [] and "older version" in reader.notes[0]
 
 
 def test_only_root_reads_and_only_managed_applications(fleet):

@@ -16,10 +16,8 @@ from ansible_collections.ringfleet.core.plugins.module_utils.errors import (
     HistoryError,
     StoreUnavailable,
 )
-from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems.heartbeat import encoded
 from ansible_collections.ringfleet.core.plugins.module_utils.operations import runner
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc import client
-from ansible_collections.ringfleet.core.plugins.module_utils.watcher import wiring
 from ansible_collections.ringfleet.core.plugins.modules import operation_info
 from simulator.fixtures import host_down, replicas
 from simulator.fixtures.command_line import connect, ringfleet
@@ -139,13 +137,6 @@ def test_a_backup_does_not_need_its_record_on_the_disk(fleet):
     assert "is on h2, h3" in ringfleet(fleet["h3"], "backup", "shop")
 
 
-@pytest.mark.parametrize("older", ["h1", "h3"])
-def test_commands_work_with_a_watcher_without_operations(fleet, older):
-    del fleet[older].watcher.api._methods["operation.get"], fleet[older].watcher.peer_api._methods["operation.get"]
-    assert "is on h2, h3" in ringfleet(fleet["h3"], "backup", "shop")
-    assert "shop runs on h1" in ringfleet(fleet["h3"], "restore", "shop", "--to", "latest", "--yes")
-
-
 @pytest.mark.parametrize("words", [("move", "shop", "h2"), ("backup", "shop"), ("restore", "shop", "--to", "latest", "--yes")], ids=lambda words: words[0])
 def test_any_host_knows_the_bytes_of_a_transfer(fleet, words):
     seen, operations, is_restore = set(), fleet["h1"].watcher.operations, words[0] == "restore"
@@ -247,14 +238,6 @@ def test_nor_does_a_restore_while_the_point_is_being_stored(monkeypatch):
     fleet.run(30)
     monkeypatch.undo()
     assert "is on h2, h3" in ringfleet(fleet["h3"], "operations", "--wait", ident)
-
-
-def test_a_backup_names_why_an_older_host_cannot_store_it(monkeypatch):
-    monkeypatch.setattr(wiring, "encoded", lambda problems: (encoded(problems)[0], ()))
-    fleet = fleet_with_history()
-    fleet["h2"].watcher.keeper.failure = lambda _name: ""
-    fleet["h2"].restic.backup = fleet["h2"].restic.copy = Mock(side_effect=HistoryError("bad sector"))
-    assert "bad sector" in ringfleet(fleet["h3"], "backup", "shop")
 
 
 def test_a_restore_that_cannot_end_is_a_problem(monkeypatch):

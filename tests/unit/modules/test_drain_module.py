@@ -40,9 +40,3 @@ def test_the_open_moves_are_reported_after_a_timeout(fleet):
     failure = task.fail_json.call_args.kwargs
     assert failure["under_way"]
     assert (failure["ended"], failure["total"]) == (False, 4)
-
-
-def test_a_host_of_an_older_version_can_answer(fleet):
-    api = fleet["h2"].watcher.api
-    api.add("drain.status", api._methods["drain.status"].call, {"host": str})
-    assert len(drain(module(), client.Client())["moved"]) == 4

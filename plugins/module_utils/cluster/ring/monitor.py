@@ -176,7 +176,7 @@ class Monitor:
                       now < self._restarted_at + self._pause_s)
 
     def _serves(self, address: str, others: Reports) -> bool:
-        """A watcher that is stopped, or older than 1.6, does not report on its node."""
+        """A watcher that is stopped does not report on its node."""
         if address in others:
             return others[address].serves
         return self._node.accepts(address, self._ports.native)

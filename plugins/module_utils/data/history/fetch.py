@@ -180,7 +180,7 @@ class Fetcher:
             raise HistoryError(state)
 
     def _ask_sent(self, host: str, ticket: str, cancel: bool = False) -> list[int]:
-        # A host before 1.13 lacks the method.
+        # The transfer itself reports a host that does not answer.
         with contextlib.suppress(RingfleetError):
             return list(self._transfer.call(self._members.row(host), _SENT, ticket=ticket,
                                             cancel=cancel))

@@ -21,7 +21,6 @@ import time
 from urllib.parse import quote
 
 from ...errors import EngineError, SameSource, TransferTimeout
-from ...former_texts import is_same_source
 from ...lib.files.changes import QUICK, SKIP_NOT_DATA, changed_after, has_changes, is_only_overwritten, search
 from ...lib.ssh import USER, known_host, refusal, ssh_command
 from ...names import NOT_DATA
@@ -238,7 +237,7 @@ class SshTransfer:
             return text
         if _is_over(ends_at):
             raise TransferTimeout('Data could not be copied to %s: it took too long' % row.host)
-        if is_same_source(output):
+        if SameSource.CODE in output:
             raise SameSource(output)
         raise EngineError('Data could not be copied to %s: %s' % (row.host, _failure('rsync', status, output)))
 

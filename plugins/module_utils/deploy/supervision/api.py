@@ -12,7 +12,7 @@ from ...cluster.host_states import DOWN
 from ...cluster.membership import Membership
 from ...data.history.version_reader import VersionReader
 from ...data.transfer.ssh import SshTransfer
-from ...errors import EngineError, ProtocolError
+from ...errors import EngineError
 from ...names import check_workload_name
 from ...replicas.rollback import Rollback
 from ...replicas.sets import Sets
@@ -49,8 +49,8 @@ class SupervisionApi:
         answers = []
         for host in self._supervising(check_workload_name(name)):
             row = self._members.of(host)
-            # "status" reports a host that does not answer. Older ones lack the method.
-            with contextlib.suppress(EngineError, ProtocolError):
+            # "status" reports a host that does not answer.
+            with contextlib.suppress(EngineError):
                 if host == self._host:
                     answers.append(self._own(name))
                 elif row is not None and row.state != DOWN:

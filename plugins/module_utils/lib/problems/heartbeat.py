@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Problems in a heartbeat. Texts and fields travel apart, because older hosts read the texts."""
+"""Problems in a heartbeat. Texts and fields travel apart."""
 
 from __future__ import annotations
 
@@ -9,7 +9,6 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from ... import former_texts
 from . import kinds
 from .problem import Problem
 
@@ -18,6 +17,8 @@ MOST_TEXTS = 12
 MOST_CHARACTERS = 300
 _MOST_UNDER_WAY = 4
 _LONGEST_REMEDY = 180
+# Before an upgrade, the filter cut_clients must find a closed tunnel in heartbeats without fields.
+_TUNNEL = 'the tunnel to '
 _SENT = ('code', 'severity', 'application', 'subject', 'peers')
 
 
@@ -34,16 +35,16 @@ def encoded(problems: Iterable[Problem]) -> tuple[tuple[str, ...], tuple[dict[st
 
 
 def work_under_way(problems: Iterable[Problem]) -> tuple[dict[str, Any], ...]:
-    """HostLoad.under_way, for Problem.from_dict. Older hosts would take the texts for problems."""
+    """HostLoad.under_way, for Problem.from_dict."""
     found = [_shortened(each) for each in problems if each.is_under_way][:_MOST_UNDER_WAY]
     return tuple(dict(_fields(each), text=each.text) for each in found)
 
 
 def decoded(texts: Sequence[str], fields: Sequence[Mapping[str, Any]]) -> list[Problem]:
-    """The opposite of ``encoded``. Hosts before 1.13 send no fields."""
+    """The opposite of ``encoded``. The last heartbeat of a host may have no fields."""
     if len(fields) != len(texts):
-        return [Problem(kinds.BY_CODE.get(former_texts.code_of_problem(text), kinds.UNCLASSIFIED),
-                        text, subject=former_texts.key_of_problem(text)) for text in texts]
+        return [Problem(kinds.TUNNEL_BLOCKED if text.startswith(_TUNNEL) else kinds.UNCLASSIFIED,
+                        text) for text in texts]
     return [_problem(text, fields[number]) for number, text in enumerate(texts)]
 
 

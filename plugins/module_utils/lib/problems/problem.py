@@ -9,7 +9,6 @@ from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ... import former_texts
 from .kinds import BY_CODE, INFO, RISK, ProblemKind
 
 
@@ -81,13 +80,7 @@ class Problem:
                    **{name: data.get(name, '') for name in fields})
 
 
-def is_former(key: str) -> bool:
-    """Whether a key has the form of hosts before 1.13."""
-    return key.count('|') < 3
-
-
 def fields_of(key: str) -> list[str]:
-    """The code, host, application and subject in a key; '' where a former key does not tell."""
-    if is_former(key):
-        return [former_texts.code_of_problem(key), former_texts.host_of_problem(key), '', '']
-    return key.split('|', 3)
+    """The code, host, application and subject in a key; all '' if it is no key of a Problem."""
+    fields = key.split('|', 3)
+    return fields if len(fields) == 4 else [''] * 4

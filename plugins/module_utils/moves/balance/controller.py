@@ -15,7 +15,7 @@ from ...cluster.load.anomaly import SEVERE, over_threshold
 from ...cluster.load.controller import LoadMonitor
 from ...cluster.scheduler import cooldown
 from ...cluster.scheduler.decision_log import NONE_MOVED, DecisionLog
-from ...former_texts import limit
+from ...cluster.scheduler.limits import limit
 from ...lib.clock import Clock
 from ...lib.workers import Hurry
 from ...model import WorkloadRow

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from ...former_texts import limit
+from ...cluster.scheduler.limits import limit
 from ...model import START_FIRST
 from ...cluster.scheduler import select_host
 from ...cluster.scheduler.cooldown import ANOMALY, CONTENTION, FOR_BALANCE, LEAST_GAIN, Cause

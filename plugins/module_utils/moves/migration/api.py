@@ -18,7 +18,7 @@ from ...cluster.scheduler import select_host
 from ...cluster.scheduler.decision_log import Considered, DecisionLog
 from ...cluster.scheduler.host_view import predicted
 from ...errors import MoveRefused, ProtocolError, UnknownMove
-from ...former_texts import is_copying_data, limits_of
+from ...cluster.scheduler.limits import limits_of
 from ...lib.bulk import at_once
 from ...lib.clock import Clock
 from ...lib.ids import made_at
@@ -40,6 +40,8 @@ from .request import METHOD, MoveReader, MoveRequest, move_request, next_id, pla
 ABANDONED = 'abandoned'
 ENDED = ('done', state_machine.UNHEALTHY, state_machine.ABORTED, ABANDONED)
 _WITHOUT_DOCKER = 'Start Docker there, or wait: after %d min without Docker, applications that do not run there start on other hosts.'
+# The note of these steps is empty until the source reports the progress of a copy.
+_COPIES = (state_machine.COPYING, state_machine.COPIED, state_machine.STOPPED)
 _NO_REQUEST = MoveRequest('', '', by='', trigger='')
 
 
@@ -214,7 +216,7 @@ class MigrationApi:
         """Whole seconds for which an open move has been stuck, or 0. Without a part in the move, this host judges by the time of the last step. While
         an image is being transferred, the limit is that of the transfer. A copy of data may take hours, and ends by itself if the connection is lost.
         """
-        if move.target_step == state_machine.CREATED and is_copying_data(move.source_note):
+        if move.target_step == state_machine.CREATED and move.source_step in _COPIES and move.source_note:
             return 0
         limit_s = STUCK_S
         if move.target_step == state_machine.IMAGE_WANTED and move.source_step not in state_machine.SOURCE_ENDS:

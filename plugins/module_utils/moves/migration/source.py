@@ -47,7 +47,6 @@ from .unreported_stops import UnreportedStops
 
 # After an abort, retry for so long to restart the old copy.
 _RESTORE_S = 60.0
-# Targets before version 1.8 delete what an aborted move has copied unless its note has this text, so it must not change.
 _NO_ORIGINAL = 'what was copied stays on the target, where "ringfleet data" shows it'
 # How long clients may finish: before the workload stops, and after a new copy runs elsewhere.
 _FINISH_S, _SUPERSEDED_S = 0.5, 10.0
@@ -163,9 +162,9 @@ class Source:
 
     def _send_image(self, plan, row, move, copy, why):
         try:
-            # {image: whether its name is free on the target}. Older versions send a list.
+            # {image: whether its name is free on the target}.
             free = json.loads(move.target_note)
-            wanted = [saved_as(self._engine, name, as_target(plan).images[name], isinstance(free, list) or free[name]) for name in free]
+            wanted = [saved_as(self._engine, name, as_target(plan).images[name], free[name]) for name in free]
             digest = self._transfer.send(self._members.row(plan.target), plan.id, self._engine.save(*wanted))
         except EngineError as exc:
             self._abort(plan, row, move, copy, str(exc))

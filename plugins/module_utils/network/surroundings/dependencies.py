@@ -67,11 +67,9 @@ _KINDS = {
 class Dependency(FromDict):
     """``subject``: its name for people. ``port``: of an address or a FIREWALL, '' if unknown.
 
-    A FIREWALL also has its ``fingerprint``, and the ``address`` and the port (``number``) of its
-    container on the interface ``bridge``. The ``number`` of an OWNER is the user's id.
-
-    ``fingerprint`` is that of Firewall.former, which all versions can compare. ``rules`` is that of
-    all rules, or '' from a version before 1.11.
+    A FIREWALL also has the fingerprint of its ``rules``, and the ``address`` and the port
+    (``number``) of its container on the interface ``bridge``. The ``number`` of an OWNER is the
+    user's id.
     """
 
     kind: str
@@ -80,7 +78,6 @@ class Dependency(FromDict):
     number: int = 0
     address: str = ''
     bridge: str = ''
-    fingerprint: str = ''
     rules: str = ''
 
     @property

@@ -198,7 +198,7 @@ def _rules(family: str, listing: list[nftables.Item], read: Callable[..., Firewa
     text, is_complete = _saved(save) if shutil.which(save) else ('', True)
     found = iptables.parse(text, _ipsets(text))
     if not is_complete:
-        found = Firewall(former=found.former)
+        found = Firewall()
     # The kernel applies the rules of both variants.
     if text_of(_LEGACY_TABLES % family) and shutil.which(save_legacy) and _uses_nftables(save):
         legacy = _PROGRAMS.run(save_legacy)

@@ -80,8 +80,7 @@ def dependencies_of(profile: Profile, facts: Facts, firewall: Firewall,
             subject = 'port %s' % path.port if path.port != ANY_PORT else 'the network of the host'
             found.append(Dependency(
                 kind, subject + ' for IPv6' * (kind == FIREWALL_V6), path.port, path.inner,
-                path.address, path.out,
-                _fingerprint(firewall.former or Firewall(), path, facts, members), rules))
+                path.address, path.out, rules))
     return dependencies.not_ignored((*profile.found, *found), profile.labels)
 
 
@@ -103,10 +102,9 @@ def has_same_rules(protected: Dependency, facts: Facts, firewall: Firewall,
     if forwarded_to:
         path = replace(path, inner=int(path.port.partition('/')[0]), address=forwarded_to,
                        out='ringfleet', is_exact=True)
-    if not protected.rules:
-        firewall = firewall.former or Firewall()
-    return protects_alike(_fingerprint(firewall, path, facts, members),
-                          protected.rules or protected.fingerprint)
+    # A stored dependency may lack its rules until the application's host has surveyed it again.
+    return bool(protected.rules) and protects_alike(_fingerprint(firewall, path, facts, members),
+                                                    protected.rules)
 
 
 def bypassed(protected: Dependency, facts: Facts, firewall: Firewall, members: Collection[str],

@@ -18,7 +18,6 @@ from ...cluster.workload_status import LEFTOVER
 from ...engine.interface import Engine
 from ...engine.labels import replicas_of
 from ...errors import EngineError, EngineUnavailable, FilesError, LabelError, ScaleRefused
-from ...former_texts import is_uncopied_replica
 from ...lib.clock import Clock
 from ...lib.fingerprint import without_figures
 from ...model import RELEASED, WorkloadRow
@@ -297,8 +296,7 @@ class Agent:
                                     is_gone and own) >= self._settings.recreate_s and is_gone
         is_outdated = own.version != found.version == found.proven
         if not (is_gone or is_outdated or own.leaves):
-            is_lasting = own.state == UNHEALTHY or own.is_uncopied or is_uncopied_replica(
-                own.reason)
+            is_lasting = own.state == UNHEALTHY or own.is_uncopied
             self._set(own, reason=own.reason if is_lasting else '')
             return False
         try:

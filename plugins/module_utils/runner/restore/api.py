@@ -36,7 +36,7 @@ from ...data.transfer.ssh import SshTransfer
 from ...data.wal.logs import FleetLogs
 from ...engine.history_label import policy_in_force
 from ...engine.labels import standby_s
-from ...errors import EngineError, HistoryError, ProtocolError, RingfleetError
+from ...errors import EngineError, HistoryError, RingfleetError
 from ...lib.bulk import at_once
 from ...lib.clock import Clock
 from ...lib.moments import meaning_of
@@ -179,7 +179,7 @@ class HistoryApi:
 
     @query('history.asked')
     def asked(self, name: str, asked: int, after: int = 0) -> Answer:
-        """The BackupStatus, for modules and owners before 1.13."""
+        """The BackupStatus, for a caller whose time is over."""
         found = self._backups.status(_checked(name), asked, after)
         return {'point': found.shown(), 'missing': found.missing, 'waiting': found.waiting}
 
@@ -217,8 +217,8 @@ class HistoryApi:
         found = {}
 
         def ask(each: HostRow) -> None:
-            # The plan names the hosts that do not answer. Older ones lack the method.
-            with contextlib.suppress(EngineError, ProtocolError):
+            # The plan names the hosts that do not answer.
+            with contextlib.suppress(EngineError):
                 if each.host == self._host:
                     found[each.host] = here(name)
                 elif each.state != DOWN:
@@ -381,7 +381,7 @@ class HistoryApi:
     def _may_take_lock(self, row: WorkloadRow) -> bool:
         if row.owner == self._host:
             return self._is_watching(row.locked_by)
-        # Older hosts lack the method.
+        # The lock stays if its host does not answer.
         with contextlib.suppress(RingfleetError):
             answer = self._ask(row.owner, 'history.watching', locked_by=row.locked_by)
             return bool(answer['is_watching'])
@@ -447,16 +447,6 @@ class HistoryApi:
 
         note = yield from self._waiting.recording(attempt)
         return Ending(ending.message + note, result=ending.result)
-
-    @query('history.operation')
-    def operation(self, host: str, ident: str) -> Answer:
-        """operation.get before 1.13. ``outcome``: open, done or failed, with a ``message``."""
-        if host != self._host:
-            return self._ask(host, 'history.operation', host=host, ident=ident)
-        self._restorer.resume()
-        found = self._operations.get(ident)
-        return {'outcome': record.FAILED if found.outcome == record.CANCELLED else found.outcome,
-                'message': found.message or found.step or 'waiting for its turn'}
 
     def _ask(self, to: str, called: str, /, **params: object) -> Answer:
         found: Answer = self._transfer.call(self._members.row(to), called, **params)

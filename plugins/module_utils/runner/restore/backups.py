@@ -10,7 +10,6 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any, TypeVar
 
-from ...cluster.detector.heartbeats import Heartbeats
 from ...cluster.last_pass import LastPass
 from ...cluster.standby_copies import copies_of
 from ...data.history.catalogue import Catalogue, History
@@ -19,7 +18,6 @@ from ...data.history.points import MANUAL, Point
 from ...data.ledger import Ledger
 from ...data.standby.controller import StandbyCopier
 from ...errors import HistoryError, StoreError
-from ...former_texts import obstacles_to_point
 from ...lib.clock import Clock
 from ...lib.texts import age, listed
 from ...lib.workers import Hurry
@@ -69,9 +67,8 @@ class Backups:
     def __init__(self, *, catalogue: Catalogue, clock: Clock, host: str, hurry: Hurry,
                  last_pass: LastPass, ledger: Ledger, new_id: Callable[[], str],
                  operations: OperationRunner, standby: StandbyCopier, store: Store,
-                 heartbeats: Heartbeats, workloads: Workloads) -> None:
+                 workloads: Workloads) -> None:
         self._workloads = workloads
-        self._heartbeats = heartbeats
         self._catalogue = catalogue
         self._clock = clock
         self._host = host
@@ -203,7 +200,7 @@ class Backups:
             found = yield from self._read(partial(self.status, name, asked, after))
             history, now = found.history, self._clock.monotonic()
             failures = {host: '%s cannot store it: %s' % (host, why) for host in found.waiting
-                        if (why := self._obstacle(name, history, host))}
+                        if (why := self._obstacle(history, host))}
             failures.update(uncopied)
             awaited = [host for host in found.waiting if host not in failures]
             worked_at = now if any(map(history.coming.get, awaited)) else worked_at
@@ -223,14 +220,10 @@ class Backups:
         point.update(missing=found.missing, problems=problems)
         return Ending('\n'.join([whereabouts(name, point), *problems]), result=point)
 
-    def _obstacle(self, name: str, history: History, host: str) -> str:
+    def _obstacle(self, history: History, host: str) -> str:
         # A host that only cannot read the repository outside still stores points.
-        found = history.failures.get(host) or (
+        return history.failures.get(host) or (
             '' if host in history.room else history.silent.get(host, ''))
-        heartbeat = self._heartbeats.heartbeat_of(host)
-        if found or heartbeat is None or heartbeat.load.problem_fields:
-            return found
-        return '; '.join(obstacles_to_point(name, list(heartbeat.load.problems)))
 
     def _read(self, call: Callable[[], _T]) -> Steps[_T]:
         until = self._clock.monotonic() + _PATIENCE_S

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable
 from dataclasses import replace
 
 from ...lib.clock import Clock
@@ -16,7 +16,7 @@ from . import wording
 from .batching import Batch, Batcher
 from .delivery import Delivery
 from .election import Election
-from .journal import FLAP_S, NotifyJournal, Message, ToldProblem
+from .journal import FLAP_S, Message, NotifyJournal, ToldProblem
 from .news import Reporter
 from .shared_journal import SharedJournal
 from .survey import FleetState
@@ -32,7 +32,7 @@ class Notifier:
 
     def __init__(self, *, clock: Clock, delivery: Delivery, election: Election, fleet: str,
                  hook: hooks.Hooks, host: str, journal: SharedJournal,
-                 look: Callable[[Collection[str]], FleetState], new_id: Callable[[], str],
+                 look: Callable[[], FleetState], new_id: Callable[[], str],
                  reporter: Reporter) -> None:
         self._clock = clock
         self._delivery = delivery
@@ -58,7 +58,7 @@ class Notifier:
             return
         if not self._journal.now.since:
             self._journal.put(replace(self._journal.now, since=self._clock.wall()))
-        found = self._look(self._journal.now.open_problems())
+        found = self._look()
         if self._clock.monotonic() - now > PERIOD_S:
             # Another host may have been the sender meanwhile.
             self._journal.sync()

@@ -5,17 +5,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, replace
 
-from ... import former_texts
 from ...cluster.detector.probes import Routes
 from ...cluster.host_states import LEFT
 from ...cluster.membership import Membership
 from ...cluster.scheduler.cooldown import DOWN
 from ...errors import RingfleetError
 from ...lib.problems import kinds
-from ...lib.problems.problem import Problem, fields_of, is_former
+from ...lib.problems.problem import Problem, fields_of
 from ...lib.texts import listed
 from ...rpc.registry import Registry
 from ..status.host_problems import OF_LIVENESS, is_reporting
@@ -57,9 +56,6 @@ class FleetState:
             return True
         if code in OF_LIVENESS or code == kinds.CLOCK_OFF.code:
             return host in self.silent
-        if is_former(key) and host and any(each.host == host for each in self.problems.values()):
-            # The upgrade may only have reworded the problem.
-            return True
         if code in _RISKS:
             return not self.knows_risks or host in self.silent
         return host in self.unseen and code not in _OBSERVED
@@ -75,18 +71,17 @@ class Surveyor:
         self._routes = routes
         self._uptime_s = uptime_s
 
-    def look(self, told: Collection[str]) -> FleetState:
-        """:param told: the keys of the open problems in the journal."""
+    def look(self) -> FleetState:
         try:
-            return self._look(AskedOnce(self._api), told)
+            return self._look(AskedOnce(self._api))
         except RingfleetError as exc:
-            return self._blind(while_unknown(self._api.call('watcher.status'), [str(exc)]), told)
+            return self._blind(while_unknown(self._api.call('watcher.status'), [str(exc)]))
 
-    def _look(self, api: AskedOnce, told: Collection[str]) -> FleetState:
+    def _look(self, api: AskedOnce) -> FleetState:
         status = examine(api)
         problems = [Problem.from_dict(each) for each in status['problem_details']]
         if status['failures']:
-            return self._blind(problems, told)
+            return self._blind(problems)
         answer = api.call('host.info')
         hosts = {each['host']: each for each in answer['hosts'] if each['state'] != LEFT}
         # A suspended failure detector notices no silence, so any host may be silent.
@@ -100,13 +95,13 @@ class Surveyor:
         going_on = api.call('failover.going_on')
         is_changing = bool(going_on) or any(each['trigger'] == DOWN for each in moves)
         return FleetState(
-            self._by_key(problems, told), silent=frozenset(silent), unseen=frozenset(unseen),
+            self._by_key(problems), silent=frozenset(silent), unseen=frozenset(unseen),
             knows_risks=api.call('failover.plan', accept=[])['armed'],
             unsettled=frozenset(each['application'] for each in status['under_way']) - {''},
             is_changing=is_changing, first=(status['headline'], status['summary']),
             last=(status['remedy'],))
 
-    def _blind(self, problems: list[Problem], told: Collection[str]) -> FleetState:
+    def _blind(self, problems: list[Problem]) -> FleetState:
         """Without the ring, only the guards show which hosts are gone."""
         hosts = [row.host for row in self._members.hosts() if row.state != LEFT]
         gone = tuple(sorted(host for host in hosts if self._routes.answers_of(host).error))
@@ -116,16 +111,12 @@ class Surveyor:
             peers = gone if len(gone) > 1 or len(hosts) < 3 else ()
             problems = [replace(each, remedy=remedy, peers=peers)
                         if each.kind == kinds.FLEET_UNKNOWN else each for each in problems]
-        return FleetState(self._by_key(problems, told), is_blind=True)
+        return FleetState(self._by_key(problems), is_blind=True)
 
-    def _by_key(self, problems: Iterable[Problem], told: Collection[str]) -> dict[str, Problem]:
-        """Older hosts share the journal. Under a new key, a problem would end and begin again."""
+    def _by_key(self, problems: Iterable[Problem]) -> dict[str, Problem]:
         found: dict[str, Problem] = {}
         for each in problems:
             key = (replace(each, host='') if each.kind in _OF_THE_SENDER else each).key
-            former = former_texts.key_of_problem(each.text)
-            if key not in told and former in told:
-                key = former
             if key in found:
                 found[key] = replace(each, text='%s; %s' % (found[key], each.text))
             elif not each.is_under_way:

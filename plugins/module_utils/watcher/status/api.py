@@ -23,7 +23,7 @@ from ...cluster.spec_store import kept_host_names
 from ...cluster.workload_status import OURS
 from ...data.transfer.ssh import SshTransfer
 from ...engine.create_request import masked
-from ...errors import EngineError, EngineUnavailable, NoSuchContainer, ProtocolError
+from ...errors import EngineError, EngineUnavailable, NoSuchContainer
 from ...failover.rehearsal.refusals import FleetRefusals
 from ...lib.bulk import at_once
 from ...lib.clock import Clock
@@ -222,8 +222,7 @@ class StatusApi:
             return self._lookups.changed_files(row)
         try:
             return self._transfer.call(owner, UNCOPIED, name=row.name)
-        except (EngineError, ProtocolError):
-            # SSH fails, or that host has an older version.
+        except EngineError:
             return None
 
     @query('workload.host_names')

@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 from ...cluster.load.last_hour import LastHour
 from ...cluster.membership import Membership
 from ...data.transfer.ssh import SshTransfer
-from ...errors import ProtocolError, RingfleetError
+from ...errors import RingfleetError
 from ...lib.clock import Clock
 from ...lib.workers import Lock, Workers
 from ...names import application_of
@@ -85,8 +85,6 @@ class LoadCharts:
         minutes, error = self._last(name, host).minutes, ''
         try:
             minutes = self._transfer.call(self._members.row(host), 'load.last_hour', name=name)
-        except ProtocolError:
-            error = 'it has an older version, which does not keep the load'
         except RingfleetError as exc:
             error = exc.message
         with self._lock:

@@ -10,13 +10,12 @@ from ...cluster.lookups import Lookups
 from ...cluster.membership import Membership
 from ...data.transfer.ssh import SshTransfer
 from ...engine.interface import Engine
-from ...errors import EngineError, NoSuchContainer, ProtocolError
+from ...errors import EngineError, NoSuchContainer
 from ...lib.clock import Clock
 from ...lib.timestamps import time_of
 from ...model import WorkloadRow
 from ...names import application_of, check_workload_name, replica_name, selects
 from ...replicas.controller import Replicas
-from ...rpc.envelope import METHOD_NOT_FOUND
 from ...rpc.registry import method
 from ...workloads.workloads import Workloads
 from .log_sessions import MOST_LINES, LogSessions
@@ -61,12 +60,7 @@ class Logs:
         row = next((each for each in self._members.hosts() if each.host == host and each.state in MEMBERS), None)
         if row is None:
             raise EngineError('Host %s is down' % host)
-        try:
-            return self._transfer.call(row, 'logs.follow', name=name, host=host, session=session, positions=positions, lines=lines, began_ns=began_ns)
-        except ProtocolError as exc:
-            if exc.code != METHOD_NOT_FOUND:
-                raise
-            raise EngineError('Host %s has an older version of ringfleet' % host, 'Upgrade it, or leave out -f.') from exc
+        return self._transfer.call(row, 'logs.follow', name=name, host=host, session=session, positions=positions, lines=lines, began_ns=began_ns)
 
     def _check_here(self, name):
         """Other hosts may read only the logs of managed workloads."""

@@ -170,14 +170,6 @@ def test_the_module_maintenance(fleet):
         assert bool(fleet["h3"].watcher.members.own().maintenance_until) == (state == "away")
 
 
-def test_modules_work_with_a_watcher_before_timelines(fleet):
-    methods = fleet["h3"].watcher.api._methods
-    del methods["history.awaited"], methods["history.asked"].params["after"]
-    assert task(restore.restore, True)["point"]["id"] != task(backup.backup)["point"]["id"]
-    with pytest.raises(HistoryError, match="Upgrade it first"):
-        task(rollback.rollback, to="db:1")
-
-
 def test_modules_name_a_newer_copy_and_a_version_that_they_pass_over(fleet):
     write(fleet["h1"], "newer")
     fleet.run(70)

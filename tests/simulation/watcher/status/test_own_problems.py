@@ -83,8 +83,8 @@ def test_a_heartbeat_keeps_the_worst_problems_and_their_remedies():
     assert (first, second.remedy, len(str(second)), last.kind) == (worst, worst.remedy, MOST_CHARACTERS, kinds.MORE_PROBLEMS)
 
 
-def test_problems_of_older_and_newer_hosts_are_read():
-    assert [each.kind for each in decoded(['Docker has not answered for 3 min', 'its disk is odd'], [])] == [kinds.DOCKER_SILENT, kinds.UNCLASSIFIED]
+def test_problems_without_fields_or_with_unknown_ones_are_read():
+    assert [each.kind for each in decoded(['its disk is odd'], [])] == [kinds.UNCLASSIFIED]
     (found,) = decoded(['it rains'], [{'code': 'rain', 'severity': 'risk', 'remedy_length': 0, 'unknown': 1}])
     assert (found.kind.code, found.is_risk, found.text) == ('rain', True, 'it rains')
 

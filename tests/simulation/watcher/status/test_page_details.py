@@ -61,12 +61,6 @@ def test_a_silent_host_is_named_and_its_known_load_stays():
     assert load(fleet) == {"h1": (True, "it does not report")}
 
 
-def test_an_older_host_is_named():
-    fleet = fleet_with_project()
-    del fleet["h1"].watcher.peer_api._methods["load.last_hour"]
-    assert load(fleet) == {"h1": (False, "it has an older version, which does not keep the load")}
-
-
 def test_a_failed_deployment_is_shown_without_logs_and_variables():
     shop = Shop()
     failed = shop.deploy("broken:2", ComposeEnd.SUCCEEDED)
@@ -75,16 +69,13 @@ def test_a_failed_deployment_is_shown_without_logs_and_variables():
     assert (failed.id in text, SECRET in text, "A=1" in text) == (True, False, False)
 
 
-def test_a_job_names_its_application_unless_the_watcher_is_older(monkeypatch):
-    host, entered = fleet_with_project()["h2"], []
+def test_a_job_names_its_application(monkeypatch):
+    host = fleet_with_project()["h2"]
     monkeypatch.setenv(once.JOB_VARIABLE, "dump")
     monkeypatch.setenv(once.RUN_VARIABLE, "a")
     host.call("job.begin", name="dump", ident="a", window_s=30, lease_s=120)
     once.exec_options(host, "h1", "shop")
     assert host.call("job.info")["jobs"][0]["applications"] == ["shop"]
-    host.watcher.api.add("job.enter", lambda name, ident, host: entered.append(host), dict.fromkeys(("name", "ident", "host"), str))
-    once.exec_options(host, "h1", "shop")
-    assert entered == ["h1"]
 
 
 @pytest.mark.parametrize("mode", ["manual", "wait"])

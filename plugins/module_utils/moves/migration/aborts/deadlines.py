@@ -66,7 +66,7 @@ class Deadlines:
         return '%s did not %s within %d s' % (plan.target, what, limit)
 
     def _makes_progress(self, plan: MovePlan, move: MoveRow) -> bool:
-        """Ask the target. False if it does not answer, or has a version before 1.11."""
+        """Ask the target. False if it does not answer."""
         if plan.target == self._settings.host:
             # One job takes the steps of both sides, so the target is idle now.
             return False

@@ -17,7 +17,6 @@ from ....cluster.host_states import LEAVING, NORMAL
 from ....cluster.membership import Membership
 from ....cluster.scheduler.cooldown import ASKED, DRAIN
 from ....engine.create_request import name_of
-from ....former_texts import is_outdated_move
 from ....lib.notes import Notes
 from ....model import MovePlan, MoveRow, WorkloadRow
 from ....names import UP
@@ -35,7 +34,7 @@ _UNSETTLED = 'the confirmation that a container was stopped'
 
 def is_outdated(move: MoveRow) -> bool:
     """Whether a move was aborted because of a change since its plan."""
-    return OUTDATED in move.source_times or is_outdated_move(move.source_note)
+    return OUTDATED in move.source_times
 
 
 class LateChanges:

@@ -16,7 +16,6 @@ from ....cluster.membership import Membership
 from ....data.sender import LARGEST_PROJECT, Sender
 from ....data.standby.received import is_copied, project_data
 from ....errors import EngineError, MoveRefused, NotMovable, RingfleetError, SameSource, StoreError
-from ....former_texts import SAME_SOURCE
 from ....lib.clock import Clock
 from ....lib.files.source_digest import IGNORED
 from ....lib.texts import size_text
@@ -117,7 +116,7 @@ class ProjectFolders:
         path = found[number].path
         if self._workloads.data.projects.entries().get(path, {}).get('move') != plan.id:
             if plan.source_digest:
-                raise SameSource(SAME_SOURCE)
+                raise SameSource('the project folder has the same source ' + SameSource.CODE)
             raise MoveRefused('%s on %s has other content' % (path, self._host))
         if self._free_disk() < self._settings.disk_reserve + LARGEST_PROJECT:
             raise MoveRefused('the disk of %s is nearly full' % self._host)

@@ -15,7 +15,9 @@ from .rules import Firewall, Hook, Match, Rule
 _STAGES = {
     'raw PREROUTING': rules.ARRIVING, 'mangle PREROUTING': rules.ARRIVING,
     'mangle FORWARD': rules.FORWARD, 'filter FORWARD': rules.FORWARD,
-    'mangle INPUT': rules.INPUT, 'filter INPUT': rules.INPUT}
+    'mangle INPUT': rules.INPUT, 'filter INPUT': rules.INPUT,
+    'security FORWARD': rules.FORWARD, 'security INPUT': rules.INPUT,
+    'mangle POSTROUTING': rules.FORWARD}
 _ACTIONS = {'ACCEPT': rules.ACCEPT, 'DROP': rules.DROP, 'REJECT': rules.DROP, 'TARPIT': rules.DROP,
             'RETURN': rules.RETURN}
 _KEYS = {
@@ -40,8 +42,6 @@ _OF_DOCKER = re.compile(r' -j DOCKER-(?:ISOLATION\S*|INGRESS|INTERNAL|CT|BRIDGE)
                         r'|^-A DOCKER .*! -i (\S+) -o \1 |^-A DOCKER .*--comment "?ringfleet"? ')
 # People also put rules into this chain, which only packets to containers reach.
 _TO_DOCKER = Rule((Match(rules.OUT, ('ringfleet',), True),), rules.JUMP, 'filter DOCKER')
-_MORE_STAGES = {'security FORWARD': rules.FORWARD, 'security INPUT': rules.INPUT,
-                'mangle POSTROUTING': rules.FORWARD}
 _OF_THE_FLEET = re.compile(r'--comment "?ringfleet"? -j (ACCEPT|NFQUEUE)')
 # Targets that refuse no packet.
 _HARMLESS = re.compile('(NF|U)?LOG|AUDIT|TRACE|TCPMSS|TCPOPTSTRIP|TOS|DSCP|ECN|TTL|CLASSIFY|CT|SET'
@@ -80,7 +80,7 @@ def parse(text: str, sets: Mapping[str, str] | None = None) -> Firewall:
         return _strict_rules(table, words, chains, sets or {})
 
     try:
-        return replace(_parse(text, {**_STAGES, **_MORE_STAGES}, read), former=_former(text))
+        return _parse(text, read)
     except (LookupError, ValueError):
         return rules.unreadable('iptables', re.sub(r'(?m)^#.*|\[\d+:\d+\]', '', text))
 
@@ -112,15 +112,7 @@ def _prefixed(prefix: str, found: Firewall) -> Firewall:
         for name, its in found.chains.items()})
 
 
-def _former(text: str) -> Firewall:
-    # A rule that sets one of these marks is as good as one that drops.
-    for mark in re.findall(r'(?m)^-A \S+ -m mark --mark (\w+) -j (?:DROP|REJECT)', text):
-        text = text.replace('-j MARK --set-xmark %s/' % mark, '-j DROP ')
-    return _parse(text, _STAGES, _former_rules)
-
-
-def _parse(text: str, stages: Mapping[str, str],
-           read: Callable[[str, list[str]], Iterable[Rule]]) -> Firewall:
+def _parse(text: str, read: Callable[[str, list[str]], Iterable[Rule]]) -> Firewall:
     table, hooks, is_accepted = '', [], False
     chains: dict[str, list[Rule]] = {}
     for line in text.splitlines():
@@ -130,10 +122,10 @@ def _parse(text: str, stages: Mapping[str, str],
         elif line.startswith(':'):
             name = '%s %s' % (table, words[0][1:])
             chains[name] = []
-            if name in stages:
+            if name in _STAGES:
                 # Docker sets this policy itself, and accepts published ports before it applies.
                 drops = words[1] == 'DROP' and name != 'filter FORWARD'
-                hooks.append(Hook(stages[name], name, rules.DROP if drops else rules.ACCEPT))
+                hooks.append(Hook(_STAGES[name], name, rules.DROP if drops else rules.ACCEPT))
         elif line.startswith('-A '):
             name = '%s %s' % (table, words[1])
             if name == 'filter FORWARD' and (is_accepted or _ACCEPTED.search(line)):
@@ -205,16 +197,6 @@ def _in_set(values: list[str], listing: str, negated: bool) -> Match:
         return Match(key, tuple(elements), negated)
     return Match(rules.SOURCE if key == rules.SOURCE else rules.UNKNOWN, (rules.digest(text),),
                  negated)
-
-
-def _former_rules(table: str, words: list[str]) -> Iterator[Rule]:
-    """Targets such as LOG become jumps to chains that do not exist."""
-    matches: list[Match] = []
-    for option, values, negated in _options(words):
-        if option in ('-j', '-g') and values:
-            yield _rule(table, matches, option, values[0])
-            return
-        matches.extend(_matches(option, values, negated))
 
 
 def _rule(table: str, matches: list[Match], option: str, target: str) -> Rule:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import contextlib
 import json
 import re
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
@@ -97,19 +97,13 @@ def parse(listing: list[Item], text: str = '', sets: Mapping[str, str] | None = 
     :param text: the same table without -j. The JSON of nft 1.0 lacks flags or has wrong ones.
     :param sets: {name: its listing without -j} for ``needed_sets``.
     """
-    try:
-        is_filtering = any(_stage(each) and not _OF_IPTABLES.fullmatch(_name(each))
-                           for each in _all(listing, 'chain'))
-        former = _former(listing) if is_filtering else None
-    except _SURPRISES:
-        former = None
     if re.search(r'(?m)^\tflags .*\bdormant\b', text):
-        return Firewall(former=former)
+        return Firewall()
     found = rules.unreadable(text.partition('\n')[0], text + repr(sets))
     if listing:
         with contextlib.suppress(*_SURPRISES):
             found = _Table(listing, text, sets or {}).firewall()
-    return replace(found, former=former)
+    return found
 
 
 class _Table:
@@ -134,7 +128,7 @@ class _Table:
             except _SURPRISES:
                 found = rules.unknown_verdict((), self._identity(self._text))
             chains.setdefault(table + each['chain'], []).extend(found)
-        return _firewall(self._listing, chains, _any_stage)
+        return _firewall(self._listing, chains)
 
     def _identity(self, part: object) -> str:
         """A text that differs if a part of a rule differs, or anything that it refers to."""
@@ -241,22 +235,10 @@ def _first_packet(left: Item, operator: str, values: list[Any]) -> Match | None:
     return Match(rules.STATE, ('new',), not holds)
 
 
-def _former(listing: list[Item]) -> Firewall:
-    sets = {'@' + each['name']: each.get('elem', []) for kind in ('set', 'map')
-            for each in _all(listing, kind) if each.get('type') in _SMALL}
-    chains: dict[str, list[Rule]] = {}
-    for each in _all(listing, 'rule'):
-        table = '%(family)s %(table)s ' % each
-        chains.setdefault(table + each['chain'], []).extend(
-            _former_rules(table, each['expr'], sets))
-    return _firewall(listing, chains, _stage)
-
-
-def _firewall(listing: list[Item], chains: Mapping[str, list[Rule]],
-              stage: Callable[[Item], str]) -> Firewall:
-    hooks = (Hook(stage(each), _name(each),
+def _firewall(listing: list[Item], chains: Mapping[str, list[Rule]]) -> Firewall:
+    hooks = (Hook(_any_stage(each), _name(each),
                   rules.DROP if each.get('policy') == 'drop' else rules.ACCEPT)
-             for each in _all(listing, 'chain') if stage(each))
+             for each in _all(listing, 'chain') if _any_stage(each))
     return Firewall(tuple(hooks), {name: tuple(each) for name, each in chains.items()})
 
 
@@ -283,25 +265,6 @@ def _any_stage(chain: Item) -> str:
     if chain.get('type') == 'nat' and hook == 'prerouting':
         hook = 'ingress'
     return _stage({**chain, 'type': 'filter', 'hook': 'forward' if hook == 'postrouting' else hook})
-
-
-def _former_rules(table: str, statements: Iterable[Item], sets: Item) -> Iterator[Rule]:
-    """A rule with a verdict map stands for several."""
-    matches: list[Match] = []
-    for kind, body in (pair for each in statements for pair in each.items()):
-        if kind == 'match':
-            matches.extend(_matches(body['left'], body.get('op', '=='), body['right'], sets))
-        elif kind == 'vmap':
-            for value, verdict in (each for each in _elements(body['data'], sets)
-                                   if isinstance(each, list)):
-                more = _matches(body['key'], '==', value, sets)
-                for rule in _former_rules(table, [verdict], sets):
-                    yield Rule((*matches, *more), rule.action, rule.chain)
-        elif kind in _ACTIONS:
-            yield Rule(tuple(matches), _ACTIONS[kind], table + (body or {}).get('target', ''))
-        elif kind in _LIMITS and '"inv"' in json.dumps(body):
-            # Only clients above the limit match.
-            matches.append(Match(rules.OTHER, (kind,)))
 
 
 def _matches(left: Any, operator: str, right: Any, sets: Item) -> Iterator[Match]:

@@ -64,19 +64,15 @@ class Hook:
 class Firewall:
     """The rules for IPv4, without those of Docker and ringfleet.
 
-    ``former``: the same rules as versions before 1.11 read them, for comparisons with their hosts.
     ``ipv6``: the rules for IPv6.
     """
 
     hooks: tuple[Hook, ...] = ()
     chains: Mapping[str, tuple[Rule, ...]] = field(default_factory=dict)
-    former: Firewall | None = None
     ipv6: Firewall | None = None
 
     def __add__(self, other: Firewall) -> Firewall:
-        former = self.former + other.former if self.former and other.former else (
-            self.former or other.former)
-        return Firewall(self.hooks + other.hooks, {**self.chains, **other.chains}, former)
+        return Firewall(self.hooks + other.hooks, {**self.chains, **other.chains})
 
 
 def digest(text: str) -> str:

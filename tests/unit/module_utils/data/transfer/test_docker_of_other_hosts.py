@@ -17,7 +17,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.cli.engine_link imp
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
 from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.ssh import SshTransfer
 
-from unit.module_utils.data.transfer.conftest import SSH, TARGET
+from unit.module_utils.data.transfer.conftest import TARGET
 
 RANDOM = os.urandom(3 << 20)
 
@@ -75,16 +75,6 @@ def test_the_reason_is_named_if_the_host_cannot_be_reached(transfer: SshTransfer
     (tmp_path / "bin" / "ssh").write_text("#!/bin/sh\necho ssh: connect to host 10.0.0.2 port 22: No route to host >&2\nexit 255\n", encoding="utf-8")
     with pytest.raises(EngineError, match="h2 cannot be reached: ssh: connect .*: No route to host. Check that h2 is up"):
         link.open()
-
-
-@pytest.mark.parametrize("refusal", ["this key may only copy images and data, and show logs", "this key may only send images"])
-def test_a_host_with_an_older_version_is_named(transfer: SshTransfer, link: EngineLink, tmp_path: Path, refusal: str) -> None:
-    script = SSH.partition("SSH_ORIGINAL_COMMAND")[0] + f"echo ringfleet: {refusal} >&2\nexit 2\n"
-    (tmp_path / "bin" / "ssh").write_text(script, encoding="utf-8")
-    with pytest.raises(EngineError, match="h2 has an older version of ringfleet.* Upgrade it"):
-        link.open()
-    with pytest.raises(EngineError, match="h2 has an older version of ringfleet.* Upgrade it"):
-        transfer.call(TARGET, "compose.files", name="shop")
 
 
 def test_a_request_reaches_the_watcher_of_the_other_host(transfer: SshTransfer) -> None:

@@ -178,7 +178,7 @@ def test_a_local_copy_shows_its_progress_while_it_runs(transfer, program, data, 
 
 
 @pytest.mark.parametrize('script, kind, text', [
-    ('echo "ringfleet: the project folder has the same source already" >&2; exit 12', SameSource, 'same source'),
+    ('echo "ringfleet: the project folder has the same source [same-source]" >&2; exit 12', SameSource, 'same source'),
     ('kill -9 $$', EngineError, 'rsync was killed by signal 9$')])
 def test_the_error_tells_how_rsync_has_ended(transfer, program, data, script, kind, text):
     program('rsync', script)

@@ -7,11 +7,9 @@ from __future__ import annotations
 
 import filecmp
 import os
-import re
 import shutil
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer import data_server
 
 from unit.module_utils.data.transfer.conftest import MOVE, TARGET
 
@@ -80,12 +78,6 @@ def test_a_file_without_holes_takes_one_rsync_which_overwrites_it_without_sparse
     copy()
     (run,) = (tmp_path / "runs").read_text().splitlines()
     assert "--inplace" in run and not {"S", "z"} & set(run.split()[1])
-
-
-def test_a_host_of_an_older_version_gets_an_exact_copy(copy, monkeypatch):
-    released = r"--server -[lHogDtpAXSrIR]+e[0-9]*\.[a-zA-Z]* (?:--bwlimit=[0-9]+ )?(?:--delete(?:-during)? )?--stats -@-1 --numeric-ids --inplace \. \./"
-    monkeypatch.setattr(data_server, "_COMMAND", re.compile(data_server._COMMAND.pattern.replace(data_server._ARGUMENTS, released)))
-    assert copy() > MIB
 
 
 def test_holes_are_found_in_any_folder_and_under_any_name(transfer, file, tmp_path):

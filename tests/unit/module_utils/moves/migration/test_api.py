@@ -91,7 +91,7 @@ def test_a_move_that_ends_while_the_list_is_read_is_not_abandoned(ring, h1, api)
     ({}, 180, 0), ({}, 180.5, 180), ({}, 5000, 5000), ({'source_step': 'aborted'}, 5000, 0),
     ({'target_step': 'image wanted'}, 600, 0), ({'target_step': 'image wanted'}, 601, 601),
     ({'target_step': 'image wanted', 'source_step': 'cleaned'}, 181, 181),
-    ({'target_step': 'created'}, 181, 181), ({'target_step': 'created', 'source_note': 'copying data: 1 GB of 9 GB'}, 5000, 0)])
+    ({'target_step': 'created'}, 181, 181), ({'target_step': 'created', 'source_step': 'copying data', 'source_note': 'copying data: 1 GB of 9 GB'}, 5000, 0)])
 def test_an_open_move_is_stuck_after_three_minutes_unless_its_image_or_data_is_on_its_way(ring, api, columns, idle_s, stuck_s):
     move = ring.run().ask()
     move.set(**columns)

@@ -100,7 +100,7 @@ def test_a_target_is_skipped_twice_as_long_after_each_failed_move_up_to_an_hour(
 
 
 @pytest.mark.parametrize('columns', [{'request': ''}, {'source_step': 'cleaned'}, {'source_times': {'planned': 1}}, {'target_times': {'declined': 1}},
-                                     {'source_times': {'claimed': 1, 'outdated': 2}}, {'source_note': 'its plan is outdated: on an older host'}])
+                                     {'source_times': {'claimed': 1, 'outdated': 2}}])
 def test_a_target_is_not_skipped_for_a_move_that_did_not_fail_there(ring, h1, columns):
     failures = Failures(h1.clock)
     failures.note(replace(failed(ring.run()), **columns))

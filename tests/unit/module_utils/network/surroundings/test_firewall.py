@@ -13,7 +13,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.network.surrounding
 from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.firewall import iptables, nftables
 from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.firewall.protection import Path, fingerprint, protects_alike
 from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.host import Facts, Host
-from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.survey import bypassed, has_same_rules
+from ansible_collections.ringfleet.core.plugins.module_utils.network.surroundings.survey import bypassed
 from lab.namespaces import Network
 
 HOST, STRANGER, CONTAINER = "10.213.98.1", "10.213.98.9", "172.17.0.2"
@@ -236,17 +236,6 @@ iptables -A INPUT -s 100.64.0.0/10 ! -i tailscale0 -j DROP"""
 def test_ordinary_rules_change_nothing(network, rules):
     assert [fingerprint_of(network, rules, path) for path in (PUBLISHED, ON_THE_HOST)] == ["", ""]
     assert fingerprint_of(network, f"{ONLY_OFFICE}\n{rules}") == fingerprint_of(network, ONLY_OFFICE)
-
-
-@pytest.mark.parametrize(("rules", "of_1_10"), [
-    (ONLY_OFFICE, "d1a583d36f8a643b"),
-    (nft("ip saddr != @office drop; ip ttl > 99 drop", more=OFFICE), "4a20bdfc39186940"),
-    (nft("drop", more="flags dormant;"), "b5daec29d788c8fd"),
-])
-def test_a_host_of_an_older_version_with_the_same_rules_is_equal(network, rules, of_1_10):
-    network.on("host", "sh", "-ec", DOCKER + rules)
-    with network.inside("host"):
-        assert has_same_rules(Dependency(FIREWALL, "", "15432/tcp", 5432, CONTAINER, "docker0", of_1_10), Host().facts(), Host().firewall(), ())
 
 
 # With nftables, Tailscale writes into the tables of iptables. Then iptables-save fails at the one, and skips the other.

@@ -5,8 +5,6 @@
 
 from __future__ import annotations
 
-import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.former_texts import key_of_problem
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems import kinds
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.problems.problem import Problem
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify import wording
@@ -22,27 +20,6 @@ JOURNALS = st.builds(NotifyJournal, st.integers(0, 3), st.dictionaries(KEYS, st.
                      st.dictionaries(KEYS, st.just(1)),
                      st.dictionaries(KEYS, st.just(Message(1)) | st.builds(Message, st.just(1), st.just("title"), st.just("body"), st.just("info"),
                                                                            st.sets(KEYS).map(sorted).map(tuple))))
-
-
-@pytest.mark.parametrize(("one", "other"), [
-    ("host h1: application web has not run for 90 s: it ended with exit code 1", "host h1: application web has not run for 3 days: it was killed"),
-    ("host h1: the data of db could not be copied to h2: rsync: /tmp/a", "host h1: the data of db could not be copied to h2: no route"),
-    ("host h1: application web has been unhealthy for 2 min", "host h1: application web has crashed 3 times within an hour"),
-    ("pending: shop (no host has room)", "pending: shop (its copy is too old)"),
-    ("host h1: URL 1 of ringfleet_notify cannot be reached: 503", "host h2: URL 1 of ringfleet_notify cannot be reached: messages wait for it"),
-    ("if host h1 is lost, 1 more application stays down: a", "if host h1 is lost, 2 more applications stay down: a, b"),
-    ("host h2: in maintenance for 500 s more", "host h2: in maintenance for 20 s more"),
-    ("the fleet was paused by ann 1 min ago: work", "the fleet was paused by ann 200 min ago: work"),
-])
-def test_figures_and_details_make_no_new_problem(one, other):
-    assert key_of_problem(one) == key_of_problem(other)
-
-
-@pytest.mark.parametrize("text", ["host h%s: down", "host 10.0.0.%s: down", "host h1: application web-%s has not run for 2 min", "pending: app%s (no room)",
-                                  "host h1: the data of db could not be copied to h%s: full", "host h1: port 808%s/tcp of web on h1 does not answer",
-                                  "host h1: application web: volume v%s is gone", "if host h%s is lost, application db stays down: it has data"])
-def test_names_and_ports_do(text):
-    assert key_of_problem(text % 1) != key_of_problem(text % 2)
 
 
 @settings(derandomize=True, max_examples=60, deadline=None)
