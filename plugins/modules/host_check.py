@@ -96,6 +96,11 @@ options:
     type: int
     default: 1
     version_added: 1.16.0
+  node:
+    description: The C(ring), C(tokens) and C(seeds) in the configuration of the ring node. The action plugin sets it.
+    type: dict
+    default: {}
+    version_added: 2.0.0
   protocol:
     description: The protocol of the fleet, if a member has answered; 0 for one that does not name it. Only an upgrade may change it.
     type: int
@@ -249,7 +254,7 @@ def main():
         'datacenter': {'type': 'str', 'default': 'dc1'}, 'rack': {'type': 'str', 'default': 'rack1'}, 'tokens': {'type': 'int', 'default': 16, 'no_log': False},
         'authority': {'type': 'str', 'required': True}, 'systems': {'type': 'dict', 'required': True}, 'memory_mb': {'type': 'int', 'default': 0},
         'generation': {'type': 'int', 'default': 1}, 'membership': {'type': 'str', 'default': 'usual', 'choices': ['usual', 'rotating', 'upgrading', 'left']},
-        'protocol': {'type': 'int'}, 'disk_mb': {'type': 'int', 'default': 0}}, supports_check_mode=True)
+        'node': {'type': 'dict', 'default': {}}, 'protocol': {'type': 'int'}, 'disk_mb': {'type': 'int', 'default': 0}}, supports_check_mode=True)
     report(module, lambda: check(module.params, module.warn))
 
 

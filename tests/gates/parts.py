@@ -163,6 +163,8 @@ SHARES = (
     Plan("share 13", setup=(_LAB,), on_lab=(
         _slow(_on_lab("rotation", "the keys change under load; a stolen host's files open nothing", "tests/rotation"), 28,
               "rotation", "roles/rotate plugins/filter"),
+        _slow(_on_lab("switch", "an upgrade under load fails, is killed at each step and loses a host", "tests/life/test_7_switch.py"), 20,
+              "migrations host_state watcher", "roles/maintenance roles/member playbooks"),
     )),
     Plan("share 14", setup=(_LAB, _JOIN), on_lab=(
         _scenario("balance", "a container leaves an overloaded host", 3, "cluster/load cluster/scheduler moves/balance"),

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import glob
+import json
 import ipaddress
 import os
 import platform
@@ -48,10 +49,10 @@ def gather(wanted, root='/', watcher=None):
     def path(*parts):
         return os.path.join(root, *parts)
 
-    data, config = path('var/lib/ringfleet/node'), _read(path('etc/ringfleet/node/cassandra.yaml'))
-    running, settings = _runs(NODE_UNIT), _read(path('etc/ringfleet/watcher.json'))
+    data, node = path('var/lib/ringfleet/node'), wanted['node']
+    running, settings = _runs(NODE_UNIT), _json(path('etc/ringfleet/watcher.json'))
     program = ''.join(map(_read, glob.glob(path('opt/ringfleet/venv/lib/python*/site-packages/ringfleet/version.py'))))
-    becomes_witness = wanted['witness'] and settings and '"docker_url": ""' not in settings
+    becomes_witness = wanted['witness'] and settings and settings.get('docker_url') != ''
     return {
         'hostname': socket.gethostname(),
         'system': _system(path('etc/os-release')),
@@ -80,11 +81,11 @@ def gather(wanted, root='/', watcher=None):
         'joined': os.path.exists(os.path.join(data, 'joined')),
         'has_data': bool(glob.glob(os.path.join(data, 'data/system/local-*'))),
         'node_running': running,
-        'ring': _text(r'^cluster_name: ["\']?([^"\'\n]*)', config),
-        'seeds': [seed for seed in (_text(r'seeds: ["\']?([^"\'\n]*)', config) or '').split(',') if seed],
-        'place': _place(config, _read(path('etc/ringfleet/node/cassandra-rackdc.properties'))),
+        'ring': node.get('ring'),
+        'seeds': node.get('seeds', []),
+        'place': _place(node, _read(path('etc/ringfleet/node/cassandra-rackdc.properties'))),
         'authority': _read(path('etc/ringfleet/tls/ca.pem')),
-        'generation': int(_text(r'^    "generation": (\d+)', _read(path('etc/ringfleet/secret.json'))) or 0),
+        'generation': _json(path('etc/ringfleet/secret.json')).get('generation', 0),
         'version': _numbers(_VERSION, program),
         'protocol': int(_text(r'^PROTOCOL = (\d+)', program) or 0) if program else PROTOCOL,
         'program': os.path.realpath(path('opt/ringfleet/venv')),
@@ -310,9 +311,17 @@ def _runs(unit):
     return (_output('systemctl', 'show', '-p', 'MainPID', '--value', unit) or '0') != '0'
 
 
-def _place(config, rackdc):
+def _json(path):
+    """The content of a file of the watcher. {} if it is missing or damaged, because the playbook then writes it again."""
+    try:
+        return json.loads(_read(path))
+    except ValueError:
+        return {}
+
+
+def _place(node, rackdc):
     """What cannot be changed after a ring node has joined, None if unknown."""
-    return {'datacenter': _text(r'^dc=(.*)$', rackdc), 'rack': _text(r'^rack=(.*)$', rackdc), 'tokens': _text(r'^num_tokens: (\d+)$', config)}
+    return {'datacenter': _text(r'^dc=(.*)$', rackdc), 'rack': _text(r'^rack=(.*)$', rackdc), 'tokens': node.get('tokens')}
 
 
 def _connect(address, port):

@@ -14,6 +14,7 @@ import yaml
 from ansible_collections.ringfleet.core.plugins.module_utils.host_state import preflight, sshd
 
 WANTED = {
+    "node": {}, "protocol": None,
     "systems": {"debian": ["12", "13"]}, "memory_mb": 3072, "disk_mb": 4096, "ring": "ringfleet", "address": "10.0.0.1", "more_addresses": [], "virtual_ip": "",
     "peers": {"h2": "10.0.0.2", "h3": "10.0.0.3"}, "reachable": ["h2"], "peer_ports": [7000, 9042], "own_ports": [7000, 9042],
     "authority": "CERT", "datacenter": "dc1", "rack": "rack1", "tokens": 16,
@@ -113,14 +114,15 @@ def test_a_port_that_refuses_connections_is_reachable_and_a_listening_port_is_in
 def test_the_facts_are_read_from_the_files_of_the_host(tmp_path: pathlib.Path) -> None:
     for name, text in {
         "etc/os-release": 'ID=debian\nVERSION_ID="12"\n',
-        "etc/ringfleet/node/cassandra.yaml": 'cluster_name: other\nnum_tokens: 16\nseed_provider:\n  - parameters:\n      - seeds: "10.0.0.1,10.0.0.2"\n',
         "etc/ringfleet/node/cassandra-rackdc.properties": "# dc=dc0\ndc=dc1\nrack=r2\n",
         "var/lib/ringfleet/node/data/system/local-1/x": "",
         "opt/ringfleet/venv/lib/python3.11/site-packages/ringfleet/version.py": "VERSION = '1.2.30'\n",
     }.items():
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text(text, encoding="utf-8")
-    facts = preflight.gather({**WANTED, "own_ports": [], "peers": {}}, str(tmp_path))
+    node = {"ring": "other", "tokens": "16", "seeds": ["10.0.0.1", "10.0.0.2"]}
+    facts = preflight.gather({**WANTED, "own_ports": [], "peers": {}, "node": node}, str(tmp_path))
+    assert facts["protocol"] == 0
     assert (facts["ring"], facts["seeds"], facts["has_data"], facts["joined"]) == ("other", ["10.0.0.1", "10.0.0.2"], True, False)
     assert (facts["place"], facts["version"], facts["system"]) == ({"datacenter": "dc1", "rack": "r2", "tokens": "16"}, (1, 2, 30), ("debian", "12"))
 
@@ -221,3 +223,12 @@ ADDRESSES = """2: eth0    inet 203.0.113.5/24 brd 203.0.113.255 scope global eth
     ("203.0.113.7", "eth0"), ("203.0.113.7/24", "eth0"), ("2001:db8::7", "eth0"), ("10.0.0.7", "eth1"), ("198.51.100.7", ""), ("", "")])
 def test_the_virtual_address_belongs_on_the_interface_of_its_subnet(virtual_ip: str, interface: str) -> None:
     assert preflight.interface_for(virtual_ip, "10.0.0.1", ADDRESSES) == interface
+
+
+@pytest.mark.parametrize(("answered", "installed", "membership", "remedy"), [
+    (PROTOCOL, 0, "usual", ""), (None, PROTOCOL, "usual", ""), (0, PROTOCOL, "upgrading", ""),
+    (0, PROTOCOL, "usual", "upgrade first"), (None, 0, "usual", "upgrade first"), (PROTOCOL + 1, PROTOCOL, "usual", "that the fleet runs")])
+def test_only_an_upgrade_changes_the_protocol(answered: int | None, installed: int, membership: str, remedy: str) -> None:
+    facts = {**FACTS, "joined": True, "protocol": installed}
+    found = [each for each in preflight.problems(facts, {**WANTED, "protocol": answered, "membership": membership}) if "work together" in each]
+    assert [each.endswith(remedy) for each in found] == [True] * bool(remedy)
