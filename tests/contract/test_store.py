@@ -56,9 +56,6 @@ def test_missing_entries_are_none_or_empty(store, unique):
     assert store.open_moves(unique) == {}
 
 
-def test_new_tables_have_no_locks_of_an_earlier_version(store, unique):
-
-
 def test_a_row_is_created_only_once(store, unique):
     first = store.swap(None, FleetRow(unique, 'first'))
     with pytest.raises(Conflict):

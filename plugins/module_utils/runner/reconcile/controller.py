@@ -227,12 +227,12 @@ class Reconciler:
     def _update(self, local, summary, rows, problems):
         """Update the row of a workload of this host: its failover mode and lease, desired state and creation request."""
         row = rows[local.name]
+        # During a move the copy has a temporary restart policy, which must not get into the stored creation request.
+        found = self._inspector.of(summary, row.spec_hash) if not row.move else None
         if self._stands_by():
             if started := self._started(summary, row):
                 self._desired_state.write(rows, summary, started=started)
             return
-        # During a move the copy has a temporary restart policy, which must not get into the stored creation request.
-        found = self._inspector.of(summary, row.spec_hash) if not row.move else None
         if found is not None and found.missing and local.name not in self._deploying():
             text = _MISSING % (local.name, ', '.join(found.missing), ', and its data is not copied' if found.unstored else '')
             problems.setdefault(local.name, Problem(kinds.SERVICE_MISSING, text, 'Run "ringfleet compose up -d", or take the service out of the Compose file'))

@@ -14,8 +14,6 @@ from ansible_collections.ringfleet.core.plugins.module_utils.errors import Files
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import HostFiles
 
 SHOP = Holding('first', 'c1', {'volume db': Place('/db', 'f1'), 'folder /films': Place('/films', 'f2', False)}, 'g5', 5, ('m1',), {'h2': 7})
-PLACES = {'shop': {'lineage': 'first', 'instance': 'c0', 'places': {'volume db': ['/db', 'f1'], 'volume at /cache': ['/abc', 'f3']}}}
-CONVERTED = Holding('first', 'c0', {'volume db': Place('/db', 'f1'), 'volume at /cache': Place('/abc', 'f3', False)})
 
 
 @pytest.fixture
@@ -51,30 +49,3 @@ def test_a_full_disk_fails_only_a_change_and_leaves_the_holding_as_it_was(files)
         with pytest.raises(FilesError):
             holdings.put('shop', replace(SHOP, number=6))
     assert holdings.of('shop') == SHOP
-
-
-@pytest.mark.parametrize('lineage, history', [('first', ('m1', 'm2')), ('other', ()), (None, ())])
-def test_former_records_are_converted_with_the_history_of_the_same_data(files, lineage, history):
-    files.write_record('places', PLACES)
-    files.write_record('ancestry', {'shop': {'lineage': lineage, 'seals': ['m1', 'm2']}} if lineage else {})
-    assert Holdings(files).of('shop') == replace(CONVERTED, history=history)
-
-
-def test_former_records_are_used_while_the_disk_is_full_and_emptied_by_the_first_change(files):
-    files.write_record('places', PLACES)
-    files.write_record('ancestry', {'shop': {'lineage': 'first', 'seals': []}})
-    with full_disk(files):
-        holdings = Holdings(files)
-        with pytest.raises(FilesError):
-            holdings.put('blog', SHOP)
-    assert (holdings.names(), holdings.of('shop'), files.read_record('places')) == (['shop'], CONVERTED, PLACES)
-    holdings.put('blog', SHOP)
-    assert (files.read_record('places'), files.read_record('ancestry')) == ({}, {})
-    assert [Holdings(files).of(name) for name in ('shop', 'blog')] == [CONVERTED, SHOP]
-
-
-def test_the_records_of_an_older_version_that_ran_last_win(files):
-    for name in ('shop', 'blog'):
-        Holdings(files).put(name, SHOP)
-    files.write_record('places', PLACES)
-    assert [Holdings(files).of(name) for name in ('shop', 'blog')] == [CONVERTED, SHOP]

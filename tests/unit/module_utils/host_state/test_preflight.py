@@ -12,6 +12,7 @@ import pytest
 import yaml
 
 from ansible_collections.ringfleet.core.plugins.module_utils.host_state import preflight, sshd
+from ansible_collections.ringfleet.core.plugins.module_utils.version import PROTOCOL
 
 WANTED = {
     "node": {}, "protocol": None,
@@ -26,7 +27,7 @@ SUITABLE = {
     "missing_programs": [], "memory_mb": 4096, "disk_mb": 9000, "addresses": ["127.0.0.1", "10.0.0.1"], "has_data": False, "ring": None,
     "routes": ["128.0.0.0/1", "10.0.0.0/24", "198.20.0.1"],
     "ports_in_use": [], "tunnel_port_in_use": False, "tunnel_encryption_port_in_use": False, "unreachable": [],
-    "joined": False, "authority": "", "ssh_rules": [], "applications": "",
+    "joined": False, "protocol": PROTOCOL, "authority": "", "ssh_rules": [], "applications": "",
     "ssh_silent_at": 0, "ssh_ports": ["22"], "ssh_lacks_include": False, "limits_memory": True, "python_lacks": [], "lacks_wireguard": False,
 }
 JOINED = {"joined": True, "authority": "CERT"}
@@ -229,6 +230,6 @@ def test_the_virtual_address_belongs_on_the_interface_of_its_subnet(virtual_ip: 
     (PROTOCOL, 0, "usual", ""), (None, PROTOCOL, "usual", ""), (0, PROTOCOL, "upgrading", ""),
     (0, PROTOCOL, "usual", "upgrade first"), (None, 0, "usual", "upgrade first"), (PROTOCOL + 1, PROTOCOL, "usual", "that the fleet runs")])
 def test_only_an_upgrade_changes_the_protocol(answered: int | None, installed: int, membership: str, remedy: str) -> None:
-    facts = {**FACTS, "joined": True, "protocol": installed}
+    facts = {**SUITABLE, "joined": True, "protocol": installed}
     found = [each for each in preflight.problems(facts, {**WANTED, "protocol": answered, "membership": membership}) if "work together" in each]
     assert [each.endswith(remedy) for each in found] == [True] * bool(remedy)

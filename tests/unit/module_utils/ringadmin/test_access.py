@@ -15,9 +15,11 @@ import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
+from ansible_collections.ringfleet.core.plugins.module_utils.migrations import main as migrations
 from ansible_collections.ringfleet.core.plugins.module_utils.ringadmin import access, main
 from ansible_collections.ringfleet.core.plugins.module_utils.ringadmin.config import Config, RingAdminError
 from ansible_collections.ringfleet.core.plugins.module_utils.ringadmin.session import Unreachable
+from ansible_collections.ringfleet.core.plugins.module_utils.version import PROTOCOL, VERSION
 
 SHARED = "ringfleet_watcher"
 STATEMENTS = {
@@ -45,6 +47,7 @@ class Ring:
         self.granted: dict[str, set[str]] = {}
         self.fleet: dict[str, str] = {}
         self.rows: list[dict] = []
+        self.heartbeats: list[dict] = []
         self.cached: dict[str, set[str]] = {address: set() for address in hosts.values()}
         self.cut: int | None = None
         self.down: set[str] = set()
@@ -81,6 +84,7 @@ class Ring:
             "system_schema.tables": [{"table_name": "fleet"}],
             "ringfleet.fleet": [{"key": each} for each in self.fleet],
             "ringfleet.hosts": self.rows,
+            "ringfleet.heartbeats": self.heartbeats,
             "system_views.permissions_cache_keys": [{"role": each, "resource": "data"} for each in self.cached[address]],
         }[table]
         return Rows(rows)
@@ -134,6 +138,7 @@ class Hosts:
         # {host: its secrets when it left}
         self.left: dict[str, tuple] = {}
         monkeypatch.setattr(access, "connect", self.ring.connect)
+        monkeypatch.setattr(migrations, "connect", self.ring.connect)
         monkeypatch.setattr(access, "accepted", lambda _config, user, password: self.ring.roles.get(user) == password)
         monkeypatch.setattr(access, "ask_each", lambda ask, addresses: [ask(each) for each in addresses])
         monkeypatch.setattr(access, "_opens", lambda address, _port: address not in self.ring.down)
@@ -153,8 +158,7 @@ class Hosts:
         password = f"{name} {machine}"
         admitted = self.run(access.admit, name, host=name, host_password=password)
         self.secrets[name] = (access.role_of(name), password)
-        settled = admitted["shared"] and self.run(access.settle, name)["changed"]
-        return changed or admitted["changed"] or settled
+        return changed or admitted["changed"]
 
     def leave(self, name: str) -> dict:
         """The tasks of role leave, from the removal of the ring node on."""
@@ -182,42 +186,31 @@ def new(monkeypatch: pytest.MonkeyPatch) -> Hosts:
     return made
 
 
-def test_the_shared_role_is_dropped_with_the_last_host_that_needs_it(old: Hosts) -> None:
-    for name, shared in (("h1", True), ("h2", True), ("h3", False)):
-        assert old.join(name)
-        assert not old.join(name)
-        assert (SHARED in old.ring.roles) == shared
-        assert all(map(old.can_log_in, old.secrets.values()))
-
-
-def test_the_shared_role_is_dropped_if_the_last_host_that_needs_it_leaves(old: Hosts) -> None:
-    old.join("h1")
-    assert old.leave("h2") == {"changed": True, "shared": True}
-    assert old.can_log_in(old.left["h2"])
-    assert old.leave("h3") == {"changed": True, "shared": False}
-    assert not any(map(old.can_log_in, old.left.values()))
-    assert old.leave("h3") == {"changed": False, "shared": False}
-
-
-def test_a_host_that_left_long_ago_is_blocked_before_it_can_no_longer_find_that_out(old: Hosts) -> None:
+def test_the_protocol_rises_and_the_shared_role_goes_only_when_all_members_have_the_new_watcher(old: Hosts, monkeypatch: pytest.MonkeyPatch) -> None:
+    numbers = [10]
+    monkeypatch.setattr(migrations.schema, "number", lambda _session: (numbers[-1], "nonce"))
+    monkeypatch.setattr(migrations.schema, "set_number", lambda _session, _known: numbers.append(PROTOCOL))
+    monkeypatch.setattr(migrations, "_HEARTBEAT_S", 0.0)
     old.ring.rows = [{"host": "h8", "state": "left", "address": "10.0.0.8"}, {"host": "h9", "state": "left", "address": "10.0.0.3"},
-                     {"host": "h1", "state": "normal", "address": "10.0.0.1"}]
-    for name in ("h1", "h2"):
-        old.join(name)
-        assert not any(key.startswith("blocked/") for key in old.ring.fleet)
-    old.join("h3")
-    # h3 has the address of h9 now.
-    assert [key for key in old.ring.fleet if key.startswith("blocked/")] == ["blocked/10.0.0.8"]
+                     {"host": "h1", "state": "normal", "address": "10.0.0.1"}, {"host": "h2", "state": "down", "address": "10.0.0.2"}]
+    old.ring.heartbeats = [{"host": "h1", "version": VERSION}, {"host": "h2", "version": "1.16.5"}]
+    with pytest.raises(RingAdminError, match="nothing was migrated, because the watcher of h2"):
+        old.run(migrations.migrate, "h1")
+    assert (numbers, SHARED in old.ring.roles, old.ring.fleet) == ([10], True, {})
+    old.ring.heartbeats[1]["version"] = VERSION
+    assert [old.run(migrations.migrate, "h1")["changed"] for _run in range(2)] == [True, False]
+    # A host that left long ago can no longer find that out. h3 has the address of h9 now.
+    assert (numbers, SHARED in old.ring.roles, list(old.ring.fleet)) == ([10, PROTOCOL], False, ["blocked/10.0.0.8"])
 
 
 def test_a_host_that_leaves_loses_its_password_and_its_ring_node_is_blocked_until_it_joins_again(new: Hosts) -> None:
     for each in new.ring.cached.values():
         each.add("ringfleet_watcher@h3")
     new.ring.down.add("10.0.0.3")
-    assert new.leave("h3") == {"changed": True, "shared": False}
+    assert new.leave("h3") == {"changed": True}
     assert (new.can_log_in(new.left["h3"]), "blocked/10.0.0.3" in new.ring.fleet) == (False, True)
     assert new.ring.cached["10.0.0.1"] == new.ring.cached["10.0.0.2"] == set()
-    assert new.leave("h3") == {"changed": False, "shared": False}
+    assert new.leave("h3") == {"changed": False}
     new.ring.down.clear()
     assert new.join("h3")
     assert (new.can_log_in(new.secrets["h3"]), "blocked/10.0.0.3" in new.ring.fleet) == (True, False)
@@ -252,14 +245,13 @@ STEPS = st.tuples(st.sampled_from(["join", "leave"]), st.integers(1, 4), st.one_
 
 
 @settings(max_examples=400, deadline=None)
-@given(st.booleans(), st.lists(STEPS, max_size=10))
-@example(True, [("join", 1, None), ("join", 2, None), ("join", 3, 8), ("leave", 3, None)])
-def test_members_can_log_in_and_hosts_that_left_cannot(shared: bool, steps: list[tuple[str, int, int | None]]) -> None:
+@given(st.lists(STEPS, max_size=10))
+@example([("join", 1, None), ("join", 2, None), ("join", 3, 8), ("leave", 3, None)])
+def test_members_can_log_in_and_hosts_that_left_cannot(steps: list[tuple[str, int, int | None]]) -> None:
     with pytest.MonkeyPatch.context() as monkeypatch:
-        hosts = Hosts(monkeypatch, "h1 h2 h3", shared)
-        if not shared:
-            for name in list(hosts.ring.hosts):
-                hosts.join(name)
+        hosts = Hosts(monkeypatch, "h1 h2 h3", False)
+        for name in list(hosts.ring.hosts):
+            hosts.join(name)
         for what, number, cut in steps:
             name = f"h{number}"
             if what == "leave" and set(hosts.ring.hosts) <= {name}:
@@ -278,7 +270,6 @@ def test_members_can_log_in_and_hosts_that_left_cannot(shared: bool, steps: list
             hosts.leave(name)
         assert all(map(hosts.can_log_in, hosts.secrets.values()))
         assert not any(map(hosts.can_log_in, hosts.left.values()))
-        assert SHARED not in hosts.ring.roles
         assert {key for key in hosts.ring.fleet if key.startswith("blocked/")} == {f"blocked/10.0.0.{name[1:]}" for name in hosts.left}
 
 

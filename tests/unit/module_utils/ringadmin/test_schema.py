@@ -16,7 +16,8 @@ import pytest
 from cassandra import ConsistencyLevel
 
 from ansible_collections.ringfleet.core.plugins.module_utils.ringadmin import config, schema
-from ansible_collections.ringfleet.core.plugins.module_utils.store.schema import SCHEMA_VERSION, TABLES
+from ansible_collections.ringfleet.core.plugins.module_utils.store.schema import TABLES
+from ansible_collections.ringfleet.core.plugins.module_utils.version import PROTOCOL
 
 GIVEN = {"address": "10.0.0.1", "admin_password": "planted-secret-a", "watcher_password": "planted-secret-b"}
 WITH_READER = dict(GIVEN, reader_password="planted-secret-c")
@@ -83,7 +84,7 @@ def run_schema(ring: Ring, monkeypatch) -> dict:
 
 
 def test_an_up_to_date_schema_is_not_changed(monkeypatch) -> None:
-    ring = Ring(current_columns(), SCHEMA_VERSION)
+    ring = Ring(current_columns(), PROTOCOL)
     assert run_schema(ring, monkeypatch)["changed"] is False
     assert not [query for query in ring.changes if not query.startswith("GRANT")]
 
@@ -105,7 +106,7 @@ def test_missing_columns_are_added_once(monkeypatch) -> None:
 
 
 def test_deletions_are_remembered_for_90_days_or_as_long_as_a_user_has_set(monkeypatch) -> None:
-    ring = Ring(current_columns(), SCHEMA_VERSION)
+    ring = Ring(current_columns(), PROTOCOL)
     ring.graces = {"fleet": 864000, "loads": 864000, "placements": 10**8, "moves_by_host": 86400}
     assert run_schema(ring, monkeypatch)["changed"] is True
     assert ring.graces == {"fleet": 7776000, "loads": 7776000, "placements": 10**8, "moves_by_host": 86400}
@@ -130,12 +131,17 @@ def test_an_incompatible_schema_is_reported_and_not_changed(monkeypatch) -> None
     assert ring.changes == []
 
 
-@pytest.mark.parametrize("version", [None, 3])
-def test_the_version_is_written_once_after_the_migration(monkeypatch, version: int | None) -> None:
-    ring = Ring(current_columns(), version)
+def test_an_older_fleet_gets_the_columns_and_keeps_its_version(monkeypatch) -> None:
+    ring = Ring(current_columns(), 10)
+    del ring.columns["workloads"]["failed"]
+    assert (run_schema(ring, monkeypatch)["protocol"], ring.row["value"], ring.columns["workloads"]["failed"]) == (10, "10", "text")
+
+
+def test_a_new_fleet_gets_its_version_once_after_its_columns(monkeypatch) -> None:
+    ring = Ring(current_columns())
     del ring.columns["heartbeats"]["repaired_at"]
     answer = run_schema(ring, monkeypatch)
-    assert (answer["changed"], answer["before"], answer["version"], ring.row["value"]) == (True, version or 0, SCHEMA_VERSION, str(SCHEMA_VERSION))
+    assert (answer["changed"], answer["protocol"], ring.row["value"]) == (True, PROTOCOL, str(PROTOCOL))
     written = [number for number, query in enumerate(ring.changes) if "ringfleet.fleet " in query and "CREATE" not in query]
     assert len(written) == 1 and written[0] > max(number for number, query in enumerate(ring.changes) if query.startswith("ALTER"))
     ring.changes.clear()
@@ -144,15 +150,15 @@ def test_the_version_is_written_once_after_the_migration(monkeypatch, version: i
 
 
 def test_a_newer_schema_is_refused_and_not_changed(monkeypatch) -> None:
-    ring = Ring(current_columns(), SCHEMA_VERSION + 1)
+    ring = Ring(current_columns(), PROTOCOL + 1)
     with pytest.raises(config.RingAdminError, match="only knows version .* Nothing was changed. Use the release of the collection that the fleet runs"):
         run_schema(ring, monkeypatch)
     assert ring.changes == []
 
 
-@pytest.mark.parametrize(("concurrent", "message"), [(SCHEMA_VERSION, ""), (SCHEMA_VERSION + 1, "but this program only knows version"), (2, "Run this again")])
+@pytest.mark.parametrize(("concurrent", "message"), [(PROTOCOL, ""), (PROTOCOL + 1, "but this program only knows version"), (2, "Run this again")])
 def test_only_one_of_two_concurrent_runs_writes_the_version(monkeypatch, concurrent: int, message: str) -> None:
-    ring = Ring(current_columns(), 3)
+    ring = Ring(current_columns())
     ring.concurrent = concurrent
     if not message:
         assert run_schema(ring, monkeypatch)["changed"] is False

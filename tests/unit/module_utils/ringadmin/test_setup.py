@@ -83,7 +83,7 @@ def test_a_step_that_times_out_is_repeated(monkeypatch: pytest.MonkeyPatch) -> N
     monkeypatch.setattr(setup.time, "sleep", lambda seconds: None)
     monkeypatch.setattr(setup.auth, "ensure", ensure)
     monkeypatch.setattr(setup.replication, "ensure", lambda config: dict(UPDATED, changed=False))
-    monkeypatch.setattr(setup.schema, "ensure", lambda config: {"changed": False, "version": 7})
+    monkeypatch.setattr(setup.schema, "ensure", lambda config: {"changed": False, "protocol": 7})
     assert (setup.update(CONFIG)["changed"], answers) == (False, [])
 
 

@@ -8,6 +8,7 @@ from datetime import datetime, UTC
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.interface import Event
+from ansible_collections.ringfleet.core.plugins.module_utils.migrations.records import migrate
 from ansible_collections.ringfleet.core.plugins.module_utils.runner.decision import Stopper
 from simulator.wiring import stops_of
 
@@ -156,16 +157,16 @@ def test_a_stop_is_that_of_a_user_once_an_interrupted_container_has_started_agai
     assert run.is_interruption(Event('stop', 'a', 'web')) == is_own
 
 
-def test_the_three_records_of_an_older_version_are_read_and_then_replaced(host):
+def test_the_three_records_of_an_older_version_are_migrated(host):
     former = {'last-run': {'a': NOON}, 'own-stops': {'b': NOON}, 'interrupted': {'c': NOON}}
     host.records = dict(former)
     for _watcher in range(2):
+        migrate(host)
         run = restarted(host)
         assert run.was_running(down('12:00'))
         assert run.stopper({**down(), 'Id': 'b', 'Name': '/b'}) is Stopper.FLEET
         assert run.is_interruption(Event('stop', 'c', 'c'))
         run.update(['d'], ['a', 'b', 'c', 'd'])
-        assert [host.records[name] for name in former] == [{}, {}, {}]
 
 
 def deployed(**state):

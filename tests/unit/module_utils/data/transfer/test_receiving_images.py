@@ -80,7 +80,7 @@ def test_only_other_members_are_admitted_and_only_to_the_forced_command(target, 
     finally:
         os.umask(before)
     keys = folder / 'authorized_keys'
-    assert keys.read_text() == 'restrict,command="python3 -m ringfleet.transfer.forced_command %s h1" ssh-ed25519 ONE\n' % folder
+    assert keys.read_text() == 'restrict,command="python3 -m ringfleet.data.transfer.forced_command %s h1" ssh-ed25519 ONE\n' % folder
     assert stat.filemode(keys.stat().st_mode) == '-rw-r--r--'
     target.admit(others)
     assert keys.read_text() == ''
