@@ -1283,3 +1283,74 @@ releases:
         name: rollback
         namespace: ''
     release_date: '2026-12-31'
+  2.0.0:
+    changes:
+      breaking_changes:
+        - A repository that a host has created before 1.12 splits large files differently,
+          so its data takes room of its own outside the fleet.
+        - After an upgrade from before 1.13, notifications report each open problem
+          once as over and once as new.
+        - From before 1.10, the hook gets four more kinds of events.
+        - From before 1.12, stopped applications and those that cannot move get copies
+          if they have ``ringfleet.standby``.
+        - Modules need a watcher of the same major version. To make a backup before
+          the upgrade, run ``ringfleet backup`` on a host.
+        - Restore points from before 1.12 have a script that runs Compose, and that
+          restores neither external volumes nor the files inside containers. A rollback
+          to such a point takes back only Compose files. Run ``ringfleet backup``
+          after the upgrade.
+        - The controller needs ansible-core 2.22, and so Python 3.13 or newer. Run
+          ``pipx install --force 'ansible-core>=2.22'``. Hosts keep their Python.
+        - The hosts get newer Python packages. With ``ringfleet_wheels``, download
+          those that the playbook names.
+        - Versions before 1.9 wrote a host's keys to its system log, in lines of ``ansible-ringfleet.core.host_state``.
+          Delete those logs. If others could read them, for example in a central log
+          service, change the keys with the playbook ``rotate``.
+        - join - refuses a fleet with another protocol. Run ``upgrade`` first.
+        - upgrade - needs all members. Bring back a host that is down, or remove it
+          with ``exit`` first. ``ringfleet_target`` and ``--limit`` work only between
+          releases with the same protocol, so not from 1.x.
+      bugfixes:
+        - A deployment or restore waits up to 20 s for the ring and Docker to record
+          its version, and reports it if that fails.
+        - A failed deployment reports it if the containers that Compose has only created
+          cannot be kept stopped.
+        - A removed service no longer counts as missing because another key of the
+          Compose file, such as a volume, has its name.
+        - After a full disk, the watcher writes its records of deployments and versions
+          again without waiting for the next change.
+      major_changes:
+        - upgrade - switches the whole fleet after open deployments and restores have
+          ended, and waits until streamed logs have caught up. It can be interrupted
+          at any step and run again. Meanwhile ``ringfleet status`` has the problem
+          ``upgrade-open``.
+      minor_changes:
+        - Compose files are read with PyYAML, so anchors, merge keys and flow style
+          count. ``ringfleet why`` names a Compose file that is not valid YAML, and
+          the fleet assumes that it still has all services.
+        - host_info - returns the ``protocol`` of the fleet.
+        - upgrade - also works for fleets of one or two hosts.
+        - workload_check - warns if the Python of the host lacks PyYAML, because it
+          then cannot name the files outside a project that Compose reads.
+      release_summary: A fleet runs one version. The playbook ``upgrade`` tries the
+        new program on each host, switches all hosts within seconds, and takes them
+        back if a new watcher does not come up. It upgrades fleets of all earlier
+        releases directly.
+      removed_features:
+        - The former module names ``broadcast_info``, ``container``, ``container_hold``
+          and ``container_info`` are gone, with the former keys of their results.
+          Use ``event_info``, ``workload``, ``workload_lock`` and ``workload_info``.
+    fragments:
+      - one-version-debt.yml
+      - one-version.yml
+      - plumbing.yml
+    modules:
+      - description: Run a step of an upgrade
+        name: upgrade_step
+        namespace: ''
+    plugins:
+      filter:
+        - description: Decide what an upgrade may do
+          name: upgrade_plan
+          namespace: null
+    release_date: '2027-01-06'
