@@ -34,9 +34,9 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Plan the upgrade of a single host
+- name: Plan the upgrade of all hosts
   ansible.builtin.set_fact:
-    plan: "{{ {'h1': asked} | ringfleet.core.upgrade_plan(speaker='h1', targets=[], workloads=[]) }}"
+    plan: "{{ answers | ringfleet.core.upgrade_plan(speaker='h1', targets=[], workloads=[]) }}"
 """
 
 RETURN = r"""

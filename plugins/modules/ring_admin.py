@@ -20,12 +20,12 @@ options:
       - V(admit) lets the watcher of a host log in, V(expel) takes the access of a host that has left,
         and V(readmit) lets the other ring nodes accept its address again.
       - V(listens) waits until this node accepts clients. Like V(wait), it shows the journal of a node that fails to start.
-      - V(migrate_host) and V(migrate) end an upgrade. They are commands of the program C(ringfleet.migrations.main).
+      - V(migrate) converts what is stored about this host. V(settle) then raises the protocol of the fleet, and drops the password that watchers once shared.
       - V(split) shows whether running nodes keep taking each other for dead.
       - V(replication) and V(lower) change the number of copies by one. V(forget) deletes the fleet's tables. V(status) shows the nodes.
     type: str
     required: true
-    choices: [admit, create, expel, find, forget, listens, lower, migrate, migrate_host, others, readmit, removed, replication, split, status, update, wait]
+    choices: [admit, create, expel, find, forget, listens, lower, migrate, others, readmit, removed, replication, settle, split, status, update, wait]
   config:
     description: Settings of the command, see C(ringadmin/config.py).
     type: dict
@@ -95,7 +95,7 @@ import json
 
 from ansible.module_utils.basic import AnsibleModule
 
-COMMANDS = ('admit', 'create', 'expel', 'find', 'forget', 'listens', 'lower', 'migrate', 'migrate_host', 'others', 'readmit', 'removed', 'replication',
+COMMANDS = ('admit', 'create', 'expel', 'find', 'forget', 'listens', 'lower', 'migrate', 'others', 'readmit', 'removed', 'replication', 'settle',
             'split', 'status', 'update', 'wait')
 
 
@@ -109,7 +109,10 @@ def main():
         'program': {'type': 'list', 'elements': 'str', 'default': ['/opt/ringfleet/venv/bin/python', '-m', 'ringfleet.ringadmin.main']}})
     # Without empty ones: programs of older versions do not know all of them.
     given = dict(module.params['config'], **{'%s_password' % user: text for user, text in module.params['passwords'].items() if text})
-    code, output, errors = module.run_command([*module.params['program'], module.params['command'], '--config', '-'], data=json.dumps(given))
+    program, command = module.params['program'], module.params['command']
+    if command in ('migrate', 'settle'):
+        program = [*program[:-1], 'ringfleet.migrations.main']
+    code, output, errors = module.run_command([*program, command, '--config', '-'], data=json.dumps(given))
     try:
         answer = json.loads(output)
     except ValueError:

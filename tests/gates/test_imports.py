@@ -19,7 +19,7 @@ MODULES = sorted(path for path in (PLUGINS / "modules").glob("*.py") if path.ste
 UTILS = PLUGINS / "module_utils"
 # The files that a module may import. Whatever these import is allowed too.
 CLIENT_FILES = ("model.py", "errors.py", "rpc/client.py", "rpc/durations.py", "rpc/history.py", "rpc/operations.py", "host_state/preflight.py",
-                "host_state/state.py", "host_state/identity.py", "rpc/recovery.py")
+                "host_state/state.py", "host_state/identity.py", "rpc/recovery.py", "migrations/steps.py")
 
 
 def allowed(plugins: Path) -> set[Path]:

@@ -30,11 +30,12 @@ def carry_over(config: Config) -> dict[str, bool]:
     """Do it for the containers of ``host``, because only its Docker knows their projects."""
     with connect(config, ADMIN, config.admin_password) as session:
         rows = session.execute(certain(_LOCKS)) if session.execute(_TABLE).one() else ()
-        own = [row for row in rows if row['holder'] == config.host and row['hold_by']
-               and row['hold_until'] > time.time() * 1000]
-        return {'changed': any([
-            session.execute(conditional(_INSERT), (name, *lock, uuid.uuid4().hex)).was_applied
-            for name, lock in longest(own, _applications() if own else {}).items()])}
+        now = time.time() * 1000
+        own = [row for row in rows
+               if row['holder'] == config.host and row['hold_by'] and row['hold_until'] > now]
+        stored = [session.execute(conditional(_INSERT), (name, *lock, uuid.uuid4().hex)).one()
+                  for name, lock in longest(own, _applications() if own else {}).items()]
+        return {'changed': any(each['[applied]'] for each in stored)}
 
 
 def longest(rows: Iterable[Row], applications: Mapping[str, str]) -> dict[str, tuple[Any, ...]]:

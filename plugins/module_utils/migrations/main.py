@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """``python -m ringfleet.migrations.main COMMAND --config -``: migrates what the ring stores.
 
-The playbook upgrade runs ``migrate_host`` on each host, and then ``migrate`` on one, while all
+The playbook upgrade runs ``migrate`` on each host, and then ``settle`` on one, while all
 watchers stand by. Until the fleet's number has risen, the fleet may still be taken back. So a
 migration before that point only adds, and can be repeated. Input and output are those of ringadmin.
 """
@@ -25,7 +25,7 @@ from . import locks
 _HEARTBEAT_S = 15.0
 
 
-def migrate(config: Config) -> dict[str, bool]:
+def settle(config: Config) -> dict[str, bool]:
     """Raise the fleet's number. :raises RingAdminError: a member runs another program."""
     with connect(config, ADMIN, config.admin_password) as session:
         known = schema.number(session)
@@ -66,5 +66,5 @@ def _drop_shared_role(config: Config, session: Any) -> bool:
 
 
 if __name__ == '__main__':
-    raise SystemExit(main(commands={'migrate_host': setup.with_retries(locks.carry_over),
-                                    'migrate': setup.with_retries(migrate)}))
+    raise SystemExit(main(commands={'migrate': setup.with_retries(locks.carry_over),
+                                    'settle': setup.with_retries(settle)}))

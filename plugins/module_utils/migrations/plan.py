@@ -55,10 +55,10 @@ def plan(answers: Mapping[str, Answer], speaker: str, targets: Sequence[str],
             % (VERSION, ', '.join(left_out)))
     # 5ba68c0 has only containers, and passes on no ports.
     has_applications = all('heartbeat' in each for each in own.values())
+    switched = [host for host in own if answers[host].get('protocol') and versions[host] == VERSION]
     return Plan(
-        migrates, down, sorted(host for host in own if migrates and answers[host].get('protocol')
-                               and versions[host] == VERSION),
-        refusals, has_applications, has_applications and any(
+        migrates, down, sorted(switched) if migrates else [], refusals, has_applications,
+        has_applications and any(
             each['load'] and 'unreached_ports' not in each['load'] for each in own.values()))
 
 

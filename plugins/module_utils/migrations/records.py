@@ -17,6 +17,7 @@ _CONVERTED = 'converted'
 # By their keys in the record "runs".
 _RUNS = {'seen': 'last-run', 'own': 'own-stops', 'interrupted': 'interrupted'}
 _PLACES, _ANCESTRY = 'places', 'ancestry'
+_ANONYMOUS = 'volume at '
 
 
 def migrate(files: RecordFiles) -> None:
@@ -33,7 +34,7 @@ def migrate(files: RecordFiles) -> None:
 
 def _holding(known: dict[str, Any], ancestry: dict[str, Any] | None) -> dict[str, Any]:
     places = {part: {'path': path, 'folder': folder,
-                     'is_lasting': not part.startswith('volume at ')}
+                     'is_lasting': not part.startswith(_ANONYMOUS)}
               for part, (path, folder) in known['places'].items()}
     seals = ancestry['seals'] if ancestry and ancestry['lineage'] == known['lineage'] else []
     return {'identity': known['lineage'], 'instance': known['instance'], 'places': places,

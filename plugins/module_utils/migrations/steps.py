@@ -27,9 +27,9 @@ Answer = dict[str, Any]
 
 def serves(answer: Answer) -> bool:
     """Whether the host that has given an answer of host.info has a running ring node."""
-    return any(each['gossip']['status'] == 'NORMAL' and each['gossip']['age_s'] is not None
-               and each['gossip']['age_s'] < _GOSSIP_S
-               for each in answer.get('hosts', ()) if each['host'] == answer['observer'])
+    own = [each['gossip'] for each in answer['hosts'] if each['host'] == answer['observer']]
+    return any(each['status'] == 'NORMAL' and each['age_s'] < _GOSSIP_S
+               for each in own if each['age_s'] is not None)
 
 
 def settle(client: Client) -> None:

@@ -17,6 +17,7 @@ import signal
 import socket
 import sys
 import threading
+from dataclasses import replace
 
 from .. import settings as settings_module
 from ..cluster.detector.probes import probe
@@ -256,8 +257,9 @@ def main(argv=None):
         settings = settings_module.load(arguments.config)
         secrets = check(settings)
         if arguments.trial:
-            with trial.with_copies(settings) as copies:
-                trial.read_all(_build(copies, secrets, logging.getLogger('ringfleet'), lambda: None, _ring_store)[0])
+            with trial.copies(settings.state_dir) as copies:
+                watcher = _build(replace(settings, **copies), secrets, logging.getLogger('ringfleet'), lambda: None, _ring_store)[0]
+                trial.read_all(watcher.store, watcher.workloads, watcher.host, watcher.key)
     except RingfleetError as exc:
         sys.stderr.write('%s\n' % exc)
         return _EXIT_CONFIG

@@ -15,44 +15,42 @@ import os
 import shutil
 import tempfile
 from collections.abc import Iterator
-from dataclasses import replace
+from typing import Any
 
 from ..cluster.spec_store import kept_if_any
 from ..errors import FilesError, StoreUnavailable
 from ..model import FleetRow, HostRow, WorkloadRow
-from ..settings import Settings
-from .wiring import Watcher
+from ..workloads.workloads import Workloads
 
 _CONNECT_S = 30.0
 
 
 @contextlib.contextmanager
-def with_copies(settings: Settings) -> Iterator[Settings]:
-    """Settings by which a watcher reads and writes only a temporary folder.
+def copies(state_dir: str) -> Iterator[dict[str, str]]:
+    """The settings by which a watcher reads and writes only a temporary folder.
 
     :raises FilesError: a record is damaged.
     """
     with tempfile.TemporaryDirectory() as folder:
-        for path in glob.glob(os.path.join(settings.state_dir, '*.json')):
+        for path in glob.glob(os.path.join(state_dir, '*.json')):
             try:
                 with open(shutil.copy(path, folder), encoding='utf-8') as stream:
                     json.load(stream)
             except ValueError as exc:
                 raise FilesError('The record %s is damaged: %s' % (path, exc)) from exc
-        yield replace(settings, state_dir=folder, guard_orders_file=os.path.join(folder, 'orders'))
+        yield {'state_dir': folder, 'guard_orders_file': os.path.join(folder, 'orders')}
 
 
-def read_all(watcher: Watcher) -> None:
-    """Raises whatever keeps this watcher from reading the ring or Docker."""
-    store = watcher.store
+def read_all(store: Any, workloads: Workloads, host: str, key: bytes) -> None:
+    """Raises whatever keeps a watcher from reading the ring or Docker."""
     if not store.wait_connected(_CONNECT_S):
         raise StoreUnavailable('The new watcher cannot connect to the ring')
     store.scan(HostRow)
     store.scan(FleetRow)
     store.heartbeats()
-    store.loads(watcher.host)
-    store.placements(watcher.host)
+    store.loads(host)
+    store.placements(host)
     for row in store.scan(WorkloadRow):
-        if row.owner == watcher.host:
-            kept_if_any(store, watcher.key, row.name, row.spec_hash)
-    watcher.workloads.list()
+        if row.owner == host:
+            kept_if_any(store, key, row.name, row.spec_hash)
+    workloads.list()

@@ -195,10 +195,10 @@ def test_the_protocol_rises_and_the_shared_role_goes_only_when_all_members_have_
                      {"host": "h1", "state": "normal", "address": "10.0.0.1"}, {"host": "h2", "state": "down", "address": "10.0.0.2"}]
     old.ring.heartbeats = [{"host": "h1", "version": VERSION}, {"host": "h2", "version": "1.16.5"}]
     with pytest.raises(RingAdminError, match="nothing was migrated, because the watcher of h2"):
-        old.run(migrations.migrate, "h1")
+        old.run(migrations.settle, "h1")
     assert (numbers, SHARED in old.ring.roles, old.ring.fleet) == ([10], True, {})
     old.ring.heartbeats[1]["version"] = VERSION
-    assert [old.run(migrations.migrate, "h1")["changed"] for _run in range(2)] == [True, False]
+    assert [old.run(migrations.settle, "h1")["changed"] for _run in range(2)] == [True, False]
     # A host that left long ago can no longer find that out. h3 has the address of h9 now.
     assert (numbers, SHARED in old.ring.roles, list(old.ring.fleet)) == ([10, PROTOCOL], False, ["blocked/10.0.0.8"])
 
