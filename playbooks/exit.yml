@@ -59,7 +59,7 @@
         # With the password, the encryption key and the certificate, anyone who gets this machine could read and change the ring.
         - name: Delete the secrets of the fleet
           ringfleet.core.host_state:
-            absent: [/etc/ringfleet/secret.json, /etc/ringfleet/tls, /etc/ringfleet/ssh]
+            absent: [/etc/ringfleet/secret.json, /etc/ringfleet/tls, /etc/ringfleet/ssh, /etc/ringfleet/former, /etc/ringfleet/former.partial]
           when: not ringfleet_purge | default(false) | bool
 
         - name: Delete all files of ringfleet

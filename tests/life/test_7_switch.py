@@ -155,6 +155,7 @@ def test_the_next_run_completes_it_without_a_failed_request_or_a_lost_row(site):
     code, output = fleet.playbook("upgrade", *ROTATED)
     assert code == 0, output
     assert (fleet[1].call("stream.behind"), fleet[1].call("fleet.info")["failover"]["armed"]) == ([], True)
+    assert fleet.each(lambda host: "former" in host.sh("ls", "/etc/ringfleet")) == [False] * 3
     assert_undisturbed(site)
     fleet[2].sh("touch", "/run/done")
     fleet.until(lambda: fleet[1].call("job.info", name=JOB)["jobs"][0]["state"] == "succeeded", "the end of the job")

@@ -15,18 +15,22 @@ import json
 import os
 import shutil
 import signal
+import subprocess
 import time
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
 from ..errors import RingfleetError, WatcherUnavailable
 from ..rpc.client import Client
+from ..version import PROTOCOL
 from . import units
 from .archives import FORMER
 from .files import point
 from .host import LOCK, Host, HostError, lock, run
 
 FOLDER = '/etc/ringfleet/former'
+# The protocol of the fleet, as the watcher has last read it (cluster/protocol.py).
+RECORD = '/var/lib/ringfleet/protocol.json'
 WATCHER = 'ringfleet-watcher.service'
 _KEPT, _CAME_UP = 'kept.json', 'came-up'
 _START_S, _POLL_S = 60.0, 0.1
@@ -43,8 +47,11 @@ def switching(wanted: Mapping[str, Any]) -> Iterator[None]:
         yield
         _wait_for_watcher(failing)
     except (RingfleetError, OSError) as exc:
-        log = run('journalctl', '--unit', WATCHER, '--lines', '12', '--output', 'cat')
+        until = '@%f' % time.time()
         _go_back()
+        log = subprocess.run(
+            ['journalctl', '--unit', WATCHER, '--until', until, '--lines', '12', '--output', 'cat'],
+            capture_output=True, text=True, errors='replace', check=False).stdout
         raise HostError('The new watcher did not come up: %s Its log: %s' % (exc, log)) from exc
     _write(os.path.join(FOLDER, _CAME_UP), '')
 
@@ -58,7 +65,10 @@ def take_back(host: Host, only_if_interrupted: bool) -> None:
     # The switch of a run that was killed may still be at work.
     with lock(LOCK):
         has_ended = os.path.exists(os.path.join(FOLDER, _CAME_UP))
-        if os.path.isdir(FOLDER) and not (only_if_interrupted and has_ended):
+        kept = _read(os.path.join(FOLDER, _KEPT))
+        # Once the fleet is migrated, the former program must never run again.
+        is_possible = kept and (_is_open(kept) or not kept['migrates'])
+        if is_possible and not (only_if_interrupted and has_ended):
             host.change('go back to the former program', _go_back)
 
 
@@ -69,9 +79,10 @@ def forget(host: Host) -> None:
 
 
 def _keep(wanted: Mapping[str, Any]) -> None:
-    # After an interrupted upgrade, the copies are still those of the fleet's program.
-    if os.path.isdir(FOLDER):
+    # In an open upgrade, the copies are still those of the fleet's program.
+    if _is_open(_read(os.path.join(FOLDER, _KEPT))):
         return
+    forget(Host())
     links = {each['link']: os.readlink(each['link']) for each in wanted['archives']}
     names = [each['name'] for each in wanted['units']]
     paths = [*(each['path'] for each in wanted['files']), *map(_unit_file, names)]
@@ -83,9 +94,22 @@ def _keep(wanted: Mapping[str, Any]) -> None:
             shutil.copy2(path, os.path.join(partial, str(number)))
     for link, target in links.items():
         point(link + FORMER, target)
-    _write(os.path.join(partial, _KEPT),
-           json.dumps({'links': links, 'paths': paths, 'units': names}))
+    kept = {'links': links, 'paths': paths, 'units': names, 'protocol': PROTOCOL}
+    _write(os.path.join(partial, _KEPT), json.dumps(dict(kept, migrates=_is_open(kept))))
     os.rename(partial, FOLDER)
+
+
+def _is_open(kept: Mapping[str, Any]) -> bool:
+    """Whether the fleet does not have the protocol of that switch yet."""
+    return bool(_read(RECORD).get('number', 0) < kept.get('protocol', 0))
+
+
+def _read(path: str) -> dict[str, Any]:
+    try:
+        with open(path, encoding='utf-8') as stream:
+            return dict(json.load(stream))
+    except FileNotFoundError:
+        return {}
 
 
 def _unmark() -> None:
@@ -95,8 +119,7 @@ def _unmark() -> None:
 
 def _go_back() -> None:
     _unmark()
-    with open(os.path.join(FOLDER, _KEPT), encoding='utf-8') as stream:
-        kept = json.load(stream)
+    kept = _read(os.path.join(FOLDER, _KEPT))
     copies = {path: os.path.join(FOLDER, str(number)) for number, path in enumerate(kept['paths'])}
     old = [name for name in kept['units'] if os.path.exists(copies[_unit_file(name)])]
     # While the link still leads to the program that stops them.

@@ -25,7 +25,8 @@ def migrate(files: RecordFiles) -> None:
     former = {name: files.read_record(name) for name in (*_RUNS.values(), _PLACES, _ANCESTRY)}
     if not any(former.values()) or former == files.read_record(_CONVERTED):
         return
-    files.write_record('runs', {key: former[name] for key, name in _RUNS.items()})
+    files.write_record('runs', {**files.read_record('runs'), **{
+        key: former[name] for key, name in _RUNS.items() if former[name]}})
     files.write_record('data', {**files.read_record('data'), **{
         name: _holding(known, former[_ANCESTRY].get(name))
         for name, known in former[_PLACES].items()}})

@@ -12,7 +12,7 @@ from typing import Any
 from ..errors import ProtocolError, StateRefused, StoreError, WatcherUnavailable
 from ..rpc.client import Client
 from ..rpc.envelope import METHOD_NOT_FOUND
-from ..rpc.operation_record import DRAIN, MOVE
+from ..rpc.operation_record import DRAIN, MOVE, REPLICAS
 
 # Watchers of any version show it as a problem, so it has its own remedy.
 PAUSE = 'an upgrade is open. Unless it is running, run the playbook ringfleet.core.upgrade again'
@@ -102,7 +102,7 @@ def _open_work(client: Client, standing_by: Collection[str]) -> list[str]:
         # Up to 3316a51 (1.10), only moves are listed.
         return [] if standing_by else [
             'move of %s' % each['name'] for each in client.call('move.info', open=True)['moves']]
-    ignored = (DRAIN, MOVE) if standing_by else (DRAIN,)
+    ignored = (DRAIN, MOVE, REPLICAS) if standing_by else (DRAIN,)
     return ['%(kind)s of %(subject)s' % each for each in answer['operations']
             if each['kind'] not in ignored and each['host'] not in standing_by
             ] + ([] if answer['is_complete'] else ['the ring'])

@@ -77,7 +77,9 @@ class Replicas:
                  new_agent: Callable[[str, Workers, Callable[[], None], Callable[[], None]], Agent],
                  new_coordinator: Callable[[str], Coordinator], new_lock: Callable[[], Lock],
                  new_pool: Callable[[str, int], Workers], sets: Sets, settings: Settings,
-                 shared_networks: SharedNetworks, workloads: Workloads) -> None:
+                 shared_networks: SharedNetworks, stands_by: Callable[[], bool],
+                 workloads: Workloads) -> None:
+        self._stands_by = stands_by
         self._clock = clock
         self._detector = detector
         self._engine_watch = engine_watch
@@ -238,6 +240,8 @@ class Replicas:
         each.seen, each.due = (before.revision, hosts,
                                self._view), self._clock.monotonic() + _CALM_S
         self._route()
+        if self._stands_by():
+            return
         try:
             is_busy = not self._engine_watch.silent_s() and each.agent.run(
                 hosts, lambda found, spec: each.coordinator.placed(found, hosts, spec))

@@ -19,16 +19,18 @@ TASKS = frozenset((
     'jobs', 'hosts of jobs', 'followed logs',
     # keepalived moves the address by itself.
     'peers of keepalived', 'virtual address'))
-# The routes of the former watcher stay as they are, unless a reboot has taken them.
-AFTER_REBOOT = frozenset((
-    'mesh', 'tunnel', 'shared networks', 'changed endpoints', 'firewall and units', 'surroundings',
-    'eligibility for the virtual address'))
+# The routes of the former watcher stay as they are for longer than a switch takes, unless a reboot
+# has taken them. Then they follow restarts and reboots again, which change addresses and keys.
+ROUTES = frozenset((
+    'mesh', 'tunnel', 'shared networks', 'changed endpoints', 'replicas', 'firewall and units',
+    'surroundings', 'eligibility for the virtual address'))
+ROUTES_STAY_S = 120.0
 # Besides those that only read: what running jobs call, and what people need to end an upgrade.
 METHODS = ('job.', 'lock.', 'compose.place', 'compose.key', 'workload.logs', 'logs.hosts',
            'logs.follow', 'page.url', 'maintenance.', 'fleet.pause', 'host.join',
-           'workload.start_alone')
+           'drain.cancel', 'workload.start_alone')
 
 
-def runs(task: str, has_rebooted: bool) -> bool:
-    """Whether a task of the loop runs."""
-    return task in TASKS or has_rebooted and task in AFTER_REBOOT
+def runs(task: str, has_rebooted: bool, uptime_s: float) -> bool:
+    """Whether a task of the loop runs. :param uptime_s: that of this watcher."""
+    return task in TASKS or task in ROUTES and (has_rebooted or uptime_s >= ROUTES_STAY_S)

@@ -332,6 +332,7 @@ class Watcher:
     def __init__(self, outside: Outside, wake: Callable[[], None]) -> None:
         self._outside, self._wake = outside, wake
         self._tolerance: list[int] = []
+        self._started = outside.clock.monotonic()
         self._build_base(outside)
         self._build_cluster(outside)
         self._build_leases(outside)
@@ -993,7 +994,8 @@ class Watcher:
             lookups=self.lookups, members=self.members, mesh=self.mesh, migrations=self.migrations,
             new_agent=self.new_agent, new_coordinator=self.new_coordinator, new_lock=self.new_lock,
             new_pool=self.new_pool, sets=self.sets, settings=self.settings,
-            shared_networks=self.shared_networks, workloads=self.workloads)
+            shared_networks=self.shared_networks, stands_by=self.protocol.stands_by,
+            workloads=self.workloads)
 
     def new_agent(self, name: str, jobs: Workers, route: Callable[[], None],
                   wake: Callable[[], None]) -> Agent:
@@ -1505,7 +1507,8 @@ class Watcher:
     # -- tasks that only join parts ---------------------------------------------------------------
 
     def _may_run(self, task: str) -> bool:
-        return not self.protocol.stands_by() or standing_by.runs(task, self.members.has_rebooted)
+        return not self.protocol.stands_by() or standing_by.runs(
+            task, self.members.has_rebooted, self.clock.monotonic() - self._started)
 
     def _admit(self, method: str) -> None:
         if not method.startswith(standing_by.METHODS):

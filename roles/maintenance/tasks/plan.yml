@@ -29,14 +29,17 @@
 - name: Refuse the upgrade
   ansible.builtin.fail:
     msg: >-
-      {{ 'The upgrade that was open is closed, and failovers work again.' if maintenance_was_open else 'Nothing was changed.' }}
+      {{ (maintenance_still_open or 'The upgrade that was open is closed, and failovers work again.') if maintenance_was_open
+         else 'Nothing was changed.' }}
       {{ maintenance_upgrade.refusals | join(' ') }}
   run_once: true
   when: maintenance_upgrade.refusals | length > 0
   vars:
+    maintenance_all: "{{ ansible_play_hosts | map('extract', hostvars) }}"
     maintenance_was_open: >-
-      {{ not ansible_check_mode
-         and ansible_play_hosts | map('extract', hostvars) | map(attribute='maintenance_resumed.changed', default=false) is any }}
+      {{ not ansible_check_mode and (maintenance_all | map(attribute='maintenance_resumed.changed', default=false) is any
+         or maintenance_upgrade.down | length > 0 and maintenance_upgrade.standing_by | length > 0) }}
+    maintenance_expected: "{{ (fleet_members if maintenance_upgrade.migrates else [fleet_speaker]) | difference(maintenance_upgrade.down) }}"
 
 - name: Select the hosts
   ansible.builtin.import_tasks: hosts.yml

@@ -45,13 +45,10 @@
           ansible.builtin.fail:
             msg: >-
               The switch has failed on {{ maintenance_failed[0].inventory_hostname }}: {{ maintenance_failed[0].member_switched.msg }}
-              Nothing was migrated. {{ 'The fleet runs its former program.' if maintenance_open == [] else
-              'These hosts may not have gone back: %s. Run this again.' % (maintenance_open | join(', ')) }}
+              Nothing was migrated. {{ maintenance_still_open or 'The fleet runs its former program.' }}
           run_once: true
           vars:
-            maintenance_open: >-
-              {{ ansible_play_batch | difference(maintenance_all | selectattr('maintenance_resumed', 'defined')
-                 | rejectattr('maintenance_back.msg', 'defined') | rejectattr('maintenance_resumed.msg', 'defined') | map(attribute='inventory_hostname')) }}
+            maintenance_expected: "{{ ansible_play_batch }}"
 
 - name: End the switch
   when: not ansible_check_mode
@@ -66,3 +63,7 @@
       ringfleet.core.upgrade_step:
         step: resume
       when: inventory_hostname == ansible_play_batch[0]
+
+    - name: End the way back
+      ringfleet.core.host_state:
+        way_back: end

@@ -15,6 +15,13 @@ maintenance_after: 300
 maintenance_upgrade_timeout: 900
 maintenance_reboot_timeout: "{{ ringfleet_reboot_timeout | default(900) | ringfleet.core.seconds }}"
 
+# After close.yml: a sentence about the hosts in maintenance_expected on which it has not worked, or ''.
+maintenance_still_open: >-
+  {% set closed = ansible_play_hosts | map('extract', hostvars) | selectattr('maintenance_resumed.changed', 'defined')
+     | rejectattr('maintenance_back.msg', 'defined') | rejectattr('maintenance_resumed.msg', 'defined') | map(attribute='inventory_hostname') -%}
+  {% set others = maintenance_expected | difference(closed) | sort -%}
+  {{ 'The upgrade may still be open on %s, so failovers may be off. Run this again for all hosts.' % (others | join(', ')) if others else '' }}
+
 # A member that watches over this host, another one if possible.
 maintenance_witness: "{{ ((maintenance_answering | difference([inventory_hostname]) | sort) + [inventory_hostname]) | first }}"
 maintenance_answering: >-

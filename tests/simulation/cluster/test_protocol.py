@@ -10,7 +10,8 @@ import pytest
 from simulator.fixtures import standby
 from simulator.fixtures.adoption import fleet_of_three, recreate, run
 from simulator.fixtures.command_line import ringfleet
-from simulator.fixtures.exclusive import adopted, cut_off, exit_process, power_off, power_on
+from simulator.fixtures.exclusive import LABELS, adopted, cut_off, exit_process, power_off, power_on
+from simulator.fixtures.host_down import ALWAYS
 
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import StoreUnavailable
 from ansible_collections.ringfleet.core.plugins.module_utils.model import FleetRow, WorkloadRow
@@ -77,9 +78,9 @@ def test_an_exclusive_application_keeps_its_lease_and_returns_after_a_crash_and_
     fleet.run_until(lambda: fleet.settled("h1"), 60)
 
 
-def test_a_stop_and_a_start_are_recorded_and_a_deployment_is_adopted_afterwards():
+def test_a_stop_a_start_and_new_containers_are_recorded():
     fleet = fleet_of_three()
-    first = run(fleet, "h1")
+    run(fleet, "h1")
     switch(fleet).run(5)
     fleet["h1"].engine.stop("web", 1)
     fleet.run(90)
@@ -87,13 +88,26 @@ def test_a_stop_and_a_start_are_recorded_and_a_deployment_is_adopted_afterwards(
     fleet["h1"].engine.start("web")
     fleet.run_until(lambda: fleet.row("web").desired_state == "running", 10)
     second = recreate(fleet, "h1")
-    fleet.run(90)
-    assert fleet.row("web").instance == first
-    set_number(fleet, PROTOCOL)
     fleet.run_until(lambda: fleet.row("web").instance == second, 5)
 
 
-def test_routes_stay_as_they_are_unless_a_reboot_has_taken_them():
+def test_a_recreated_exclusive_application_does_not_start_beside_its_failover():
+    fleet = switch(adopted())
+    fleet.run(10)
+    engine = fleet["h1"].engine
+    engine.stop("db", 1)
+    engine.remove("db")
+    engine.run("db", "db:1", dict(LABELS), restart=ALWAYS)
+    fleet.run(60)
+    power_off(fleet["h1"])
+    set_number(fleet, PROTOCOL)
+    fleet.run_until(lambda: fleet.row("db").owner != "h1" and fleet.settled(), 300)
+    power_on(fleet["h1"])
+    fleet.run(60)
+    assert fleet.running("db") == [fleet.row("db").owner]
+
+
+def test_routes_stay_as_they_are_during_a_switch_unless_a_reboot_has_taken_them():
     fleet = fleet_of_three()
     run(fleet, "h1")
     switch(fleet)
@@ -102,6 +116,8 @@ def test_routes_stay_as_they_are_unless_a_reboot_has_taken_them():
     power_on(fleet["h3"])
     fleet.run(60)
     assert (fleet["h2"].netfilter.loaded, bool(fleet["h3"].netfilter.loaded)) == ("of the former watcher", True)
+    fleet.run(standing_by.ROUTES_STAY_S)
+    assert fleet["h2"].netfilter.loaded != "of the former watcher"
 
 
 def test_status_says_what_to_run_and_only_jobs_go_on():
@@ -112,6 +128,7 @@ def test_status_says_what_to_run_and_only_jobs_go_on():
     with pytest.raises(StoreUnavailable, match="An upgrade of the fleet is open"):
         ask(fleet["h2"], "move.ask", name="web")
     assert ask(fleet["h2"], "job.begin", name="report", ident="one", window_s=60, lease_s=90)["granted"]
+    ask(fleet["h2"], "drain.cancel", host="h3")
     assert ask(fleet["h2"], "host.info")["protocol"] == PROTOCOL - 1
     set_number(fleet, PROTOCOL)
     fleet.run(15)
@@ -131,7 +148,7 @@ def test_what_goes_on_exists():
     fleet["h1"].settings.update(virtual_ip="10.0.0.200", virtual_ip_unicast=True)
     fleet["h1"].boot()
     watcher = fleet["h1"].watcher
-    assert (standing_by.TASKS | standing_by.AFTER_REBOOT) - set(watcher.loop.names) == set()
+    assert (standing_by.TASKS | standing_by.ROUTES) - set(watcher.loop.names) == set()
     assert [each for each in standing_by.METHODS if not any(name.startswith(each) for name in watcher.api.names())] == []
 
 

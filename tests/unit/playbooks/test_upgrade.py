@@ -12,6 +12,7 @@ from simulator.fixtures.host_down import fleet_of
 from simulator.live_fleet import FLEET, LiveFleet, playbook_text
 
 from ansible_collections.ringfleet.core.plugins.module_utils.migrations.steps import PAUSE
+from ansible_collections.ringfleet.core.plugins.module_utils.model import FleetRow
 
 # h4 has left the fleet.
 HOSTS = ("h1", "h2", "h3", "h4")
@@ -35,3 +36,16 @@ def test_the_upgrade_starts_only_if_all_members_are_up(tmp_path: pathlib.Path, o
     live_fleet.close()
     assert (code != 0, message in output) == (bool(message), True), output
     assert fleet["h2"].call("fleet.info")["pause"]["reason"] == reason.removeprefix(PAUSE)
+
+
+@pytest.mark.extended
+def test_hosts_that_were_not_taken_back_are_named(tmp_path: pathlib.Path) -> None:
+    fleet = fleet_of(4)
+    fleet.tables.rows[FleetRow]["schema"] = FleetRow("schema", "10", "nonce")
+    for host in fleet.hosts.values():
+        host.boot()
+    fleet.run(15)
+    live_fleet = LiveFleet(fleet, tmp_path)
+    code, output = live_fleet.play(playbook_text("upgrade", "Switch to the new program"), "--limit", "h1,h2", hosts=HOSTS, unreachable=("h1",), **FLEET)
+    live_fleet.close()
+    assert (code != 0, "may still be open on h3, h4, so failovers may be off" in output, "work again" in output) == (True, True, False), output

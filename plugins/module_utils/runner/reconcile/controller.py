@@ -55,7 +55,7 @@ class Reconciler:
     :param more_problems: () to {workload: problem} from other parts. :param dependents: as runner.controller.Runner.dependents.
     :param switching: () to the names of the workloads whose containers a restore is replacing. They are left alone.
     :param deploying: as deploy.supervision.supervisor.Supervisor.deploying. What Compose stops or removes meanwhile is not the wish of a user.
-    :param stands_by: as cluster.protocol.FleetProtocol.stands_by. Meanwhile only starts, stops and removals are written.
+    :param stands_by: as cluster.protocol.FleetProtocol.stands_by. Meanwhile only what users do to this host's own workloads is written.
     """
 
     def __init__(self, store, workloads, clock, adoption, inspector, gate, takeovers, stops, ledger, host, recreate_s, last_pass, more_problems, dependents,
@@ -193,7 +193,8 @@ class Reconciler:
             if stray:
                 status, problems[name] = STRAY, Problem(kinds.NAME_CONFLICT, stray)
         if status in (ADOPT, VERSION, REPLACES):
-            if self._stands_by():
+            # New containers of its own must get into the row, or they would run without the guard.
+            if status != VERSION and self._stands_by():
                 self._arriving.append(name)
                 return
             # Store the creation request before the row names the workload. If this host died in between, no other host could create it.

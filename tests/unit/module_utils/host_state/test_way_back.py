@@ -11,6 +11,7 @@ import pytest
 
 from ansible_collections.ringfleet.core.plugins.module_utils.host_state import archives, files, units, way_back
 from ansible_collections.ringfleet.core.plugins.module_utils.host_state.host import Host, HostError, run
+from ansible_collections.ringfleet.core.plugins.module_utils.version import PROTOCOL
 
 UP = {"has_checked": True, "registered": True, "failures": {}, "message": ""}
 
@@ -28,10 +29,12 @@ class Machine:
             "FOLDER": str(root / "units"), "process_of": lambda _name: self.next(self.processes), "ensure_units": lambda *_given: [],
             "restart": lambda _name: self.restarts.append(self.state()[0]), "ensure_stopped": lambda _host, names: self.stopped.extend(names),
         }), (way_back, {
-            "FOLDER": str(root / "former"), "LOCK": str(root / "lock"), "_status": lambda: self.next(self.statuses),
-            "run": lambda *argv: run(*argv) if argv[0] == "sync" else "the log",
+            "FOLDER": str(root / "former"), "LOCK": str(root / "lock"), "RECORD": str(root / "protocol.json"),
+            "_status": lambda: self.next(self.statuses),
+            "run": lambda *argv: argv[0] == "sync" and run(*argv),
+            "subprocess": SimpleNamespace(run=lambda *_given, **_options: SimpleNamespace(stdout="the log")),
             "signal": SimpleNamespace(SIGHUP=signal.SIGHUP, SIG_IGN=None, signal=lambda *_given: None),
-            "time": SimpleNamespace(monotonic=lambda: sum(slept), sleep=slept.append),
+            "time": SimpleNamespace(monotonic=lambda: sum(slept), sleep=slept.append, time=lambda: 0.0),
         })):
             for name, value in values.items():
                 monkeypatch.setattr(module, name, value)
@@ -110,3 +113,21 @@ def test_there_is_no_way_back_after_its_end(machine):
     way_back.forget(Host())
     way_back.take_back(Host(), only_if_interrupted=False)
     assert (machine.state()[0], machine.restarts) == ("venv-new", [])
+
+
+def test_copies_from_before_a_migration_are_never_used_after_it(machine, monkeypatch):
+    machine.switch()
+    machine.write("protocol.json", text=f'{{"number": {PROTOCOL}}}')
+    monkeypatch.setattr(way_back, "PROTOCOL", PROTOCOL + 1)
+    way_back.take_back(Host(), only_if_interrupted=False)
+    assert machine.state()[0] == "venv-new"
+    machine.switch("newer")
+    way_back.take_back(Host(), only_if_interrupted=False)
+    assert machine.state()[:2] == ("venv-new", "new")
+
+
+def test_a_switch_within_a_protocol_is_taken_back_too(machine):
+    machine.write("protocol.json", text=f'{{"number": {PROTOCOL}}}')
+    machine.switch()
+    way_back.take_back(Host(), only_if_interrupted=False)
+    assert machine.state() == OLD

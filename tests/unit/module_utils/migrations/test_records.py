@@ -53,3 +53,9 @@ def test_an_application_gets_the_longest_lock_of_its_containers():
             for name, by, until in (("shop-db-1", "bob", 2), ("shop-web-1", "anne", 1), ("web", "anne", 1), ("removed", "anne", 9))]
     assert longest(rows, {"shop-db-1": "shop", "shop-web-1": "shop", "web": "web", "other": "other"}) == {
         "shop": ("bob", "backup", 2), "web": ("anne", "backup", 1)}
+
+
+def test_a_leftover_record_does_not_erase_newer_ones(files):
+    files.write_record("runs", {"seen": {"a": 1}, "at": 2})
+    migrate(files)
+    assert files.read_record("runs") == {"seen": {"a": 1}, "at": 2}
