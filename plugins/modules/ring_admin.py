@@ -40,7 +40,7 @@ options:
         type: str
         required: true
       watcher:
-        description: Password that the watchers of older versions share.
+        description: Only for the program of a fleet that is not upgraded yet, from which a host is removed.
         type: str
         required: true
       host:

@@ -59,8 +59,8 @@ if [ "$(cat .cache/venv/made-from 2> /dev/null)" != "$want" ]; then
     echo "$want" > .cache/venv/made-from
 fi
 
-custom=.cache/venv/lib/python$series/site-packages/sitecustomize.py
-cmp -s tests/gates/sitecustomize.py "$custom" || cp tests/gates/sitecustomize.py "$custom"
+site=.cache/venv/lib/python$series/site-packages
+cmp -s tests/gates/linux_calls.py "$site/linux_calls.py" || { cp tests/gates/linux_calls.py "$site"; echo "import linux_calls" > "$site/linux_calls.pth"; }
 mkdir -p .cache/ansible_collections/ringfleet .cache/logs
 ln -sfn ../../.. .cache/ansible_collections/ringfleet/core
 PYTHONPATH=tests .cache/venv/bin/python -m gates.vendor

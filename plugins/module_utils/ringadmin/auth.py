@@ -8,7 +8,7 @@ from __future__ import annotations
 import time
 from dataclasses import replace
 
-from .session import ADMIN, DEFAULT, READER, WATCHER, Refused, UnknownUser, Unreachable, connect
+from .session import ADMIN, DEFAULT, READER, Refused, UnknownUser, Unreachable, connect
 
 POLL_S = 0.5
 
@@ -22,9 +22,6 @@ def ensure(config):
         if DEFAULT in roles or changed:
             session.execute(f'DROP ROLE IF EXISTS {DEFAULT}')
             changed = True
-        if WATCHER in roles:
-            # Hosts of older versions share this role. Once no host needs it any more, access.py drops it.
-            changed = _ensure_role(session, config, roles, WATCHER, config.watcher_password) or changed
         if config.reader_password:
             changed = _ensure_role(session, config, roles, READER, config.reader_password) or changed
     forget_default(config)

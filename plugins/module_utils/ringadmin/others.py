@@ -44,7 +44,7 @@ def ensure_up(config):
 def stays_split(config: Config) -> dict[str, bool]:
     """Wait until the nodes see each other after a restart of this one.
 
-    ``split``: all nodes run, and some still take another for dead after the time in which the watchers end that. Those before 1.6 never do.
+    ``split``: all nodes run, and some still take another for dead after the time in which the watchers end that.
     """
     deadline = time.monotonic() + config.timeout * _HEALING
     while set(_down(config, with_own=True).values()) == {_APART}:

@@ -98,7 +98,7 @@ class Recovery:
         wanted = {*named, *(each['name'] for each in applications)} - self._results.keys()
         plans = [plan for name in sorted(wanted) if (plan := self._plan(name))]
         # Otherwise another application could take their ports on their own hosts.
-        plans.sort(key=lambda each: each['host'] != each.get('former_host'))
+        plans.sort(key=lambda each: each['host'] != each['former_host'])
         while plans:
             left = [each for each in plans if not self._restore(each)]
             if len(left) == len(plans):
@@ -147,7 +147,7 @@ class Recovery:
         reason = ' '.join(filter(None, (plan.get('to_means'), *effects, ended['message'])))
         self._results[name] = Result(name, outcome, reason, host, point)
         if outcome != FAILED:
-            self._heirs.setdefault(plan.get('former_host', ''), host)
+            self._heirs.setdefault(plan['former_host'], host)
         return outcome != FAILED
 
     def _exists(self, name: str) -> bool:

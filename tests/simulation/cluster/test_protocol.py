@@ -38,7 +38,7 @@ def stored(fleet):
     return copy.deepcopy((tables.rows[WorkloadRow], tables.rows[FleetRow], tables.specs, tables.moves, tables.placements))
 
 
-def ask(host, method, **params):
+def ask(host, method, /, **params):
     return envelope.parse_answer(host.watcher.api.answer(envelope.request(method, params), pytest.fail))
 
 

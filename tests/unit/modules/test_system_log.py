@@ -16,8 +16,7 @@ from ansible_collections.ringfleet.core.plugins.modules import host_state
 @pytest.mark.parametrize("secret", ["planted\n", json.dumps({"key": "planted", "other": "it's"}, indent=4), "plan\\ted planted"])
 def test_the_content_of_a_secret_file_is_not_logged(monkeypatch, tmp_path, secret):
     logged = []
-    monkeypatch.setattr(basic, "has_journal", False)
-    monkeypatch.setattr(basic.syslog, "syslog", lambda *entry: logged.append(entry))
+    monkeypatch.setattr(basic._logging, "log_to_system", lambda *entry, **more: logged.append((entry, more)))
     with patch_module_args({"files": [{"path": f"{tmp_path}/secret.json", "secret": secret}], "_ansible_check_mode": True}):
         with pytest.raises(SystemExit, match="0"):
             host_state.main()

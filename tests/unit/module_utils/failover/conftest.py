@@ -81,7 +81,7 @@ class Core:
         self.lease_watch = SimpleNamespace(runs_out_s=lambda _row: 25.0)
         for name in ('h1', 'h2', 'h3', 'h4'):
             self.store.change(HostRow, name, state='normal')
-        self.arming = Arming(self.host, self.store, self.members, self.config, self.detector)
+        self.arming = Arming(self.host, self.store, self.members, self.config, self.detector, SimpleNamespace(reason=str))
         self.pending = wired(PendingWorkloads, self, own_reasons=lambda: self.failover.reasons, own_timed=lambda: set(self.failover.timed()))
         self.early_plans = wired(EarlyPlans, self, new_forecast=None)
         self.failover = wired(FailoverController, self, placing=self.rescheduler(), copy_delay=wired(CopyDelay, self), pending_workloads=self.pending,

@@ -151,16 +151,14 @@ class Roles:
 
 
 @pytest.mark.parametrize(("there", "changed"), [
-    ({}, True), ({"ringfleet_watcher": "old", "ringfleet_reader": "old"}, True),
-    ({"ringfleet_watcher": "planted-secret-b", "ringfleet_reader": "planted-secret-c"}, False)])
+    ({}, True), ({"ringfleet_reader": "old"}, True),
+    ({"ringfleet_reader": "planted-secret-c"}, False)])
 def test_each_role_gets_the_configured_password(there: dict, changed: bool, monkeypatch) -> None:
     ring = Roles(dict(there, ringfleet_admin="planted-secret-a"))
     monkeypatch.setattr(auth, "connect", lambda *given: contextlib.nullcontext(ring))
     monkeypatch.setattr(auth, "accepted", lambda given, user, password: ring.passwords.get(user) == password)
     assert auth.ensure(config.load(io.StringIO(json.dumps(WITH_READER)))) == {"changed": changed}
-    # Only hosts of older versions need the shared role.
-    shared = {"ringfleet_watcher": "planted-secret-b"} if "ringfleet_watcher" in there else {}
-    assert ring.passwords == {"ringfleet_admin": "planted-secret-a", "ringfleet_reader": "planted-secret-c", **shared}
+    assert ring.passwords == {"ringfleet_admin": "planted-secret-a", "ringfleet_reader": "planted-secret-c"}
 
 
 def test_waiting_for_schema_agreement_ends_before_the_request_times_out() -> None:

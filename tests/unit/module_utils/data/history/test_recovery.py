@@ -34,14 +34,16 @@ def test_applications_that_need_a_later_one_end_as_restored(monkeypatch):
     def plan(_client, name, _check, to):
         if name == "forked":
             raise HistoryError(f"Two points could be {to}")
-        return {"name": name, "host": "h1", "point": {"id": "1"}}
+        return {"name": name, "host": "h1", "former_host": "h1", "version": "", "point": {"id": "1"}}
 
     def restore(_client, found, check):
         if not check and (found["name"] != "agent" or "db" in present):
             present.add(found["name"])
         return {"outcome": "done" if "db" in present else "failed", "message": ""}
 
-    def call(method, name):
+    def call(method, name, **_more):
+        if method == "history.find_host":
+            return ""
         return {"applications": [{"exists": name in present}]} if method == "history.info" else [name] * (name == "broken")
 
     monkeypatch.setattr(recovery, "history", Mock(patient=lambda client: client, plan=plan, restore=restore, effects=lambda _plan: []))
