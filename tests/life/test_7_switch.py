@@ -9,6 +9,7 @@ The tests run in this order; each goes on from the one before."""
 from __future__ import annotations
 
 import json
+import os
 from contextlib import ExitStack
 from types import SimpleNamespace
 
@@ -34,10 +35,10 @@ def site(tmp_path_factory):
     folder = tmp_path_factory.mktemp("switch")
     fleet, collections, options = released.join(RELEASE, folder)
     with ExitStack() as stack:
-        stack.callback(hosts.down)
+        stack.callback(lambda: os.environ.get("KEEP") or hosts.down())
         # Without the fleet, there is nothing to clean up.
         kept = ExitStack()
-        database = kept.enter_context(Database(fleet, fleet[1]).running(STREAMING))
+        database = kept.enter_context(Database(fleet, fleet[1]).running({**STREAMING, "ringfleet.mesh.clients": "private"}))
         database.sql("insert into rows values (1)")
         database.wait_until_protected()
         point = json.loads(fleet[2].sh("ringfleet", "backup", database.name, "--json"))["id"]
