@@ -109,15 +109,10 @@ def _interrupt_upgrade(fleet: Fleet) -> None:
     """Kill the playbook as soon as the first host answers with the new watcher. The others may have it too."""
     command = ["ansible-playbook", "-i", str(inventory.FILE), "--forks", "1", "ringfleet.core.upgrade"]
     with subprocess.Popen(command, stdout=subprocess.DEVNULL, start_new_session=True) as run:
-        fleet.until(lambda: _format(fleet[1]) == "new", "the new watcher of the first host", 900)
+        fleet.until(lambda: "protocol" in fleet[1].call("host.info"), "the new watcher of the first host", 900)
         os.killpg(run.pid, signal.SIGKILL)
     for host in fleet.hosts:
-        fleet.until(lambda host=host: _format(host), "an answer")
-
-
-def _format(host: Any) -> str:
-    """The format in which the watcher of a host answers."""
-    return "old" if any("beat" in each for each in host.call("host.info")["hosts"]) else "new"
+        fleet.until(lambda host=host: host.sh("ringfleet", "containers"), "an answer")
 
 
 def test_a_fleet_with_the_first_format_is_upgraded_as_a_whole(old_fleet: Fleet) -> None:
