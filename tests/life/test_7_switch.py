@@ -36,16 +36,14 @@ def site(tmp_path_factory):
     fleet, collections, options = released.join(RELEASE, folder)
     with ExitStack() as stack:
         stack.callback(lambda: os.environ.get("KEEP") or hosts.down())
-        # Without the fleet, there is nothing to clean up.
-        kept = ExitStack()
-        database = kept.enter_context(Database(fleet, fleet[1]).running({**STREAMING, "ringfleet.mesh.clients": "private"}))
+        database = stack.enter_context(Database(fleet, fleet[1]).running({**STREAMING, "ringfleet.mesh.clients": "private"}))
         database.sql("insert into rows values (1)")
         database.wait_until_protected()
         point = json.loads(fleet[2].sh("ringfleet", "backup", database.name, "--json"))["id"]
         code, output = fleet.playbook("rotate", *options, *ROTATED, collections=collections)
         assert code == 0, output
         fleet.each(lambda host: hosts.load(host.name, databases.ensure()))
-        examples = kept.enter_context(examples_on(fleet, PREFIX, folder))
+        examples = stack.enter_context(examples_on(fleet, PREFIX, folder))
         examples.start(fleet[1], "each/traefik", "traefik")
         examples.up(fleet[2], SHOP, {"compose.override.yaml": {"networks": {"proxy": {"name": PREFIX}}}}, SOURCE)
         fleet[3].run(GUARDED, "--label", "ringfleet.exclusive=true", "--restart", "always")
@@ -55,7 +53,7 @@ def site(tmp_path_factory):
         fleet.until(lambda: warm.ask("rows") is not None, "the shop")
         database.wait_until_protected()
         shop, load = Shop(fleet, examples.tls), stack.enter_context(ExitStack())
-        made = SimpleNamespace(fleet=fleet, database=database, shop=shop, point=point, load=load, folder=folder, kept=kept,
+        made = SimpleNamespace(fleet=fleet, database=database, shop=shop, point=point, load=load, folder=folder,
                                commits=load.enter_context(database.counting()))
         load.enter_context(shop.customer)
         shop.wait_for_orders()
@@ -173,5 +171,5 @@ def test_a_failover_has_every_row_and_a_point_of_the_former_keys_is_restored(sit
         database.wait_for_failover()
     assert database.rows() == rows
     site.fleet.until(lambda: not site.fleet.row(database.name)["move"], "the end of the failover")
-    database.host.sh("ringfleet", "restore", database.name, "--to", site.point, "--exact", "--yes")
+    database.host.sh("ringfleet", "restore", database.name, "--to", site.point, "--yes")
     assert site.fleet.until(database.rows, "the database") == {1}
