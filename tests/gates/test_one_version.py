@@ -10,7 +10,7 @@ import re
 from gates.part import ROOT
 
 UTILS = ROOT / "plugins" / "module_utils"
-INSTALLATION = ("migrations/", "ringadmin/schema.py", "host_state/preflight.py", "version.py")
+INSTALLATION = ("migrations/", "ringadmin/schema.py", "host_state/preflight.py", "host_state/way_back.py", "version.py")
 
 
 def files_with(pattern: str) -> list[str]:
