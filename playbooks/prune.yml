@@ -26,7 +26,8 @@
         - name: Remove the expired points and their images
           ringfleet.core.prune:
             repository: "{{ ringfleet_prune_repository | default(prune_offsite.repository) | default('') }}"
-            environment: "{{ ringfleet_prune_environment | default(prune_offsite.environment) | default({}, true) }}"
+            # As JSON, because Ansible would hide each value of a dictionary in all later output.
+            environment: "{{ ringfleet_prune_environment | default(prune_offsite.environment) | default({}, true) | to_json }}"
             password: "{{ ringfleet_prune_password | default(prune_offsite.password) | default(omit, true) }}"
             fleet: "{{ ringfleet_prune_fleet | default(omit) }}"
             seal_key: "{{ prune_secret | ringfleet.core.derived_key('seal') if prune_has_secret else omit }}"

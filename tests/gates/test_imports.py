@@ -48,7 +48,8 @@ def test_modules_need_only_the_standard_library() -> None:
 
 def test_the_client_files_import_no_other_folder() -> None:
     folders = {path.relative_to(UTILS).parts[0] for path in allowed(PLUGINS)}
-    assert folders <= {"__init__.py", "model.py", "errors.py", "from_dict.py", "notation.py", "version.py", "tunnel_range.py", "rpc", "host_state", "migrations"}
+    assert folders <= {"__init__.py", "model.py", "errors.py", "from_dict.py", "notation.py", "version.py", "tunnel_range.py", "rpc",
+                       "host_state", "migrations"}
 
 
 def test_there_are_modules() -> None:

@@ -103,7 +103,7 @@ def test_join_does_not_upgrade_and_no_host_goes_first(site):
 
 @pytest.mark.parametrize(("task", "after_s", "options"), [
     ("Install the program and the ring node", 2, ()), ("Check that the new program starts", 2, ()),
-    (": Switch to the new program", 3, ("--forks", "1")), ("Raise the protocol", 0, ())])
+    (": Switch to the new program", 3, ("--forks", "1")), ("Migrate what is stored about this host", 0, ())])
 def test_it_is_killed_before_the_protocol_rises(site, task, after_s, options):
     kill_playbook("upgrade", (*ROTATED, *options), SWITCH, task, after_s)
     if options:

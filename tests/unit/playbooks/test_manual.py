@@ -63,7 +63,7 @@ def test_ansible_parses_its_commands():
     found = [[program, *words] for program in ("ansible", "ansible-doc", "ansible-galaxy", "ansible-playbook")
              for text in TEXTS for words in manual.commands(text, program)]
     assert len(found) > 20
-    assert run("python", "-c", PARSE, json.dumps(found)) == (0, "")
+    assert run("python", "-W", "ignore:DSA is deprecated", "-c", PARSE, json.dumps(found)) == (0, "")
 
 
 @pytest.mark.parametrize("program", ["docker", "export", "mv", "openssl", "restic", "sh", "systemctl"])

@@ -102,7 +102,8 @@ class PeerPull:
     def _request(self, host, name, image):
         turn, wait_s = self._new_id(), self._settings.transfer_s
         ident = peers.send(self._store, self._new_id(), host, METHOD, {
-            'host': self._settings.host, 'turn': turn, 'name': name, 'id': image.id, 'layers': list(image.layers), 'with_name': images.is_free(self._engine, name)},
+            'host': self._settings.host, 'turn': turn, 'name': name, 'id': image.id, 'layers': list(image.layers),
+            'with_name': images.is_free(self._engine, name)},
             self._clock.wall() + int(wait_s * 1000))
         self._requests[name] = _Request(ident, host, turn, self._clock.monotonic() + wait_s)
 

@@ -169,8 +169,10 @@ def _fitted(apprise: Any, service: Any, order: dict[str, Any]) -> str:
         if 0 < service.body_max_line_count <= text.count('\n'):
             return False
         if is_ntfy:
-            return _MARGIN + len(json.dumps([title, convert(form, escaped(text)), service.topics,
-                                             service.attach, service.filename])) < _NTFY_BYTES
+            parts = [title, convert(form, escaped(text)), service.topics, service.attach,
+                     service.filename]
+            request = json.dumps(parts, ensure_ascii=False).encode('utf-8', 'replace')
+            return _MARGIN + len(request) < _NTFY_BYTES
         sent = convert(form, title + escaped(text))
         size = max(len(sent), len(service.dialect_convert(sent, form)))
         return bool(_MARGIN + size <= service.body_maxlen)

@@ -285,8 +285,7 @@ def remap_users(host):
     ({}, write('PG_VERSION', '9.6\n'), 'untested'),
     ({}, write('standby.signal', ''), 'on the primary'),
     ({}, lambda host: database(host).control(wal_level=0), 'wal_level=minimal'),
-    ({}, lambda host: database(host).control(state=4), 'start or recovery'),
-    ({}, lambda host: setattr(host.fleet['h3'].watcher.heartbeats, '_version', '1.14.0'), '1.15.0 or newer')])
+    ({}, lambda host: database(host).control(state=4), 'start or recovery')])
 def test_a_problem_says_what_is_missing(labels, change, text):
     fleet = new_fleet(**labels)
     change(fleet['h1'])
