@@ -1286,6 +1286,10 @@ releases:
   2.0.0:
     changes:
       breaking_changes:
+        - A failover puts differing files of the project's folder aside, where it
+          used to wait.
+        - A move or drain is refused while a volume of the project has content and
+          no container. Run ``docker compose create SERVICE``, or remove the volume.
         - A repository that a host has created before 1.12 splits large files differently,
           so its data takes room of its own outside the fleet.
         - After an upgrade from before 1.13, notifications report each open problem
@@ -1301,6 +1305,10 @@ releases:
           after the upgrade.
         - The controller needs ansible-core 2.22, and so Python 3.13 or newer. Run
           ``pipx install --force 'ansible-core>=2.22'``. Hosts keep their Python.
+        - The file ``.env`` follows its application. A differing one on the new host
+          is renamed to ``..env.ringfleet-ID``, and ``ringfleet compose`` refuses
+          an older one. ``RINGFLEET_OVERWRITE=1`` overrules that. Set variables that
+          must differ between hosts in their shells instead.
         - The hosts get newer Python packages. With ``ringfleet_wheels``, download
           those that the playbook names.
         - Versions before 1.9 wrote a host's keys to its system log, in lines of ``ansible-ringfleet.core.host_state``.
@@ -1315,19 +1323,45 @@ releases:
           its version, and reports it if that fails.
         - A failed deployment reports it if the containers that Compose has only created
           cannot be kept stopped.
+        - A failover of a version that cannot start ends after five minutes, so that
+          a rollback is possible.
+        - A failover or rollback no longer runs a finished job again.
+        - A first write to a mounted folder that a failover has left behind is reported,
+          and its containers stay.
         - A removed service no longer counts as missing because another key of the
           Compose file, such as a volume, has its name.
+        - A rollback and the automatic rollback no longer replace containers at the
+          same time.
+        - A rollback refuses if it would leave the large mounted code of the newer
+          version.
+        - A twin that Compose creates after the end of its deployment is removed.
         - After a full disk, the watcher writes its records of deployments and versions
           again without waiting for the next change.
+        - An application stays down if its host fails or reboots right after ``docker
+          compose down``.
+        - Each of several ``ringfleet compose`` commands keeps the application on
+          its host.
+        - '``ringfleet compose up`` fails if the application has failed over meanwhile.'
       major_changes:
+        - A failover starts the version that was deployed last, or waits and says
+          for what. It no longer opens a closed port again, starts data that a restore
+          has replaced, or starts a former version on a migrated log. ``ringfleet
+          status --wait`` succeeds only when a failover would start what you have
+          deployed.
         - upgrade - switches the whole fleet after open deployments and restores have
           ended, and waits until streamed logs have caught up. It can be interrupted
           at any step and run again. Meanwhile ``ringfleet status`` has the problem
           ``upgrade-open``.
       minor_changes:
+        - Backup hosts get the images of a new version within seconds.
         - Compose files are read with PyYAML, so anchors, merge keys and flow style
           count. ``ringfleet why`` names a Compose file that is not valid YAML, and
           the fleet assumes that it still has all services.
+        - The last copy before each deployment becomes a restore point, also if the
+          version stays the same or its twin fails.
+        - '``ringfleet compose run`` with a version that is not deployed yet keeps
+          the present data as a point, which ``rollback --with-data`` takes.'
+        - '``rollback`` and ``restore`` work while the application''s host is down.'
         - host_info - returns the ``protocol`` of the fleet.
         - upgrade - also works for fleets of one or two hosts.
         - workload_check - warns if the Python of the host lacks PyYAML, because it
@@ -1335,7 +1369,7 @@ releases:
       release_summary: A fleet runs one version. The playbook ``upgrade`` tries the
         new program on each host, switches all hosts within seconds, and takes them
         back if a new watcher does not come up. It upgrades fleets of all earlier
-        releases directly.
+        releases directly. A failover no longer undoes a deployment or a restore.
       removed_features:
         - The former module names ``broadcast_info``, ``container``, ``container_hold``
           and ``container_info`` are gone, with the former keys of their results.
@@ -1344,6 +1378,7 @@ releases:
       - one-version-debt.yml
       - one-version.yml
       - plumbing.yml
+      - record.yml
     modules:
       - description: Run a step of an upgrade
         name: upgrade_step
@@ -1353,4 +1388,4 @@ releases:
         - description: Decide what an upgrade may do
           name: upgrade_plan
           namespace: null
-    release_date: '2027-01-06'
+    release_date: '2027-01-07'

@@ -53,7 +53,16 @@ class WorkloadRow(FromDict):
     stopped: tuple = ()
     # Names of the containers that stay down because they have failed, and not because somebody has stopped them.
     failed: tuple = ()
+    # Names of those that have ended by themselves, and that no policy restarts (workloads/idle.py).
+    finished: tuple = ()
     ports: tuple = ()
+    # See cluster/record.py.
+    revision: int = 0
+    data_since: int = 0
+    change: str = ''
+    # {command that keeps it on its host: [why, until when]}, and the one of them that has begun the last deployment (cluster/locks/lock.py).
+    holders: dict = field(default_factory=dict)
+    deployer: str = ''
     nonce: str = ''
 
 
@@ -136,6 +145,8 @@ class HostLoad(FromDict):
     ahead_of_files: tuple = ()
     # See failover.copy_delay.boot_wait_until.
     boot_wait_until: int = 0
+    # Changes with the specifications of its workloads, so that its backups read their rows at once.
+    versions: int = 0
 
     @property
     def cpu_free(self):

@@ -131,6 +131,15 @@ def test_a_failed_start_leaves_its_error_in_the_state_of_the_container(bench):
     assert failed_start(bench.engine.inspect(ident)) == state['Error'] != ''
 
 
+def test_volumes_are_found_by_a_label(bench):
+    engine, name = bench.engine, bench.name
+    engine.create_volume({'Name': name, 'Driver': 'local', 'DriverOpts': {}, 'Labels': {'project': name}})
+    try:
+        assert (engine.volume_names('project', name), engine.volume_names('project', name + '-other')) == ([name], [])
+    finally:
+        engine.remove_volume(name)
+
+
 @pytest.mark.lab
 @pytest.mark.parametrize('bench', ['docker', 'newest'], indirect=True)
 def test_a_failed_mount_does_not_show_the_password_of_its_volume(bench):

@@ -57,6 +57,7 @@ KEYS = {
     "module_utils/cluster/standby_copies.py": "_KEY",
     "module_utils/data/history/timeline.py": "COMPOSE_FILE",
     "module_utils/data/history/timelines.py": "_KEY",
+    "module_utils/migrations/copies.py": "_KEY",
     "module_utils/migrations/records.py": "_ANONYMOUS",
     "module_utils/data/ledger.py": "_KEY",
     "module_utils/data/standby/controller.py": "_COMPARED",

@@ -16,7 +16,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.disk impo
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.source_digest import IGNORED
 from ansible_collections.ringfleet.core.plugins.module_utils.names import ASIDE
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.moved_note import is_note
-from ansible_collections.ringfleet.core.plugins.module_utils.workloads.file_versions import PERSONAL, after_unpacking, counted, hidden, is_below, is_settings
+from ansible_collections.ringfleet.core.plugins.module_utils.workloads.file_versions import PERSONAL, after_unpacking, counted, hidden, is_below
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import FILE, FOLDER, LARGE, LIMIT, MISSING
 
 _NS = 10 ** 6
@@ -284,10 +284,12 @@ class FakeHostFiles:
     def pack(self, paths):
         return zlib.compress(json.dumps({path: {each: self.content[each] for each in self._below(path)} for path in paths}, sort_keys=True).encode())
 
+    def differing(self, archive):
+        return [path for files in json.loads(zlib.decompress(archive)).values() for path, text in files.items()
+                if self._is_users(path, text) and '/.git/' not in path]
+
     def conflicts(self, archive, needed=None, spare=()):
-        packed = json.loads(zlib.decompress(archive))
-        return counted([path for files in packed.values() for path, text in files.items()
-                        if self._is_users(path, text) and not is_settings(path) and '/.git/' not in path and not is_below(path, spare)], packed, needed)
+        return counted([path for path in self.differing(archive) if not is_below(path, spare)], json.loads(zlib.decompress(archive)), needed)
 
     def _is_users(self, path, text, personal=()):
         """Whether a user has changed a file since it was packed or unpacked here."""

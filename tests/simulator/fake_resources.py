@@ -110,6 +110,9 @@ class FakeResources:
     def remove_network(self, name):
         self.nets.pop(name, None)
 
+    def volume_names(self, key, value):
+        return sorted(name for name, each in self.volumes.items() if each['Labels'].get(key) == value)
+
     def volume(self, name):
         if name not in self.volumes:
             raise NoSuchVolume('get %s: no such volume' % name)

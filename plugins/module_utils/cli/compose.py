@@ -31,6 +31,8 @@ from ..model import HostRow
 from ..names import replica_name
 from ..rpc.client import Client, person
 from ..rpc.deployment import ALWAYS
+from ..rpc.operation_record import BACKUP, Operation
+from ..rpc.operations import wait
 from .child import execute
 from .compose_project import COMPOSE, Project, missing, project_of
 from .compose_replicas import AllReplicas, concerns_all
@@ -108,6 +110,8 @@ def _become(
         with contextlib.suppress(RingfleetError):
             client.poll(bool, 'compose.admit', timeout_s=_PAUSE_S, patience_s=_POLL_S,
                         host=place['host'], name=project.name)
+    if words.command == 'run' and place.get('is_exclusive') and place.get('is_watched'):
+        _before_run(client, arguments, project, place['host'], environment)
     if words.command in ('exec', 'run'):
         start = arguments.words[:len(arguments.words) - len(words.arguments)]
         options = exec_options(client, place['host'], project.name)
@@ -136,6 +140,24 @@ def _deploy(client: Client, arguments: Namespace, project: Project, place: dict[
     run([each for each in arguments.words if each not in COPY_OPTIONS], environment)
 
 
+def _before_run(client: Client, arguments: Namespace, project: Project, host: str,
+                environment: Mapping[str, str]) -> None:
+    """A run with a version that is not deployed yet may migrate the data."""
+    words = split(arguments.words)
+    docker = Docker(words, project.folder, environment)
+    if project.config and not words.is_dry_run and (
+            '--build' in words.arguments or changes.is_pending(docker, project.config)):
+        try:
+            begun = client.call('compose.before_run', host=host, name=project.name)
+            note = wait(client, Operation(begun['id'], BACKUP, project.name, host), bool,
+                        _SEND_S).message
+        except RingfleetError as exc:
+            note = '%s gets no fresh copy: %s.' % (project.name, exc.message)
+        if note:
+            arguments.say(note)
+    docker.rewind()
+
+
 def _environment(link: dict[str, str]) -> Mapping[str, str]:
     """The environment for Compose. :param link: the result of ``_connect``."""
     kept = {name: value for name, value in os.environ.items() if name not in _OTHER_ENGINE}
@@ -156,7 +178,7 @@ def _locks(words: Words) -> bool:
 
 
 class _Lock:
-    """Keeps a project on its host. If somebody else has locked it, their lock does that."""
+    """Keeps a project on its host."""
 
     def __init__(self, client: Client, name: str, command: str) -> None:
         self._client = client
@@ -169,11 +191,10 @@ class _Lock:
         """Take or extend it, if that is possible now."""
         self.is_wanted = True
         try:
-            self._client.call(
-                'lock.take', name=self._name, by=self.by, reason=self._reason, for_s=_LOCK_S
-            )
+            self._client.call('lock.take', name=self._name, by=self.by, reason=self._reason,
+                              for_s=_LOCK_S, is_shared=True)
         except (LockRefused, UnknownWorkload):
-            # Another lock, a move, or a project that no host has. The caller looks.
+            # A move, or a project that no host has. The caller looks.
             return
 
     def renew(self) -> None:
@@ -265,6 +286,7 @@ def _prepare(
         named=list(project.files),
         used=list(project.mounted),
         check=words.is_dry_run,
+        overwrites=os.environ.get('RINGFLEET_OVERWRITE') == '1',
     )
     return sent
 

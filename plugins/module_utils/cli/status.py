@@ -20,13 +20,15 @@ _SHOWN = 3
 
 def status(client: Client, arguments: Namespace) -> tuple[dict[str, Any], str, bool]:
     """Show what is wrong, and whether the fleet can lose another host."""
-    deadline = time.monotonic() + arguments.wait
+    deadline, was_well = time.monotonic() + arguments.wait, False
     while True:
         answer = client.call('fleet.status', accept=arguments.accept)
         # People wait before they take a host away, so the copies must be complete.
         is_well = not answer['problems'] and not (arguments.wait and answer.get('under_way'))
-        if is_well or time.monotonic() >= deadline:
+        # Twice, because a watcher needs a moment to notice a deployment with plain Docker.
+        if is_well and was_well or time.monotonic() >= deadline:
             break
+        was_well = is_well
         time.sleep(_POLL_S)
     lines = [answer['headline'], answer['summary'], *_lines(answer), answer['remedy'],
              *('UNDER WAY: %s' % each['text'] for each in answer.get('under_way', ())),

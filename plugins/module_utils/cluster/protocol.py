@@ -4,7 +4,7 @@
 """The one check of a version: whether the fleet has the protocol of this watcher.
 
 Otherwise an upgrade is open, and the watcher stands by: it keeps its heartbeats and its lease
-alive, restarts what its rows name, and decides nothing else.
+alive, cares for its own containers, and decides nothing about other hosts.
 """
 
 from __future__ import annotations

@@ -4,6 +4,7 @@
 """The result of a pass of the reconciler (runner/reconcile/controller.py): this host's managed workloads, and the rows of the fleet."""
 from __future__ import annotations
 
+import zlib
 from dataclasses import dataclass, field
 
 from ..lib.problems import kinds
@@ -11,6 +12,7 @@ from ..lib.problems.problem import Problem
 from .workload_status import OURS
 from ..engine.labels import check_protection, contradiction, is_managed, unknown
 from ..errors import LabelError
+from ..model import RUNNING
 from ..names import LABEL_MANAGED, LABEL_MOVE, has_leftover_name, is_one_off
 
 
@@ -89,6 +91,10 @@ class Snapshot:
     lacks_data: dict = field(default_factory=dict)
     # The workloads whose label ringfleet.standby.failover does not count.
     refused_modes: frozenset = frozenset()
+
+    def versions_of(self, host):
+        """HostLoad.versions of a host."""
+        return zlib.crc32(' '.join(sorted(row.spec_hash for row in self.rows.values() if row.owner == host and row.desired_state == RUNNING)).encode())
 
 
 def inspected_in(before, inspector, managed, statuses, rows):

@@ -14,11 +14,10 @@ from ..names import WITNESS
 from ..store.retry import tried
 from ..store.values import change_value, value_at, value_in
 from .host_states import DOWN, LEFT
+from .record import may_have_migrated
 from .streams import Stream
 
 _KEY = 'copies of '
-# The last report of a workload, by which the age of a copy counts, may be this much older than the copy.
-_MARGIN_S = 60
 # StandbyCopies.max_age_s after "ringfleet use-copy", with which every copy counts.
 ANY_AGE_S = 100 * 365 * 86400
 
@@ -30,8 +29,8 @@ class StandbyCopy(FromDict):
     ``number``: newer copies have higher numbers. ``slot``: 0 or 1, the folder with the copy. ``instance`` and ``spec_hash``: of the workload when it was
     copied, at the wall-clock millisecond ``taken_at`` of its host. ``size``: bytes. ``pause_ms``: how long the workload was paused for it. ``lineage``:
     the identity of the data, '' if an older version made the copy. ``seals``: its history. ``generation``: its number, or 0 (data/entries.py).
-    ``is_superseded``: a person has accepted other data since. ``is_changed``: somebody has changed the copy itself. ``deployment``: a hash of the images,
-    commands, variables and data of the workload, '' if an older version made the copy. ``is_asked``: a person wants it to become a restore point.
+    ``is_superseded``: a person has accepted other data since. ``is_changed``: somebody has changed the copy itself. ``revision``: that of the WorkloadRow.
+    ``is_asked``: a person wants it to become a restore point. ``kept_for``: Point.why if it becomes one as the last copy before a change.
     ``stretched_s``: seconds until the next copy if its pause was too long for the period in the label, otherwise 0.
     ``host_names``: {container: the default host name with which it wrote this data}. ``idle``: the containers that stay stopped when it is restored,
     None if an older version made the copy.
@@ -47,7 +46,8 @@ class StandbyCopy(FromDict):
     seals: tuple = ()
     is_superseded: bool = False
     is_changed: bool = False
-    deployment: str = ''
+    revision: int = 0
+    kept_for: str = ''
     generation: int = 0
     is_asked: bool = False
     stretched_s: int = 0
@@ -55,8 +55,6 @@ class StandbyCopy(FromDict):
     # As data.history.points.Point.position.
     position: dict = field(default_factory=dict)
     idle: tuple | None = None
-    # The true ``taken_at`` of a superseded copy, which counts as older than it is; otherwise 0.
-    made_at: int = 0
     # The Streams that continue it, one for each database.
     streams: tuple = ()
     # {container: the wall-clock millisecond up to which the copy has its writes} of programs that save seldom (data/standby/redis.py).
@@ -74,11 +72,6 @@ class StandbyCopy(FromDict):
         return super().from_dict(dict(data, streams=[Stream.from_dict(each) for each in data.get('streams') or ()]))
 
     @property
-    def copied_at(self):
-        """When the data was copied, in wall-clock milliseconds, even if the copy is superseded."""
-        return self.made_at or self.taken_at
-
-    @property
     def replay_loss(self):
         """What a start would lose after a failed replay; '' if none has failed, or a person has accepted that."""
         return '' if self.may_lack_log else self.replay_failure
@@ -93,20 +86,12 @@ class StandbyCopy(FromDict):
 class StandbyCopies(FromDict):
     """``hosts``: {host: StandbyCopy}. ``max_age_s``: a failover does not use older copies. ``size``: bytes that the next copy will need.
 
-    ``deployment``: the current StandbyCopy.deployment. A copy starts with its own specification, so an older copy would undo a deployment.
     ``forced_at``: LoadReport.sampled_at of the last report of the workload before "ringfleet use-copy".
     """
     hosts: dict = field(default_factory=dict)
     max_age_s: int = 0
     size: int = 0
-    deployment: str = ''
     forced_at: int = 0
-    # The step of the timeline at which the present version began. The last copy before it becomes a restore point.
-    active_since: int = 0
-    # The generations of the copies that were the newest when ``active_since`` changed.
-    before_deployment: tuple = ()
-    # The generation of a copy that becomes one because no other may follow.
-    ended: int = 0
     # The mode that the owner has chosen, '' for the default. Read it with engine.failover_label.mode_in_force.
     failover: str = ''
 
@@ -141,7 +126,7 @@ class StandbyCopies(FromDict):
 
     def overrides(self, report):
         """Whether "ringfleet use-copy" was run after this LoadReport. A pinned workload may get no new copy, which would end ``is_forced``."""
-        return self.is_forced and report is not None and report.sampled_at == self.forced_at
+        return self.is_forced and report is not None and report.sampled_at <= self.forced_at
 
     def is_manual(self, row):
         """Whether there are copies, and only "ringfleet use-copy" starts one. :param row: the WorkloadRow."""
@@ -165,11 +150,14 @@ class StandbyCopies(FromDict):
         """The same after the replay onto a StandbyCopy on a host has failed."""
         now = self.hosts.get(host)
         is_same = now is not None and now.number == copy.number
-        text = '%s. Without the log, the copy lacks all that was written after %s' % (failure.rstrip('.'), time_of(copy.copied_at))
+        text = '%s. Without the log, the copy lacks all that was written after %s' % (failure.rstrip('.'), time_of(copy.taken_at))
         return replace(self, hosts={**self.hosts, host: replace(now, replay_failure=text, may_lack_log=False)}) if is_same else self
 
-    def flaw(self, copy):
-        """Why a StandbyCopy of any age needs "ringfleet use-copy", or ''."""
+    def flaw(self, row, copy, ran_until):
+        """Why no failover starts a StandbyCopy, or ''. The only place that decides it.
+
+        :param row: the WorkloadRow. :param ran_until: the last wall-clock millisecond at which the workload may have written.
+        """
         if copy.replay_loss:
             return copy.replay_loss
         if any(each.replay_loss and _precedes(copy, each) for each in self.hosts.values()):
@@ -180,67 +168,60 @@ class StandbyCopies(FromDict):
             return 'somebody has changed it'
         if copy.is_superseded:
             return 'the data was restored or replaced since'
-        return 'it was made before the last deployment' if copy.deployment and self.deployment not in ('', copy.deployment) else ''
+        if copy.revision < row.data_since:
+            return 'it was made before the last deployment or restore'
+        if copy.streams and may_have_migrated(row):
+            return 'a deployment is open, so the log may have what the next version has written'
+        age_s = (ran_until - copy.taken_at) / 1000
+        return 'it is %d min old, and ringfleet.standby.max_age allows %d min' % (age_s // 60, self.max_age_s // 60) if age_s > self.max_age_s else ''
 
     def aged(self, seconds):
         """The same copies, taken so many seconds earlier."""
         return replace(self, hosts={host: replace(each, taken_at=each.taken_at - round(seconds * 1000)) for host, each in self.hosts.items()})
 
-    def deployed(self, active_since):
-        """The same copies after a version has begun at a step of the timeline."""
-        present = {each.generation for each in self.hosts.values() if each.generation}
-        last = present.intersection((*self.before_deployment, max(present, default=0)))
-        return replace(self, active_since=active_since, before_deployment=tuple(sorted(last)))
-
-    def superseded(self):
-        """The same copies after a person has accepted other data. They also count as too old, which hosts with older versions understand."""
-        aged = self.aged(self.max_age_s + _MARGIN_S).hosts
-        return replace(self, hosts={host: each if each.is_superseded else replace(aged[host], is_superseded=True, made_at=each.taken_at)
+    def kept(self, why):
+        """The same copies, of which the newest become a restore point. :param why: Point.why."""
+        last = max((each.generation for each in self.hosts.values()), default=0)
+        return replace(self, hosts={host: replace(each, kept_for=each.kept_for or why) if each.generation == last else each
                                     for host, each in self.hosts.items()})
 
-    def usable(self, rows, report):
+    def superseded(self):
+        """The same copies after a person has accepted other data."""
+        return replace(self, hosts={host: replace(each, is_superseded=True) for host, each in self.hosts.items()})
+
+    def usable(self, row, hosts, report):
         """{host: StandbyCopy} of the copies with which a failover can start, newest first.
 
-        :param rows: the HostRows of the fleet. :param report: the last LoadReport of the workload, or None.
+        :param row: the WorkloadRow. :param hosts: the HostRows of the fleet. :param report: as failover.unreported.with_obstacles returns it.
         """
-        up = {row.host for row in rows if row.state not in (DOWN, LEFT) and WITNESS not in row.facts}
+        up = {each.host for each in hosts if each.state not in (DOWN, LEFT) and WITNESS not in each.facts}
         found = {host: each for host, each in sorted(self.hosts.items(), key=lambda item: (item[1].is_changed, -item[1].number))
-                 if host in up and _age_s(each, report) <= self.max_age_s and not self.flaw(each)}
+                 if host in up and not self.flaw(row, each, report.sampled_at if report else row.moved_at)}
         # The person has accepted the loss of the newer copy's log, and no more.
         return {host: each for host, each in found.items() if not any(other.may_lack_log and _precedes(each, other) for other in found.values())}
 
-    def why_unusable(self, rows, data, report):
-        """Why a failover of the workload has to wait for its host, or ''. Arguments as in ``usable``.
-
-        :param data: texts about data that only the host has; empty for a workload without data.
-        """
-        if not data or self.usable(rows, report):
+    def why_unusable(self, row, hosts, report):
+        """Why a failover of the workload has to wait for its host, or ''. Arguments as in ``usable``."""
+        if not report.data or self.usable(row, hosts, report):
             return ''
         if not self.hosts:
-            return '; '.join(data)
+            return '; '.join(report.data)
         if self.replay_loss:
             return 'its replay has failed. %s (to try again, and otherwise start the plain copy: ringfleet use-copy)' % self.replay_loss
-        newest = self.newest
-        if newest.is_superseded and not self.is_forced:
-            return 'its data was restored or replaced, and has not been copied since (to start the former data: ringfleet use-copy)'
-        flaw = self.flaw(newest)
-        if flaw:
+        if flaw := self.flaw(row, self.newest, report.sampled_at):
             return 'the newest copy of its data does not count: %s (to start it anyway: ringfleet use-copy)' % flaw
-        if _age_s(newest, report) <= self.max_age_s:
-            has_witness = any(row.host in self.hosts and WITNESS in row.facts for row in rows)
-            return 'the hosts with copies of its data are down%s: %s' % (' or witnesses' if has_witness else '', ', '.join(sorted(self.hosts)))
-        return 'the newest copy of its data is %d min old, and ringfleet.standby.max_age allows %d min (to start it anyway: ringfleet use-copy)' % (
-            _age_s(newest, report) // 60, self.max_age_s // 60)
+        has_witness = any(each.host in self.hosts and WITNESS in each.facts for each in hosts)
+        return 'the hosts with copies of its data are down%s: %s' % (' or witnesses' if has_witness else '', ', '.join(sorted(self.hosts)))
+
+
+def starts_with(row, copy):
+    """The hash of the specification with which a failover starts a StandbyCopy, or None. Only "ringfleet use-copy" starts a former one."""
+    return copy.spec_hash if copy is not None and copy.revision < row.data_since else row.spec_hash
 
 
 def _precedes(copy, other):
     """Whether a copy is older than another, and its log cannot reach that one."""
     return copy.number < other.number and [each.id for each in copy.streams] != [each.id for each in other.streams]
-
-
-def _age_s(copy, report):
-    """How much older a copy is than the last report of its workload, in seconds. Both times are of the same clock."""
-    return max(0, report.sampled_at - copy.taken_at) // 1000 if report is not None else 0
 
 
 def copies_of(store, name):
@@ -254,11 +235,14 @@ def all_copies(store):
     return {name: each for name, each in found.items() if each.hosts}
 
 
-def end_copies(store, name):
-    """Let the newest copy of a workload become a restore point."""
-    copies = copies_of(store, name)
-    if copies.hosts and copies.ended != copies.newest.generation:
-        change_copies(store, name, lambda found: replace(found, ended=copies.newest.generation))
+def keep_newest(store, name, why, is_due=bool):
+    """Let the newest copy of a workload become a restore point. :param why: Point.why. :param is_due: is called with that StandbyCopy."""
+    def change(copies):
+        return copies.kept(why) if copies.hosts and is_due(copies.newest) else copies
+
+    found = copies_of(store, name)
+    if change(found) != found:
+        change_copies(store, name, change)
 
 
 def change_copies(store, name, change):

@@ -29,7 +29,8 @@ def taken_over(row, here, me):
     """The WorkloadRow with ``here``, a container on host ``me``, as its new version."""
     again = row.owner == me
     mark = '%s%d-%s' % (_MARK, row.epoch + 1, here.instance[:12]) if here.exclusive else ''
-    return WorkloadRow(name=row.name, owner=me, epoch=row.epoch + 1, instance=here.instance, spec_hash=here.spec_hash,
+    return WorkloadRow(name=row.name, owner=me, epoch=row.epoch + 1, revision=row.revision + 1, data_since=row.revision + 1,
+                       instance=here.instance, spec_hash=here.spec_hash,
                        image=here.image, desired_state=RUNNING,
                        move=mark, move_to=me if mark else '', previous=row.previous if again else row.owner, priority=here.priority,
                        exclusive=here.exclusive, nonce=row.nonce)

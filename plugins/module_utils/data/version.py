@@ -18,19 +18,20 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from ..cluster.record import chosen_labels
 from ..cluster.spec_store import Spec
-from ..engine.create_request import ports_of
 from ..lib.compose_file import ComposeFile, parse
 from ..lib.files.archive import Content
-from ..names import LABEL_CONFIG_HASH, LABEL_SERVICE, application_of
+from ..names import LABEL_SERVICE, application_of
 from ..store.encryption import spec_hash
+from ..workloads.configuration import CODE
 from ..workloads.data import VOLUME, data_in
 from ..workloads.file_versions import is_below, repository_of
 from ..workloads.mounts import ANONYMOUS, compose_files, is_wide, working_dir
 
 # The kinds of parts, in the order in which people read them.
-KINDS = CONTAINER, IMAGE, VARIABLE, LABEL, OPTION, FILE, COMPOSE_FILE = (
-    'container', 'image', 'variable', 'label', 'option', 'file', 'Compose file')
+KINDS = CONTAINER, IMAGE, VARIABLE, LABEL, OPTION, FILE, COMPOSE_FILE, FOLDER = (
+    'container', 'image', 'variable', 'label', 'option', 'file', 'Compose file', 'folder')
 # Docker, the host or the fleet sets these, so they differ between containers of one version.
 # Compose's own hash shows if a person has changed one.
 _NOT_CHOSEN = frozenset((
@@ -92,6 +93,7 @@ def version_of(spec: Spec, packed: Mapping[str, Content], foreign: Collection[st
     data = (*(each.path for each in data_in(spec.request) if each.kind != VOLUME), *foreign)
     parts = {part: value for each in spec.request['containers']
              for part, value in _of_container(each, spec)}
+    parts.update((Part(FOLDER, path), each) for path, each in spec.request.get(CODE, {}).items())
     mounted = {found for path in mounted_by(spec) for found in _way_to(path, packed)}
     for_compose, declarations = _for_compose(spec, packed)
     is_own, keys = _own_files(spec), set()
@@ -122,7 +124,8 @@ def absent_from(old: Version, new: Version) -> set[str]:
 def differences(old: Version, new: Version) -> list[Part]:
     """The Parts that differ. A container that only one of them has is a single Part."""
     found = {part for part in {*old.parts, *new.parts}
-             if old.parts.get(part) != new.parts.get(part)}
+             if old.parts.get(part) != new.parts.get(part)
+             if part.kind != FOLDER or part in old.parts and part in new.parts}
     whole = {part.name for part in found if part.kind == CONTAINER}
     if absent := absent_from(old, new):
         found = {part for part in found if part.kind != CONTAINER or part.name not in absent
@@ -142,39 +145,6 @@ def mounted_by(spec: Spec) -> set[str]:
     return {posixpath.normpath(path) for path in found if path.startswith('/')}
 
 
-def release_of(key: bytes, spec: Spec) -> str:
-    """A digest of the version without its files, and without options that a host may drop. It
-    recognises containers that the fleet has created. Stored points have it, so it cannot change.
-    """
-    containers = {
-        each['name']: [ports_of(each), sorted(each['config']['HostConfig'].get('Binds') or ()),
-                       *_program(each['config']), sorted(_labels(each['config']).items())]
-        for each in spec.request['containers']}
-    return str(spec_hash(key, {'containers': containers, 'images': _layers(spec)}))[:16]
-
-
-def digest_for_failover(key: bytes, spec: Spec) -> str:
-    """A digest of that part of the version which decides whether an older standby copy may start.
-    A new file or label must not keep an application down.
-    """
-    containers = {each['name']: _program(each['config']) for each in spec.request['containers']}
-    return str(spec_hash(key, {'containers': containers, 'images': _layers(spec),
-                               'data': sorted(map(str, data_in(spec.request)))}))
-
-
-def _layers(spec: Spec) -> list[list[str]]:
-    return sorted(list(each.layers) for each in spec.images.values())
-
-
-def _program(config: Mapping[str, Any]) -> list[object]:
-    return [sorted(config.get('Env') or ()), config.get('Entrypoint'), config.get('Cmd')]
-
-
-def _labels(config: Mapping[str, Any]) -> dict[str, str]:
-    return {label: value for label, value in (config.get('Labels') or {}).items()
-            if label == LABEL_CONFIG_HASH or not label.startswith('com.docker.compose.')}
-
-
 def _of_container(request: Mapping[str, Any], spec: Spec) -> Iterator[tuple[Part, str]]:
     name, config = request['name'], dict(request['config'])
     options, image = config.pop('HostConfig'), config.pop('Image')
@@ -185,7 +155,7 @@ def _of_container(request: Mapping[str, Any], spec: Spec) -> Iterator[tuple[Part
     for each in config.pop('Env', None) or ():
         # A line without "=" may be the rest of a secret.
         yield Part(VARIABLE, each.partition('=')[0] if '=' in each else '', name), each
-    for label, value in _labels(config).items():
+    for label, value in chosen_labels(config).items():
         yield Part(LABEL, label, name), value
     config.update(Labels=None, Networks=sorted(request.get('networks') or ()),
                   WorkingDir=config.get('WorkingDir', '').rstrip('/'))

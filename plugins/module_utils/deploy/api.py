@@ -47,6 +47,12 @@ class DeploymentApi:
             lambda: self._deployments.begin(name, services_of(services), copy, locked_by),
             name=name, services=services, copy=copy, locked_by=locked_by)
 
+    @method('compose.before_run')
+    def before_run(self, host: str, name: str) -> object:
+        """Begin to keep the present data as a point. Returns the ``id`` of that operation."""
+        return self._on(host, 'compose.before_run', lambda: self._deployments.before_run(name),
+                        name=name)
+
     @method('compose.follow')
     def follow(self, host: str, ident: str, report: str = '') -> object:
         """Returns the command's ``turn``, ``notes`` for the person, the ``operation``, and after a

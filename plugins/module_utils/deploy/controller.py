@@ -11,18 +11,18 @@ from functools import partial
 from typing import Any
 
 from ..engine.create_request import image_name
-from ..engine.interface import Engine, Summary
+from ..engine.interface import Engine, Event, Summary
 from ..engine.labels import is_true
 from ..errors import OperationRefused
 from ..lib.clock import Clock
 from ..lib.notes import Notes
 from ..lib.workers import ForEach, Hurry, Lock
-from ..names import LABEL_EXCLUSIVE, LABEL_STANDBY
+from ..names import LABEL_EXCLUSIVE, LABEL_HELPER, LABEL_STANDBY, TWIN
 from ..network.switch.controller import TrafficSwitch
 from ..operations import runner
 from ..operations.steps import Ending, Steps
 from ..rpc.deployment import ALWAYS, EXIT, HEALTHY, NEVER, WAIT, Service
-from ..rpc.operation_record import DEPLOYMENT, Operation
+from ..rpc.operation_record import BACKUP, DEPLOYMENT, SUPERVISION, Operation
 from . import texts
 from .containers import ServiceContainers, running_ids
 from .deployment import Deployment, Record
@@ -56,8 +56,8 @@ class Deployments:
         self._switch = switch
         # {id: its Deployment, until the traffic is released}
         self._active = Notes()
-        # The ids of the deployments that may have twins.
-        self._unswept = {each.id for each in operations.all() if each.kind == DEPLOYMENT}
+        # Whether there may be twins. Compose may create one after the end of its deployment.
+        self._may_have_twins = True
         operations.on_restart(DEPLOYMENT, self._resume)
 
     def is_free(self, name: str, replaces: bool) -> bool:
@@ -65,6 +65,9 @@ class Deployments:
 
         :param replaces: the command changes containers. One that is only watching gives way to it.
         """
+        first = self._operations.holder(name)
+        if first is not None and first.kind == SUPERVISION:
+            return False
         for each in self._operations.all():
             active = self._active.get(each.id)
             if (each.kind, each.subject) != (DEPLOYMENT, name) or not (each.is_open or active):
@@ -75,21 +78,6 @@ class Deployments:
                     self._operations.cancel(each.id)
             return bool(active and active.ending and not replaces)
         return True
-
-    def check_restore(self, name: str) -> None:
-        """:raises OperationRefused: Compose would overwrite a restore or rollback."""
-        for ident in self._operations.claims((DEPLOYMENT,)):
-            active = self._active.get(ident)
-            if self._operations.get(ident).subject == name and (
-                    not active or active.may_run_compose()):
-                raise OperationRefused('Application %s is being deployed' % name,
-                                       'Wait until Compose has ended, or interrupt that command.')
-
-    def is_watching(self, locked_by: str) -> bool:
-        """Whether a lock is that of a command that only watches. A restore may take it over."""
-        return any(self._operations.get(ident).can_cancel and not each.may_run_compose()
-                   for ident, each in self._active.all().items()
-                   if each.record.locked_by == locked_by)
 
     def begin(self, name: str, services: Mapping[str, Service], copy: str,
               locked_by: str) -> Answer:
@@ -120,12 +108,18 @@ class Deployments:
         deployment = self._new(ident, name, record)
         deployment.notes.extend(texts.announcement(name, services, running, planned, refused))
         try:
-            self._operations.start(Operation(ident, DEPLOYMENT, name), deployment.steps(),
-                                   '%s %s' % (DEPLOYMENT, name), record=record.to_dict())
+            self._operations.start(Operation(ident, DEPLOYMENT, name), deployment.steps(), name,
+                                   record=record.to_dict())
         except OperationRefused:
             return {'is_busy': True}
         self._add(ident, deployment)
         return {'id': ident, 'twins': planned.twins, 'prerequisites': planned.prerequisites}
+
+    def before_run(self, name: str) -> Answer:
+        """The answer of compose.before_run."""
+        operation = Operation(self._new_id(), BACKUP, name)
+        self._operations.start(operation, self._fresh_copy.before_run(name))
+        return {'id': operation.id}
 
     def follow(self, ident: str, report: str) -> Answer:
         """The answer of compose.follow."""
@@ -148,14 +142,24 @@ class Deployments:
         """Direct the traffic, even while a step of its deployment blocks."""
         self._for_each(self._update, sorted(self._active.all()))
 
+    def event(self, event: Event) -> None:
+        """Take note of an engine's event."""
+        if event.labels.get(LABEL_HELPER) == TWIN:
+            self._may_have_twins = True
+
     def sweep(self) -> None:
         """Remove the twins of deployments that have ended early."""
-        ended = {each for each in set(self._unswept)
-                 if not self._operations.get(each).is_open and not self._active.get(each)}
-        if ended:
-            for ident in sorted(ended & self._containers.all_twins().keys()):
-                self._containers.remove_twins(ident)
-            self._unswept -= ended
+        if not self._may_have_twins:
+            return
+        # First, because an event may come meanwhile.
+        self._may_have_twins, found = False, [TWIN]
+        try:
+            found = sorted(self._containers.all_twins())
+            for ident in found:
+                if not self._operations.get(ident).is_open and not self._active.get(ident):
+                    self._containers.remove_twins(ident)
+        finally:
+            self._may_have_twins |= bool(found)
 
     def _update(self, ident: str) -> None:
         handover = self._active.get(ident).handover
@@ -179,7 +183,6 @@ class Deployments:
 
     def _add(self, ident: str, deployment: Deployment) -> None:
         self._active.put(ident, deployment)
-        self._unswept.add(ident)
         self._hurry(TASK)
 
     def _new(self, ident: str, name: str, record: Record) -> Deployment:

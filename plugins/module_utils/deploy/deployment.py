@@ -13,7 +13,7 @@ from typing import Any
 
 from ..engine.health import UNHEALTHY, health_of
 from ..engine.interface import Engine
-from ..errors import EngineError, FilesError, NetworkError, StoreError
+from ..errors import EngineError, FilesError, NetworkError, OperationRefused, StoreError
 from ..from_dict import FromDict
 from ..lib.clock import Clock
 from ..lib.texts import listed
@@ -98,10 +98,6 @@ class Deployment:
         if report and self._report not in protocol.ENDS:
             self._report = report
 
-    def may_run_compose(self) -> bool:
-        """Whether the command may still change containers."""
-        return self._ended_at is None and self._report != protocol.SUCCEEDED
-
     def gives_way(self) -> bool:
         """Whether the next deployment may cancel this one."""
         if self._ended_at is None:
@@ -136,6 +132,7 @@ class Deployment:
             if not self.has_successor:
                 self._supervisor.end_watch(self._name)
             raise
+        self._supervisor.give_way(self._ident)
         with contextlib.suppress(Cancelled):
             yield from self._finish(ending)
         return ending
@@ -151,6 +148,9 @@ class Deployment:
                 yield step
         # Compose gives up at a database whose health check has failed during the pause.
         yield from self._try(self._are_awaited_healthy, _RECOVER_S)
+        opening = partial(self._supervisor.open, self._name, self.record.locked_by)
+        if error := (yield from self._try(opening, _PREPARE_S)):
+            raise OperationRefused('Nothing was deployed: %s' % error, 'Try again.')
         return not self._has_ended()
 
     def _copy_with_note(self) -> Steps[None]:

@@ -6,14 +6,15 @@
 from __future__ import annotations
 
 from ..cluster.last_pass import LastPass
-from ..cluster.standby_copies import copies_of
+from ..cluster.standby_copies import copies_of, keep_newest
 from ..data.history.holds import point_id
-from ..data.history.points import BEFORE_DEPLOYMENT
+from ..data.history.points import BEFORE_DEPLOYMENT, BEFORE_RUN, RUN_MS
 from ..data.standby.controller import StandbyCopier
 from ..data.standby.pause_gate import PauseGate
 from ..engine.history_label import policy_in_force
 from ..engine.labels import standby_s
 from ..errors import HistoryError
+from ..lib.clock import Clock
 from ..lib.workers import Hurry
 from ..model import WorkloadRow
 from ..operations.steps import Progress, Steps
@@ -35,7 +36,10 @@ class FreshCopy:
 
     def __init__(self, *, hurry: Hurry, last_pass: LastPass, pause_gate: PauseGate,
                  present: Present, settings: Settings, standby: StandbyCopier, store: Store,
-                 waiting: Waiting) -> None:
+                 waiting: Waiting, clock: Clock) -> None:
+        self._clock = clock
+        # {application: its revision and the wall-clock millisecond at the last ``before_run``}
+        self._runs: dict[str, tuple[int, int]] = {}
         self._hurry = hurry
         self._last_pass = last_pass
         self._pause_gate = pause_gate
@@ -65,6 +69,22 @@ class FreshCopy:
                                        'the end of a pause')
         return note
 
+    def before_run(self, name: str) -> Steps[str]:
+        """Keep the data from before the first "compose run" with the next version."""
+        row = yield from self._waiting.result(lambda: self._store.read(WorkloadRow, name))
+        revision, at = self._runs.get(name, (-1, 0))
+        if row is None or revision == row.revision and self._clock.wall() < at + RUN_MS:
+            return ''
+        view = self._last_pass.view
+        if not any(each.name == name and standby_s(each.labels) for each in view.managed):
+            return ''
+        yield Progress('copying its data to the backup hosts')
+        obstacle = yield from self._copy(row, False)
+        yield from self._waiting.result(lambda: keep_newest(self._store, name, BEFORE_RUN))
+        self._runs[name] = row.revision, self._clock.wall()
+        return '%s gets no fresh copy: %s.' % (name, obstacle.rstrip('.')) if obstacle else (
+            'The present data of %s is kept for a rollback, as this may migrate it.' % name)
+
     def _take(self, row: WorkloadRow, is_forced: bool, has_history: bool) -> Steps[str]:
         obstacle = yield from self._copy(row, is_forced)
         if obstacle and is_forced:
@@ -76,7 +96,7 @@ class FreshCopy:
             return 'The present data is copied.'
         copies = yield from self._waiting.result(lambda: copies_of(self._store, row.name).hosts)
         newest = max(copies.values(), key=lambda each: each.generation)
-        return 'The present data is copied. If the version changes, it is kept as point %s.' % (
+        return 'The present data is copied. It is kept as point %s.' % (
             point_id(row.name, newest, BEFORE_DEPLOYMENT))
 
     def _copy(self, row: WorkloadRow, is_forced: bool) -> Steps[str]:

@@ -259,6 +259,10 @@ class DockerEngine(Engine):
         with contextlib.suppress(NoSuchNetwork), _translated(NoSuchNetwork):
             self._client.remove_network(name)
 
+    def volume_names(self, key, value):
+        with _translated():
+            return sorted(each['Name'] for each in self._client.volumes({'label': '%s=%s' % (key, value)})['Volumes'] or ())
+
     def volume(self, name):
         with _translated(NoSuchVolume):
             found = self._client.inspect_volume(name)

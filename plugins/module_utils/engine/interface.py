@@ -206,6 +206,10 @@ class Engine(ABC):
         """Remove a network. Does nothing if it does not exist."""
 
     @abstractmethod
+    def volume_names(self, key, value):
+        """The names of the volumes with a label."""
+
+    @abstractmethod
     def volume(self, name):
         """The request that creates a volume like this one: ``{Name, Driver, DriverOpts, Labels}``. :raises NoSuchVolume: it does not exist."""
 

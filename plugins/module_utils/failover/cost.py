@@ -79,7 +79,7 @@ def cost_of(exposure: Exposure, settings: Settings, now: int) -> Cost:
     note = ''
     if exposure.copy is not None:
         # Never 0: copies and logs are asynchronous.
-        lost_s = files_s = max(1, math.ceil((now - exposure.copy.copied_at) / 1000))
+        lost_s = files_s = max(1, math.ceil((now - exposure.copy.taken_at) / 1000))
         if exposure.log_lag_s is not None:
             lost_s = min(lost_s, max(1, math.ceil(exposure.log_lag_s)))
         unsaved = {name: math.ceil((now - at) / 1000)

@@ -97,7 +97,8 @@ class DeadDocker:
         if report is not None and not report.pinned and copies.is_manual(row):
             # With its newest data it loses nothing, so that needs no person.
             return '' if copies.is_forced else str(self._giving_away.why_data_stays(row))
-        if report is None or not report.data or report.pinned or copies.usable(hosts, report):
+        if report is None or not report.data or report.pinned or copies.usable(
+                row, hosts, report):
             return str(pinned(row, report, copies, hosts))
         return str(self._giving_away.why_data_stays(row))
 

@@ -52,7 +52,7 @@ def leaver_of(row, report, host_rows, copies, refused):
     reason = pinned(row, report, copies, others)
     if not reason and row.exclusive and not lease_rules.has_lease(host_rows[row.owner]):
         reason = NO_LEASE % row.owner
-    need = need_of(report, row.name, row.owner, tuple(copies.usable(others, report)) or None)
+    need = need_of(report, row.name, row.owner, tuple(copies.usable(row, others, report)) or None)
     return Leaver(replace(need, refused=refused), row.priority, row.exclusive, reason)
 
 
@@ -95,10 +95,10 @@ class Forecast:
         found = []
         for host in dict.fromkeys(hosts):
             running = [row for row in self._owned.get(host, ()) if row.desired_state == RUNNING]
-            reports[host] = {row.name: with_obstacles(self._store, self._key, row, reports[host].get(row.name), copies.get(row.name, StandbyCopies()))
-                             for row in running}
+            reports[host] = {row.name: with_obstacles(self._store, self._key, row, reports[host].get(row.name), copies.get(row.name, StandbyCopies()),
+                                                      self._heartbeats.heard_at(host)) for row in running}
             leavers = [leaver_of(row, reports[host].get(row.name), self._hosts, copies.get(row.name, StandbyCopies()),
-                                 refusals.against(row.name, self._backups.get(host, ()))) for row in running]
+                                 refusals.for_forecast(row, self._backups.get(host, ()))) for row in running]
             departures, after = rehearsal.of(self._scheduler.origin(host), leavers)
             # For every host of a large fleet the utilisation of all others would be millions of figures.
             shown = rehearsal.before if len(hosts) * len(rehearsal.before) <= _MOST_FIGURES else after
@@ -117,7 +117,7 @@ class Forecast:
         able = {each.host for each in choice.scores if not each.excluded} if choice else ()
         others = _with_copies(row, self._hosts, copies)
         # A failover takes the first usable copy, and "ringfleet use-copy" the newest of all.
-        hosts = [host for host in copies.usable(others, report) if host in able] or sorted(
+        hosts = [host for host in copies.usable(row, others, report) if host in able] or sorted(
             (each.host for each in others), key=lambda host: -copies.hosts[host].number)
         copy = copies.hosts[hosts[0]] if hosts else None
         load, silent_s = self._last_load(row.owner)
@@ -159,12 +159,12 @@ class Forecast:
         """A workload that would stay down."""
         row, reason = self._rows[departure.name], departure.reason
         others = _with_copies(row, self._hosts, copies)
-        kind = obstacle(row, report, copies, bool(copies.usable(others, report)), refusals.is_awaited(row.name))
-        if kind == UNDER_WAY and not any(self._hosts[host].state == NORMAL for host in self._backups.get(row.owner, ()) if host in self._hosts):
+        kind = obstacle(row, report, copies, bool(copies.usable(row, others, report)), refusals.is_awaited(row, self._backups.get(row.owner, ())))
+        if kind == UNDER_WAY and not row.change and not any(self._hosts[host].state == NORMAL for host in self._backups.get(row.owner, ()) if host in self._hosts):
             kind = NO_PLACE
         if report.standby and report.data and not report.pinned and not copies.hosts:
             reason = 'no other host has a copy of its data yet'
-        is_chosen = copies.failover == MANUAL and bool(copies.usable(others, report))
+        is_chosen = copies.failover == MANUAL and bool(copies.usable(row, others, report))
         return {'name': row.name, 'reason': reason, 'stopped': False, 'obstacle': kind, 'accepted': is_chosen}
 
     def _waits(self, host, running):

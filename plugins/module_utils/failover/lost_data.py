@@ -87,7 +87,7 @@ class LostData:
             if not is_due or not self._placing.copies(row).hosts:
                 continue
             copies = self._placing.copies(row)
-            if copies.replay_loss and not copies.usable(self._members.hosts(),
+            if copies.replay_loss and not copies.usable(row, self._members.hosts(),
                                                         self._placing.report(row)):
                 problems.append(Problem(
                     kinds.WRONG_DATA, 'application %s waits. %s' % (row.name, copies.replay_loss),

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from ..cluster.record import may_have_migrated
 from ..cluster.standby_copies import StandbyCopies
 from ..model import LoadReport, WorkloadRow
 
@@ -18,12 +19,14 @@ _BYTES_PER_S = 2 << 20
 def obstacle(row: WorkloadRow, report: LoadReport, copies: StandbyCopies,
              has_usable_copy: bool, awaits_images: bool) -> str:
     """PINNED, NO_PLACE or UNDER_WAY, for an application that no other host could start now."""
+    if may_have_migrated(row):
+        return UNDER_WAY
     if report.pinned or report.data and not (report.standby or copies.hosts):
         return PINNED
     newest = copies.newest
     if report.data and not has_usable_copy:
         is_coming = report.standby and (
-            newest is None or newest.is_superseded or newest.deployment != copies.deployment)
+            newest is None or newest.is_superseded or newest.revision < row.data_since)
     else:
         is_coming = awaits_images
     # A report of former containers is from before the deployment.

@@ -12,6 +12,7 @@ from dataclasses import dataclass, field, replace
 from itertools import product
 
 from ..cluster.detector.detector import FailureDetector
+from ..cluster.detector.heartbeats import Heartbeats
 from ..cluster.leases.failsafe_time import FailsafeTime
 from ..cluster.membership import Membership
 from ..cluster.scheduler.cooldown import DOWN as TRIGGER
@@ -73,7 +74,8 @@ class Rescheduler:
 
     def __init__(self, in_loop=True, *, clock: Clock, decisions: DecisionLog, detector: FailureDetector, early_plans: EarlyPlans, failsafe_time: FailsafeTime,
                  hurry: Hurry, members: Membership, new_id: Callable[[], str], refusals: FleetRefusals, scheduler: ClusterSnapshot, settings: Settings,
-                 store: Store, key: bytes):
+                 store: Store, key: bytes, heartbeats: Heartbeats):
+        self._heartbeats = heartbeats
         self._key = key
         self._clock = clock
         self._decisions = decisions
@@ -121,7 +123,10 @@ class Rescheduler:
         """The last LoadReport of a workload that its failed host shared, or None."""
         found, copies = self._hosts(row.owner)[2].get(row.name), self.copies(row)
         # Without copies there is nothing to choose, and the planner of the move reads the specification anyway.
-        return with_obstacles(self._store, self._key, row, found, copies) if copies.hosts else found
+        if not (copies.hosts or row.change):
+            return found
+        # A living host gives away only what is down.
+        return with_obstacles(self._store, self._key, row, found, copies, 0 if row.owner == self._settings.host else self._heartbeats.heard_at(row.owner))
 
     def copies(self, row):
         """The StandbyCopies of a workload, read once a pass.
@@ -183,7 +188,7 @@ class Rescheduler:
         before = self._asked.get(row.name, _Asked())
         request = request_for(self._settings.host, row.name, row.owner, self._failures.hosts(row.name), why, cause)
         weights, views, reports = self._hosts(row.owner)
-        copies, refused = self.copies(row).usable(self._members.hosts(), self.report(row)), self._refused(row)
+        copies, refused = self.copies(row).usable(row, self._members.hosts(), self.report(row)), self._refused(row)
         now, trusted_at = self._clock.monotonic(), before.trusted_at if before.reason else None
         # The rehearsals may be out of date, for example if one of them hangs. So ask the hosts themselves from time to time.
         trusted = {} if trusted_at is not None and now - trusted_at >= _SELDOM_S else {host: '; '.join(each) for host, each in refused.items()}

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from ..cluster.record import may_have_migrated
 from ..cluster.spec_store import kept_if_any
 from ..cluster.standby_copies import StandbyCopies
 from ..engine.labels import standby_s
@@ -22,15 +23,18 @@ from ..workloads.pinned import is_pinned
 
 
 def with_obstacles(store: Store, key: bytes, row: WorkloadRow, report: LoadReport | None,
-                   copies: StandbyCopies) -> LoadReport:
+                   copies: StandbyCopies, heard_at: int) -> LoadReport:
     """The LoadReport by which to decide a failover. Raises as the store does.
 
     :param key: the fleet's sealing key. :param report: the last one from the host, or None.
+    :param heard_at: when that host has last run, in milliseconds of its own clock.
     """
-    if report is not None and report.inspected and report.instance == row.instance:
+    if report is not None and report.inspected and report.instance == row.instance and (
+            not row.change):
         return report
-    # The age of copies counts up to the report. The application has run at least until its move.
     known = report or LoadReport(row.name, sampled_at=row.moved_at, inspected=False)
+    # The age of copies counts up to the report.
+    known = replace(known, sampled_at=max(known.sampled_at, heard_at))
     try:
         spec = kept_if_any(store, key, row.name, row.spec_hash)
     except SealError as exc:
@@ -38,7 +42,9 @@ def with_obstacles(store: Store, key: bytes, row: WorkloadRow, report: LoadRepor
     if spec is None:
         return known
     # As in the planner, "ringfleet use-copy" overrides a pin.
-    pins = () if copies.is_forced or not is_pinned(spec.request) else ('it is pinned to its host',)
+    pins = ('it is pinned to its host',) * (is_pinned(spec.request) and not copies.is_forced)
+    if spec.request['shared'] and may_have_migrated(row) and not copies.is_forced:
+        pins = ('a deployment is open, so the next version may have written to its storage',)
     return replace(known, data=known.data or bound_to_host(spec.request, row.exclusive),
                    pinned=known.pinned or pins, standby=standby_s(spec.labels) > 0,
                    inspected=True)

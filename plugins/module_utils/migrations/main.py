@@ -19,7 +19,7 @@ from ..ringadmin.main import main
 from ..ringadmin.session import ADMIN, WATCHER, certain, connect
 from ..ringadmin.status import POLL_S, members
 from ..version import PROTOCOL, VERSION
-from . import locks
+from . import copies, locks
 
 # A watcher writes its first heartbeat within this time.
 _HEARTBEAT_S = 15.0
@@ -33,6 +33,7 @@ def settle(config: Config) -> dict[str, bool]:
         rises = known[0] != PROTOCOL
         if rises:
             _wait_for_all(session)
+            copies.stamp_all(session)
             schema.set_number(session, known)
         return {'changed': _drop_shared_role(config, session) or rises}
 

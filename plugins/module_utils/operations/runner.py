@@ -100,6 +100,30 @@ class OperationRunner:
         return {each.operation.id: each.claim for each in self._open()
                 if each.operation.kind in kinds}
 
+    def subjects(self, kinds: Collection[str]) -> set[str]:
+        """What the open operations of some kinds are about."""
+        return {each.operation.subject for each in self._open() if each.operation.kind in kinds}
+
+    def holder(self, claim: str) -> Operation | None:
+        """The open operation with a claim."""
+        return next((each.operation for each in self._open() if each.claim == claim), None)
+
+    def claim(self, ident: str, claim: str) -> None:
+        """Give an open operation another claim, or none with ''. Raises as ``start``."""
+        with self._lock:
+            run = self._runs.get(ident)
+            if run.claim == claim:
+                return
+            self.check_free(claim)
+            run.claim = claim
+        self._changed()
+
+    def check_free(self, claim: str) -> None:
+        """:raises OperationRefused: an operation has this claim."""
+        if first := claim and self.holder(claim):
+            raise OperationRefused('A %s is under way' % first.title,
+                                   'Wait for its end: ringfleet operations --wait %s' % first.id)
+
     def start(self, operation: Operation, steps: Steps[str | Ending], claim: str = '',
               **state: object) -> None:
         """Begin an operation with an id, a kind and a subject.
@@ -107,11 +131,7 @@ class OperationRunner:
         :raises OperationRefused: another one has the same claim.
         """
         with self._lock:
-            for each in self._open():
-                if claim and each.claim == claim:
-                    raise OperationRefused(
-                        'A %s is under way' % each.operation.title,
-                        'Wait for its end: ringfleet operations --wait %s' % each.operation.id)
+            self.check_free(claim)
             for ident in [each.id for each in self.all() if not each.is_open][:-_REMEMBERED]:
                 self._runs.drop(ident)
             operation = operation._replace(host=self._host, began_at=self._clock.wall())

@@ -240,13 +240,12 @@ class Replicas:
         each.seen, each.due = (before.revision, hosts,
                                self._view), self._clock.monotonic() + _CALM_S
         self._route()
-        if self._stands_by():
-            return
         try:
             is_busy = not self._engine_watch.silent_s() and each.agent.run(
                 hosts, lambda found, spec: each.coordinator.placed(found, hosts, spec))
         finally:
-            each.coordinator.run(hosts)
+            if not self._stands_by():
+                each.coordinator.run(hosts)
         each.error = ''
         if is_busy:
             each.due = 0.0

@@ -40,6 +40,7 @@ _NOTICED_S, _STORED_S = 30.0, 3600.0
 # The value of "to" for the newest standby copy.
 COPY = 'copy'
 _WHY = {'hourly': 'automatic', 'manual': 'asked for', 'deployment': 'before a deployment',
+        'run': 'before "compose run" with the next version',
         'other-data': 'before its data was replaced', 'restore': 'before a restore',
         'version': 'deployed', 'removal': 'removed', 'last-copy': 'last copy'}
 
@@ -223,7 +224,10 @@ def effects(found: Answer) -> list[str]:
             'before the deployment' if found['deployed_at'] else 'ago'))
         if found.get('until_ms'):
             lines.append('The log then takes its database to %s.' % found['until_text'])
-        if found.get('has_data', found['exists']):
+        if found.get('lost_host'):
+            lines.append('What it has written since then stays on %s, which is down.'
+                         % found['lost_host'])
+        elif found.get('has_data', found['exists']):
             lines.append('It stops for a moment. Its present data is put aside, and becomes a '
                          'point.' if found['exists'] else
                          'Its present data is put aside, and becomes a point if it is complete.')

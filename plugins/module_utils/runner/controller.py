@@ -51,15 +51,15 @@ _STEADY_S = 10.0
 class Runner:
     """Each application starts in a job of its own, because a start may take long.
 
-    :param record_stop: writes to its row that a container, by name, stays stopped, and whether it
-        has failed.
+    :param record_stop: writes to its row that a container, by name, stays stopped, whether it has
+        failed, and whether it has ended by itself.
     :param is_member: whether this host has registered with the fleet.
     :param deploying: returns the applications that "ringfleet compose" is deploying.
     :param switching: returns those whose containers a restore is replacing.
     """
 
     def __init__(self, host: str, last_pass: LastPass, workloads: Workloads, starter: Starter,
-                 stops: Stops, record_stop: Callable[[Workload, str, bool], None],
+                 stops: Stops, record_stop: Callable[[Workload, str, bool, bool], None],
                  is_member: Callable[[], bool], clock: Clock, jobs: Workers, log: Logger,
                  deploying: Callable[[], Collection[str]] = tuple,
                  switching: Callable[[], Collection[str]] = tuple) -> None:
@@ -215,12 +215,12 @@ class Runner:
             action = decide(row, self._host, down)
             if action is Action.RECORD_STOP and down.awaits_compose:
                 self._log.warning('container %s stays down: Compose has not started it', down.name)
-                self._record_stop(workload, down.name, True)
+                self._record_stop(workload, down.name, True, False)
             elif action is Action.RECORD_STOP:
                 self._log.info('container %s ended with exit code %d, and Docker would not restart '
                                'it either', down.name, down.exit_code)
                 self._workloads.restarts.left_down(each['Id'])
-                self._record_stop(workload, down.name, bool(down.exit_code))
+                self._record_stop(workload, down.name, bool(down.exit_code), True)
             elif action is Action.START and not (may_be_stopping and self._waiting.get(down.name)):
                 due[each['Id']] = down
             elif action is Action.LEAVE:
@@ -267,7 +267,8 @@ class Runner:
                     self._stops.stopper(container, project), is_done, state.get('ExitCode', 0),
                     bool(failed_start(container)),
                     ended is None or self._clock.boottime() - ended >= SETTLED_S,
-                    not self._crashes.ready(ident), self._stops.has_just_ended(container))
+                    not self._crashes.ready(ident), self._stops.has_just_ended(container),
+                    is_alone=not any(each['State']['Status'] in UP for each in project))
 
     def _start(self, workload: Workload, row: WorkloadRow, due: Mapping[str, Down]) -> None:
         crashed = [ident for ident, each in due.items()

@@ -64,11 +64,16 @@ class Down:
     # Compose has created it, and has not started it; and Compose has had the time to do so.
     awaits_compose: bool = False
     is_given_up: bool = False
+    # No other container of its application runs.
+    is_alone: bool = True
 
 
 def is_wanted(row: WorkloadRow, host: str, name: str, state: str) -> bool:
     """Whether a container of an application that ``host`` owns is down against its row."""
     if row.desired_state != RUNNING or name in row.stopped or state not in ('created', 'exited'):
+        return False
+    if row.exclusive and name in row.finished:
+        # It has ended before the lease began.
         return False
     # A move starts its new containers itself, and gives them to Docker when they are healthy.
     return not row.move or row.exclusive and row.move_to == host and state == 'exited'
@@ -83,7 +88,12 @@ def decide(row: WorkloadRow, host: str, down: Down) -> Action:
         return Action.RECORD_STOP if down.is_given_up else Action.WAIT
     if not row.exclusive:
         is_left_down = down.has_failed_start or down.stopper is Stopper.SHUTDOWN
-        return Action.START if is_left_down else Action.LEAVE
+        if is_left_down:
+            return Action.START
+        has_finished = down.state == 'exited' and down.is_settled and (
+            down.stopper is Stopper.ITSELF or down.stopper is Stopper.UNKNOWN and down.is_done)
+        is_news = has_finished and down.name not in row.finished and not down.is_alone
+        return Action.RECORD_STOP if is_news else Action.LEAVE
     if down.stopper is not Stopper.ITSELF:
         is_unclear = down.stopper is Stopper.SHUTDOWN and down.has_just_ended
         return Action.WAIT if down.is_done and is_unclear else Action.START

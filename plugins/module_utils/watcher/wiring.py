@@ -214,7 +214,7 @@ from ..replicas.relocation import Relocation
 from ..replicas.rollback import Rollback
 from ..replicas.sets import Sets
 from ..replicas.versions import VersionStore
-from ..rpc.operation_record import READING_POINTS
+from ..rpc.operation_record import DEPLOYMENT, READING_POINTS
 from ..rpc.peers import PeerRequests
 from ..rpc.registry import Registry
 from ..runner.controller import Runner
@@ -403,7 +403,7 @@ class Watcher:
 
     def _build_cluster(self, outside: Outside) -> None:
         self.last_pass = LastPass(self._wake)
-        self.protocol = FleetProtocol(self.store, self.records, self.last_pass.look_again)
+        self.protocol = FleetProtocol(self.store, self.records, self._protocol_changed)
         self.events = ClusterEvents(
             self.store, self.clock, self.host, self.new_id, self.hints.broadcast)
         self.drains, self.config = Drains(self.store), ClusterConfig(self.store)
@@ -444,7 +444,7 @@ class Watcher:
             self._view, lambda: self.reconciler.missing(), sampler.health, self.clock,
             is_docker_silent=lambda: bool(self.engine_watch.silent_s()),
             explained=lambda: {*self._more_problems(), *self.runner.explained(),
-                               *self.supervisor.deploying()},
+                               *self.operations.subjects((DEPLOYMENT,))},
             missing_reasons=lambda: self.missing.reasons(), ran=lambda ident: self.stops.ran(ident),
             hint=lambda name: self.replacements.hint(name))
         self.lookups = Lookups(
@@ -698,6 +698,7 @@ class Watcher:
                 settings=self.settings, workloads=self.workloads),
             planner=Planner(
                 store=store, report=self.load.report, clock=self.clock, last_pass=self.last_pass,
+                protocol=self.protocol,
                 giving_away=self.giving_away, host=self.host, key=self.key, ledger=self.ledger,
                 members=self.members, new_id=self.new_id, new_lock=self.new_lock,
                 pausing=self.pausing, projects=self.projects, records=self.records,
@@ -792,7 +793,7 @@ class Watcher:
             engine=engine, workloads=workloads, store=self.recent, host_load=self.load.host,
             clock=self.clock, free_disk=self.free_disk, host=self.host, mesh=self.mesh,
             settings=self.settings, shared_networks=self.shared_networks,
-            surroundings=self.surroundings)
+            surroundings=self.surroundings, protocol=self.protocol)
 
     def new_admission(self) -> Admission:
         """An Admission without reservations, which asks Docker each question only once."""
@@ -802,7 +803,7 @@ class Watcher:
 
     def _build_runner(self) -> None:
         look_again = self.last_pass.look_again
-        adoption = Adoption(self.store, self.events, self.host)
+        adoption = Adoption(self.store, self.events, self.host, self.key)
         self.inspector = Inspector(
             self.store, self.workloads, self.clock, self.key, self.new_pool('inspections', 2),
             look_again, self.surroundings, self.ledger, self.recorder, self.host,
@@ -814,12 +815,12 @@ class Watcher:
             self.store, self.workloads, self.clock, adoption, self.inspector, self.start_gate,
             self.takeovers, self.stops, self.ledger, self.host, self.settings.recreate_s,
             self.last_pass, self._more_problems, lambda: self.runner.dependents(),
-            FailoverModes(self.store),
-            self.journal.switching, lambda: self.supervisor.deploying(), self.protocol.stands_by)
+            FailoverModes(self.store), self.operations,
+            self.journal.switching, self.protocol.stands_by)
         self.runner = Runner(
             self.host, self.last_pass, self.workloads, self.starter, self.stops,
             self.reconciler.record_stop, lambda: self.members.registered, self.clock,
-            self.new_pool('starts', 8), self.log, lambda: self.supervisor.deploying(),
+            self.new_pool('starts', 8), self.log, partial(self.operations.subjects, (DEPLOYMENT,)),
             self.journal.switching)
         self.leases = LeaseController(
             self.fencing, clock=self.clock, engine=self.engine, hooks=self.hooks, host=self.host,
@@ -856,7 +857,8 @@ class Watcher:
         listeners = (
             self.leases.event, self.unhealthy.event, self.load.event, self.ledger.observer.event,
             lambda event: self.replicas.event(event), self.migrations.event, self.standby.event,
-            self.duplicates.event, self.recorder.event, self.applications.event)
+            self.duplicates.event, self.recorder.event, self.applications.event,
+            lambda event: self.deployments.event(event))
         self.passes = Passes(
             self.waiting_starts, listeners, are_replicas_starting=self._are_replicas_starting,
             clock=self.clock, config=self.config, engine_events=self.engine_events,
@@ -872,6 +874,7 @@ class Watcher:
                 lambda host: self.rehearsal.number if host == self.host
                 else self._load_of(host).rehearsed))
         self.rehearsal = Rehearsal(
+            load_of=self._load_of,
             creations=self.creations,
             are_replicas_starting=self._are_replicas_starting,
             new_check=lambda specs, creations: Check(
@@ -963,7 +966,8 @@ class Watcher:
             in_loop, clock=self.clock, decisions=self.decisions, detector=self.detector,
             early_plans=self.early_plans, failsafe_time=self.failsafe_time, hurry=self.hurry,
             key=self.key, members=self.members, new_id=self.new_id, refusals=self.refusals,
-            scheduler=self.scheduler, settings=self.settings, store=self.store)
+            scheduler=self.scheduler, settings=self.settings, store=self.store,
+            heartbeats=self.heartbeats)
 
     def new_forecast(self, accept: tuple[str, ...]) -> Forecast:
         """A Forecast from the ring as it is now. Raises as the store does."""
@@ -1041,7 +1045,6 @@ class Watcher:
             announce=self._announce_restore, replayer=self.replayer,
             switch=Switch(
                 is_starting=self.runner.is_starting,
-                is_watching=self._is_watching,
                 accepted=self._restored, folder_of=lambda ident: self.restorer.point_folder(ident),
                 first_start=first_start, places=places, clock=self.clock, engine=self.engine,
                 host=self.host, journal=self.journal, key=self.key, last_pass=self.last_pass,
@@ -1073,8 +1076,7 @@ class Watcher:
             of_replica=partial(rollback.version_on, self.host), workloads=self.workloads)
         self.history = HistoryApi(
             self.new_pool('history of the page', 1), of_replicas=rollback.present,
-            best_host=self.arrivals.best_host, check_restore=self._check_restore,
-            is_watching=self._is_watching, wal_logs=self.wal_logs,
+            best_host=self.arrivals.best_host, wal_logs=self.wal_logs,
             backups=Backups(
                 catalogue=self.catalogue, clock=self.clock, host=self.host, hurry=self.hurry,
                 last_pass=self.last_pass, ledger=self.ledger, new_id=self.new_id,
@@ -1102,7 +1104,7 @@ class Watcher:
             clock=self.clock, engine=self.engine, host=self.host, journal=self.journal,
             lookout=lookout, operations=self.operations, present=self.present,
             standings=self.standings, store=self.store, timelines=self.timelines, way_back=way_back,
-            pause_gate=self.pause_gate)
+            pause_gate=self.pause_gate, last_pass=self.last_pass)
         self.supervisions = Supervisions(
             clock=self.clock, host=self.host,
             last_pass=self.last_pass, lock=self.new_lock(), lookout=lookout, new_id=self.new_id,
@@ -1122,16 +1124,10 @@ class Watcher:
                     clock=self.clock, hurry=self.hurry, new_id=self.new_id, store=self.store),
                 hurry=self.hurry, last_pass=self.last_pass, pause_gate=self.pause_gate,
                 present=self.present, settings=self.settings, standby=self.standby,
-                store=self.store),
+                store=self.store, clock=self.clock),
             clock=self.clock, engine=self.engine, for_each=self.for_each, hurry=self.hurry,
             new_id=self.new_id, new_lock=self.new_lock, operations=self.operations,
             supervisor=self.supervisor, switch=self.traffic_switch)
-
-    def _check_restore(self, name: str) -> None:
-        self.deployments.check_restore(name)
-
-    def _is_watching(self, locked_by: str) -> bool:
-        return self.deployments.is_watching(locked_by)
 
     def _build_commands(self) -> None:
         self.project_files = ProjectFiles(
@@ -1265,6 +1261,7 @@ class Watcher:
             aside(1.0, 'streams', only(self.streamer.run))
             aside(1.0, 'arrived logs', self.stored_logs.flush)
             aside(60.0, 'stored logs', only(self._keep_logs))
+        every(5.0, 'pauses', self.standby.end_pauses)
         every(lambda: self.standby.period_s, 'standby copies', only(self.standby.run))
         every(300.0, 'old standby copies', only(self.standby.clean), self._copying)
         aside(5.0, 'empty starts', self.empty_starts.run)
@@ -1346,7 +1343,8 @@ class Watcher:
             StandbyApi(
                 clock=self.clock, engine=self.engine, host=self.host, last_pass=self.last_pass,
                 ledger=self.ledger, lookups=self.lookups, members=self.members,
-                lost_data=self.giving_away.lost_data, standby=self.standby, store=self.store))
+                lost_data=self.giving_away.lost_data, standby=self.standby, store=self.store,
+                heard_at=self.heartbeats.heard_at))
         register(
             DataApi(
                 self.new_pool('old data', 2), inspect_again=self.inspector.forget, clock=self.clock,
@@ -1448,6 +1446,7 @@ class Watcher:
             self.leases.problems, self.claims.problems, self.shared_networks.problems,
             self.tunnel.problems, self.upkeep.problems, self.standby.changed.problems,
             lambda: self.standby.problems().values(), self.standby.unprotected,
+            self.garbage.problems,
             self.disks.problems, self.rehearsal.creations.problems, self.replicas.problems,
             self.dead_docker.problems, self.power.problems, self.renewed.problems,
             self.virtual_address.problems, self.lost_data.problems, self.log_handover.problems,
@@ -1505,6 +1504,11 @@ class Watcher:
         watch(partial(gauges.of_watcher, self.loop, self.host, self.version))
 
     # -- tasks that only join parts ---------------------------------------------------------------
+
+    def _protocol_changed(self) -> None:
+        # An open connection keeps the forced command of the program that has accepted it.
+        self.transfer.reconnect()
+        self.last_pass.look_again()
 
     def _may_run(self, task: str) -> bool:
         return not self.protocol.stands_by() or standing_by.runs(
@@ -1725,6 +1729,7 @@ class Watcher:
             log_lag_ms=self.streamer.lags_ms(), ahead_of_files=self.streamer.ahead_of_files(),
             states=self.applications.shared_states(), boot_wait_until=self._boot_wait_until,
             rehearsed=self.rehearsal.number or former.rehearsed,
+            versions=self.last_pass.view.versions_of(self.host),
             shared=self.shared_networks.number or former.shared, replicas=self.sets.announced(),
             fence_agent=self.fence_agents.number,
             unreached_ports=self.eligibility.unreached_ports())

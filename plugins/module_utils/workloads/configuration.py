@@ -3,11 +3,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The configuration files in the creation request of a workload.
 
-``files`` is their archive in base64. ``personal`` names those of them that the packing host keeps
-as its own. Only the request of a replica has ``needed``: the paths that it cannot do without.
+``files`` is their archive in base64. Only the request of a replica has ``needed``, the paths that
+it cannot do without, and ``personal``, the files that the packing host keeps as its own.
 ``parents`` has the permissions of the folders above files and data. ``names`` lists the content of
 the folders that are packed only in part, because they hold data or are large. Any of them but
-``files`` may be missing.
+``files`` may be missing. ``code`` has a digest of each folder in the project that containers only
+read, and that is too large to be packed.
 """
 
 from __future__ import annotations
@@ -23,13 +24,14 @@ from typing import Any
 from ..engine.create_request import labels_of, name_of
 from ..engine.layer import ns_of
 from ..errors import FilesError, NoSuchContainer
+from ..lib.clock import Clock
 from ..lib.files.folders import parents
 from ..lib.files.record import Record
 from ..names import COMPOSE_FILES, LABEL_PROJECT, workload_of
 from ..store.encryption import canonical
 from .data import VOLUME, data_in
-from .file_versions import PERSONAL, hidden, is_below, is_settings
-from .host_files import FILE, MISSING
+from .file_versions import PERSONAL, hidden, is_below, is_settings, overlaps
+from .host_files import FILE, FOLDER, MISSING
 from .mounts import (
     WIDE,
     Mounts,
@@ -47,13 +49,16 @@ from .mounts import (
 )
 from .tracking.written import Written
 
+CODE = 'code'
+# Bytes. A larger folder is no code, and counts by its path.
+_LARGEST_CODE = 1 << 30
 # A longer list of one folder would take the room of the files in a request.
 _MOST_NAMES = 1000
 # New logs and backups do not count: each new request pauses a workload for its standby copies.
 _FOR_COMPOSE = re.compile(r'.*\.(env|ya?ml)|\.env\..*')
 _NAME_MAX = 255
 # The keys of a request that change when the folder of its project is gone.
-_OF_FILES = ('files', 'names', 'parents', 'paths', 'personal', 'project')
+_OF_FILES = ('files', 'names', 'parents', 'paths', 'personal', 'project', CODE)
 
 
 class Configuration:
@@ -62,7 +67,10 @@ class Configuration:
     :param host_files: workloads.host_files.HostFiles. :param engine: engine.interface.Engine.
     """
 
-    def __init__(self, host_files: Any, engine: Any, written: Written) -> None:
+    def __init__(self, host_files: Any, engine: Any, written: Written, clock: Clock) -> None:
+        self._clock = clock
+        # {folder with code: (the nanosecond before it was read, its digest)}
+        self._digests: dict[str, tuple[int, str]] = {}
         self._files = host_files
         self._engine = engine
         self._written = written
@@ -119,8 +127,8 @@ class Configuration:
             return
         spared, may_go = self._spared(request), self._may_go(request)
         # The host that has deployed a replica may never have had a file that it lacks.
-        files.unpack(base64.b64decode(request['files']), request.get('personal', ()),
-                     suffix if 'needed' in request else '', spared, may_go)
+        personal, aside = (request.get('personal', ()), suffix) if 'needed' in request else ((), '')
+        files.unpack(base64.b64decode(request['files']), personal, aside, spared, may_go)
         for folder, names in request.get('names', {}).items():
             for path, digest in files.noted([folder]).items():
                 new = hidden(path, suffix)
@@ -129,6 +137,57 @@ class Configuration:
                 if may_go(path) and len(os.fsencode(posixpath.basename(new))) <= _NAME_MAX \
                         and not files.network_storage(path) and files.digest(path) == digest:
                     files.rename(path, new)
+
+    def make_way(self, request: dict[str, Any], suffix: str) -> None:
+        """An application arrives, and its folder must describe it. Put other files aside."""
+        for path in self._outdated(request, True) if request['files'] else ():
+            # In a linked folder, a file has two paths.
+            if self._files.exists(path):
+                self._files.rename(path, self._aside(request, path, suffix))
+
+    def _outdated(self, request: dict[str, Any], is_failover: bool) -> list[str]:
+        """The files that people have changed here, and that give way to those of a request: its
+        ``.env``, and in a failover all of its folder. Never those of another application.
+        """
+        configs = [each['config'] for each in request['containers']]
+        folder = working_dir([{'Config': each} for each in configs])
+        is_all = is_failover and folder and not is_wide(folder)
+        found = [path for path in self._files.differing(base64.b64decode(request['files']))
+                 if is_settings(path) or is_all and is_below(
+                     path, (folder, self._files.locally_real(folder)))]
+        kept = (*self._spared(request), *self._used_by_others(configs)) if found else ()
+        # The archive may have a link where this host has a folder with data.
+        return [path for path in found if self._files.kind(path) != FOLDER
+                if not any(overlaps(self._located(path), self._located(each)) for each in kept)]
+
+    def _located(self, path: str) -> str:
+        """A path without links in the folders above it."""
+        folder, name = posixpath.split(path)
+        return posixpath.join(self._files.locally_real(folder), name)
+
+    def _aside(self, request: dict[str, Any], path: str, suffix: str) -> str:
+        """Where a file is kept. Not in a mounted folder, where a server would show it."""
+        configs, path = [each['config'] for each in request['containers']], self._located(path)
+        mounted = [self._files.locally_real(each) for each in mount_sources(configs)
+                   if each.startswith('/')]
+        top = min((each for each in mounted if is_below(path, (each,))), default=path)
+        if top == path or self._files.is_mount_point(top):
+            return hidden(path, suffix)
+        self._files.create_empty(hidden(top, suffix), FOLDER)
+        self._files.make_private(hidden(top, suffix))
+        return hidden(top, suffix) + path[len(top):]
+
+    def _used_by_others(self, configs: list[dict[str, Any]]) -> set[str]:
+        """The paths that other applications mount or are deployed from, also after "down"."""
+        project = configs[0]['Labels'].get(LABEL_PROJECT)
+        used = {path for name, paths in self._projects.entries().items() if name != project
+                for path in paths}
+        for other in self._engine.containers():
+            if other.labels.get(LABEL_PROJECT) != project:
+                named = [{'Config': {'Labels': other.labels}}]
+                used.update(other.mounts, [working_dir(named)], needed_files(named))
+        folder = working_dir([{'Config': each} for each in configs])
+        return inside(folder, used, self._files).union({folder} & used, filter(is_settings, used))
 
     def _may_go(self, request: dict[str, Any]) -> Callable[[str], bool]:
         """Tells whether a file that a request lacks was deleted by a user of its workload."""
@@ -143,14 +202,8 @@ class Configuration:
         # After a failover, the other host has never had the rest of a large folder.
         data = {each.path for each in data_in(request) if each.kind != VOLUME}
         small, rest = local_project_files(containers, files, data)
-        own, project = _needed(configs), configs[0]['Labels'].get(LABEL_PROJECT)
-        used = {path for name, paths in self._projects.entries().items() if name != project
-                for path in paths}
-        for other in self._engine.containers():
-            if other.labels.get(LABEL_PROJECT) != project:
-                named = [{'Config': {'Labels': other.labels}}]
-                used.update(other.mounts, [working_dir(named)], needed_files(named))
-        foreign = inside(folder, used, files).difference(own)
+        own = _needed(configs)
+        foreign = self._used_by_others(configs).difference(own, [folder])
         return lambda path: not is_below(path, foreign) and (
             is_below(path, (*small, *own)) or not is_below(path, rest))
 
@@ -190,7 +243,7 @@ class Configuration:
                                  outside)
         archive = self._files.pack(paths) if paths else b''
         if archive and follows:
-            self._files.remember(archive)
+            self._files.note(self._files.packed_digests(archive))
         folder = working_dir(containers)
         if folder:
             # A full disk must not cost the failover. The next request tries again.
@@ -205,9 +258,23 @@ class Configuration:
             'parents': self._files.permissions(above),
             'names': {path: each for path, each in names.items() if len(each) <= _MOST_NAMES},
             'personal': sorted(path for path, digest in self._files.noted(paths).items()
-                               if digest == PERSONAL)}
+                               if digest == PERSONAL),
+            CODE: self._code(mounts, folder) if follows and folder else {}}
         return {'files': base64.b64encode(archive).decode('ascii'),
                 **{key: each for key, each in more.items() if each}}
+
+    def _code(self, mounts: Mounts, folder: str) -> dict[str, str]:
+        files = self._files
+        paths = [each.path for each in mounts.data if each.read_only and each.kind != VOLUME
+                 if is_below(each.path, (folder,)) and not is_wide(folder)
+                 if not any(overlaps(each.path, other) for other in self._written.by_containers())]
+        for path in paths:
+            at_ns, digest = self._digests.get(path, (0, ''))
+            if not at_ns or digest and files.changed_since(files.real(path), at_ns):
+                began, real = self._clock.wall() * 10 ** 6 - 1, files.real(path)
+                is_code = not files.storage_below(real) and files.disk_usage(real) <= _LARGEST_CODE
+                self._digests[path] = began, files.source_digest([path]) if is_code else ''
+        return {path: self._digests[path][1] for path in paths if self._digests[path][1]}
 
     def _names(self, folder: str) -> list[str]:
         return [posixpath.basename(each) for each in self._files.children(folder)]
@@ -261,12 +328,16 @@ class Configuration:
         if request['files']:
             self._files.remember(base64.b64decode(request['files']))
 
-    def conflicts(self, request: dict[str, Any]) -> dict[str, int]:
-        """As HostFiles.conflicts."""
+    def conflicts(self, request: dict[str, Any], is_failover: bool) -> dict[str, int]:
+        """As HostFiles.conflicts, without the files that would be put aside."""
         if not request['files']:
             return {}
         archive = base64.b64decode(request['files'])
-        return dict(self._files.conflicts(archive, request.get('needed'), self._spared(request)))
+        # The hosts of replicas keep their own settings.
+        yielding = filter(is_settings, self._files.differing(archive)) if 'needed' in request else (
+            self._outdated(request, is_failover))
+        return dict(self._files.conflicts(archive, request.get('needed'),
+                                          [*self._spared(request), *yielding]))
 
 
 def _needed(configs: list[dict[str, Any]]) -> list[str]:

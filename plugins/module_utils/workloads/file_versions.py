@@ -14,7 +14,7 @@ from collections.abc import Collection, Container, Iterable, Mapping
 
 from ..names import ASIDE
 
-# Remembered instead of a digest for a ``.env`` that has stayed different from that of the others.
+# Remembered instead of a digest for the ``.env`` of a replica that differs from the others.
 PERSONAL = 'personal'
 
 
@@ -23,8 +23,13 @@ def is_below(path: str, folders: Iterable[str]) -> bool:
     return any((path + '/').startswith(folder + '/') for folder in folders)
 
 
+def overlaps(path: str, other: str) -> bool:
+    """Whether one of two paths has the other."""
+    return is_below(path, (other,)) or is_below(other, (path,))
+
+
 def is_settings(path: str) -> bool:
-    """Whether people may keep the settings of each host in a file."""
+    """Whether a file has the variables of a project."""
     return posixpath.basename(path) == '.env'
 
 

@@ -26,7 +26,7 @@ from ..lib.files.disk import room, sync
 from ..lib.files.folders import create_folders, make_parents, permissions
 from ..lib.files.identity import identity
 from ..lib.files.text import text_of
-from .file_versions import PERSONAL, after_unpacking, counted, hidden, is_below, is_settings, repository_of
+from .file_versions import PERSONAL, after_unpacking, counted, hidden, is_below, repository_of
 from .snapshot import snapshot
 
 # Largest size of the files of a workload, in bytes and before compression.
@@ -131,15 +131,17 @@ class HostFiles(DataFiles):
         """{path: digest} of the files in an archive."""
         return archives.digests(archive)
 
+    def differing(self, archive):
+        """The files of an archive that have other content on this host. Content that this host remembers does not count, nor does a Git repository."""
+        own, digests = self._remembered(), archives.digests(archive)
+        return [path for path in digests if not repository_of(path) and digest_of(path) not in ('', digests[path], own.get(path))]
+
     def conflicts(self, archive, needed=None, spare=()):
-        """{packed path: number of files below it that have other content on this host}. Content that this host remembers does not count, nor does its
-        own ``.env``: people keep the settings of each host there. It stays as it is. So does a Git repository that has changed here.
+        """{packed path: number of ``differing`` files below it}.
 
         :param needed: only the files in these paths count, and each is named. :param spare: as for ``unpack``.
         """
-        own, digests = self._remembered(), archives.digests(archive)
-        differ = [path for path in digests if not is_settings(path) and not repository_of(path) and digest_of(path) not in ('', digests[path], own.get(path))]
-        return counted([path for path in differ if not is_below(path, spare)], archives.roots(archive), needed)
+        return counted([path for path in self.differing(archive) if not is_below(path, spare)], archives.roots(archive), needed)
 
     def unpack(self, archive, personal=(), aside='', spare=(), may_go=bool):
         """Write the files of an archive, with their owners and permissions. Content that a user of this host has changed stays.

@@ -24,7 +24,7 @@ from ..errors import EngineError, NoSuchContainer
 from ..lib.files.record import NameRecord
 from ..lib.notes import Notes
 from ..names import ALIAS, LABEL_IMAGE, LABEL_MOVE, LABEL_PROJECT, UP, is_one_off, is_replica, leftover_name
-from . import layers, networks, pinned, restarts, start_order
+from . import layers, networks, pinned, restarts, start_order, unmounted
 from .configuration import Configuration
 from .data import data_in, loses_layer, mode_of
 from .host_files import MISSING
@@ -80,7 +80,7 @@ class Workloads:
         # {(move, workload): the names of its images} of those that are being created. The lock is held while the names are decided.
         self._arriving, self._image_lock = Notes(), lock()
         self.data = LocalData(engine, host_files, clock, host, lock)
-        self.files = Configuration(host_files, engine, self.data.written)
+        self.files = Configuration(host_files, engine, self.data.written, clock)
         self.restarts = restarts.Restarts(host_files, declared_restarts, lock)
 
     # -- questions --------------------------------------------------------------------------------------------------
@@ -135,6 +135,10 @@ class Workloads:
                      if with_one_offs and project and each.labels.get(LABEL_PROJECT) == project and is_one_off(each.labels) and each.state in UP)
         outsiders = {name: [each.name for each in others if name in each.networks and not is_one_off(each.labels)] for name in networks.names_of(containers)}
         return tuple(found + networks.blocking_reasons(self._networks(containers), project, outsiders, self._host, self.connects_hosts()))
+
+    def left_behind(self, containers):
+        """Why a move of inspected containers would leave volumes of their project behind."""
+        return tuple(unmounted.reasons(self._engine, self._host_files, containers))
 
     def mounts(self, containers):
         """The Mounts of a workload: its configuration, its data, and what keeps it on this host. :param containers: its inspected containers."""
@@ -200,7 +204,7 @@ class Workloads:
         """The devices that another host must have for inspected containers."""
         return needed(self._engine, containers)
 
-    def conflicts(self, request):
+    def conflicts(self, request, is_failover=False):
         """Why the files and networks of this host do not allow it to create a workload, as a list of reasons."""
         found = networks.conflicts(request, self._engine.networks(), self._host)
         for path, storage in sorted(request['host_paths'].items()):
@@ -212,7 +216,7 @@ class Workloads:
         found.extend('%s has no %s' % (self._host, in_words(each)) for each in missing(self._engine, request['containers']))
         found.extend(self.data.conflicts(data_in(request)))
         found.extend(other_volumes(request['volumes'], self._engine, self._host))
-        differ = self.files.conflicts(request)
+        differ = self.files.conflicts(request, is_failover)
         renewed = dict.fromkeys(self.files.outside.entries().get(request['name'], ()) if differ else (),
                                 '. To keep them, run there: ringfleet send-files %s' % request.get('name'))
         return found + ['%s on %s has other content: %d file%s%s' % (path, self._host, count, ' differs' if count == 1 else 's differ', renewed.get(path, ''))

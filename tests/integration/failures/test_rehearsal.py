@@ -71,7 +71,9 @@ def test_the_status_before_the_loss_of_a_host_proves_true(fleet, name, names):
     with fleet.without(fleet[3]):
         assert run_elsewhere("pruned", "echo runs") == "runs"
         assert run_elsewhere("env", "echo $NODE") == fleet[3].name
-        assert [host.sh("cat", f"/srv/{names['env']}/.env") for host in fleet.hosts[:2]] == [f"NODE={host.name}" for host in fleet.hosts[:2]]
+        owner = fleet.row(names["env"])["owner"]
+        assert [host.sh("cat", f"/srv/{names['env']}/.env") for host in fleet.hosts[:2]] == [
+            f"NODE={fleet[3].name if host.name == owner else host.name}" for host in fleet.hosts[:2]]
         assert run_elsewhere("volume", "cat /data/order") == "4711"
         fleet.until(status_names_exactly_the_obstacles, "the same reasons")
         assert {fleet.row(names[case])["owner"] for case in REASONS} == {fleet[3].name}

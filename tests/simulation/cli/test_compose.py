@@ -126,8 +126,12 @@ def until(condition: Callable[[], Any]) -> Any:
         time.sleep(0.05)
 
 
+def reasons(row) -> str:
+    return ", ".join(reason for reason, _until in row.holders.values())
+
+
 def lock(fleet: LiveFleet) -> str:
-    return str(fleet.fleet.row("shop").locked_for)
+    return reasons(fleet.fleet.row("shop"))
 
 
 def folders() -> list[Path]:
@@ -190,10 +194,10 @@ def test_a_job_locks_the_replica_that_it_uses(tmp_path: Path, fleet: LiveFleet) 
     try:
         process = start(live, "h2", "run", "job", path=f"{fleet.folder / 'bin'}:{os.environ['PATH']}")
         assert process.stdout is not None and b'"run"' in process.stdout.readline()
-        locked = made.row("shop@h2").locked_for
+        locked = reasons(made.row("shop@h2"))
         process.terminate()
         process.communicate(timeout=LIMIT_S)
-        until(lambda: not made.row("shop@h2").locked_for)
+        until(lambda: not reasons(made.row("shop@h2")))
     finally:
         live.close()
     assert locked == "ringfleet compose run"

@@ -94,7 +94,7 @@ def test_after_a_restore_the_copies_have_their_true_age(fleet, monkeypatch):
     power_off(fleet["h1"])
     fleet.run(150)
     text = ringfleet(fleet["h3"], "status", code=1)
-    assert "has not been copied since" in text and "min old" not in text, text
+    assert "the data was restored or replaced since" in text and "min old" not in text, text
 
 
 def test_a_drain_and_a_pause_each_have_a_command_that_ends_them(fleet):

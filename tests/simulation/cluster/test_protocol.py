@@ -38,8 +38,8 @@ def stored(fleet):
     return copy.deepcopy((tables.rows[WorkloadRow], tables.rows[FleetRow], tables.specs, tables.moves, tables.placements))
 
 
-def ask(host, method, /, **params):
-    return envelope.parse_answer(host.watcher.api.answer(envelope.request(method, params), pytest.fail))
+def ask(asked, method, /, **params):
+    return envelope.parse_answer(asked.watcher.api.answer(envelope.request(method, params), pytest.fail))
 
 
 def test_nothing_is_stored_or_copied_until_the_number_rises():
@@ -143,12 +143,12 @@ def test_a_watcher_that_starts_without_the_ring_does_not_stand_by():
     assert not host.watcher.protocol.stands_by()
 
 
-def test_what_goes_on_exists():
+def test_what_waits_exists():
     fleet = fleet_of_three()
-    fleet["h1"].settings.update(virtual_ip="10.0.0.200", virtual_ip_unicast=True)
+    fleet["h1"].settings.update(virtual_ip="10.0.0.200", virtual_ip_unicast=True, history_percent=20, hook_command=["/bin/true"])
     fleet["h1"].boot()
     watcher = fleet["h1"].watcher
-    assert (standing_by.TASKS | standing_by.ROUTES) - set(watcher.loop.names) == set()
+    assert (standing_by.WAITING | standing_by.ROUTES) - {each.rstrip("0123456789 ") for each in watcher.loop.names} == set()
     assert [each for each in standing_by.METHODS if not any(name.startswith(each) for name in watcher.api.names())] == []
 
 

@@ -46,7 +46,7 @@ def test_the_first_container_and_its_port_go_on_through_scaling_up_and_down():
     assert (fleet.copies("shop"), rows(fleet)) == (first, {"shop": "h1"})
     assert tables and all("8080" in each for each in tables)
     # The other hosts have the image now.
-    before["workloads"][0].update(epoch=2, refused={})
+    before["workloads"][0].update(epoch=2, refused={}, revision=2, data_since=2)
     assert fleet["h2"].call("workload.info") == before
     power_off(fleet["h1"])
     fleet.run_until(lambda: healthy(fleet), 30)

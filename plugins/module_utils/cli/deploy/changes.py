@@ -85,6 +85,16 @@ def existing(docker: Docker, project: str) -> dict[str, str]:
     return dict(re.findall(r'(\S+)\t(\S+)', listed))
 
 
+def is_pending(docker: Docker, config: Config) -> bool:
+    """Whether "up" would replace a container. In doubt, as with a missing image, it would."""
+    plain = [name for name, each in config['services'].items()
+             if 'provider' not in each and not each.get('profiles')]
+    done = docker.ask_compose('--dry-run', 'up', '--no-start', '--no-build', '--pull=never',
+                              '--no-deps', *plain) if plain else None
+    return done is not None and (bool(done.returncode) or any(
+        event == 'Recreate' for _name, event in _EVENT.findall(done.stdout + done.stderr)))
+
+
 def changing(docker: Docker, config: Config, arguments: Arguments) -> set[str]:
     """The services of which "up" would stop or replace containers, or create the first one.
 

@@ -143,6 +143,10 @@ class Heartbeats:
         """The last heartbeat of a host, or None."""
         return self._heartbeats.get(host)
 
+    def heard_at(self, host):
+        """When a host has sent its last heartbeat, in milliseconds of its own clock, or 0."""
+        return self._heartbeats[host].heartbeat_at if host in self._heartbeats else 0
+
     def endpoint_of(self, address):
         """The ring node at an address, or None."""
         return self._endpoints.get(address)

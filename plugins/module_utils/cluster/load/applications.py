@@ -95,7 +95,10 @@ class Applications:
                 # Rows from before the column "failed" also have those that Compose has given up.
                 is_given_up = each.name in row.failed or (
                     each.state == CREATED and LABEL_MOVE not in each.labels)
-                if each.name in row.stopped and not is_given_up or health is None:
+                # On a new host, a finished job is only created.
+                is_left = each.name in row.stopped or (
+                    each.name in row.finished and each.state == CREATED)
+                if is_left and not is_given_up or health is None:
                     continue
                 wanted[workload.name][each.name] = each.id
                 if health.status == RUNNING:

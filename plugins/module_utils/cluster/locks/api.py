@@ -4,7 +4,7 @@
 """The socket methods that take and release locks on workloads. Any member answers them."""
 from __future__ import annotations
 
-from dataclasses import asdict
+from dataclasses import asdict, replace
 
 from ...errors import LockRefused
 from ...lib.clock import Clock
@@ -12,7 +12,7 @@ from ...rpc.registry import method
 from ...store.interface import Store
 from ...store.retry import tried
 from ..lookups import Lookups
-from .lock import LONGEST_S, LONGEST_TEXT, Lock, check_releases, lock_of, released, taken
+from .lock import LONGEST_S, LONGEST_TEXT, Lock, check_releases, lock_of, released, shared, taken, unshared
 
 
 class LockApi:
@@ -24,8 +24,8 @@ class LockApi:
         self._store = store
 
     @method('lock.take')
-    def lock_take(self, name: str, by: str, reason: str, for_s: int, check: bool = False):
-        """Lock a workload for ``for_s`` seconds.
+    def lock_take(self, name: str, by: str, reason: str, for_s: int, check: bool = False, is_shared: bool = False):
+        """Lock a workload for ``for_s`` seconds. :param is_shared: for a command, beside other locks.
 
         :raises LockRefused: somebody else has a lock, the workload is moving, or an argument is invalid.
         """
@@ -38,7 +38,7 @@ class LockApi:
 
         def change(row):
             now = self._clock.wall()
-            return taken(row, Lock(by, reason, now + for_s * 1000, for_s), now)
+            return (shared if is_shared else taken)(row, Lock(by, reason, now + for_s * 1000, for_s), now)
 
         return self._changed(name, change, check)
 
@@ -49,10 +49,12 @@ class LockApi:
         :raises LockRefused: somebody else has the lock and ``force`` is not set.
         """
         def change(row):
+            if not force and by in row.holders:
+                return unshared(row, by)
             if not force:
                 check_releases(row, by, self._clock.wall())
             # Leave an expired lock in the row, so that the answer reports no change.
-            return released(row) if lock_of(row, self._clock.wall()) is not None else row
+            return replace(released(row), holders={} if force else row.holders) if lock_of(row, self._clock.wall()) is not None else row
 
         return self._changed(name, change, check)
 

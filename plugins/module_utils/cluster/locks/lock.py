@@ -4,6 +4,7 @@
 """Locks on workloads. While somebody has the lock, nobody else can move or remove the workload. A lock expires at its deadline.
 
 It is part of the row of the workload, so one conditional write takes or releases it. The deadline is by the clock of the host that wrote it.
+A person's lock has one holder. Commands such as "ringfleet compose exec" share theirs, also with a person.
 """
 from __future__ import annotations
 
@@ -30,11 +31,21 @@ class Lock:
         return 'locked by %s (%s) until %s' % (self.by, self.reason, time_of(self.until))
 
 
-def lock_of(row, now):
-    """The Lock in a WorkloadRow at wall-clock millisecond ``now``, or None."""
-    if not row.locked_by or row.locked_until <= now:
-        return None
-    return Lock(row.locked_by, row.locked_for, row.locked_until, (row.locked_until - now) // 1000)
+def lock_of(row, now, but=''):
+    """The Lock in a WorkloadRow at wall-clock millisecond ``now``, or None. A person's comes first. :param but: a holder that does not count."""
+    found = [(row.locked_by, row.locked_for, row.locked_until), *((by, *each) for by, each in sorted(row.holders.items()))]
+    return next((Lock(by, reason, until, (until - now) // 1000) for by, reason, until in found if by not in ('', but) and until > now), None)
+
+
+def shared(row, lock, now):
+    """Like ``taken``, for a command. Other locks do not matter."""
+    taken(row, lock_of(row, now) or lock, now)
+    return replace(row, holders={**{by: each for by, each in row.holders.items() if each[1] > now}, lock.by: [lock.reason, lock.until]})
+
+
+def unshared(row, by):
+    """The WorkloadRow after the end of a command."""
+    return replace(row, holders={name: each for name, each in row.holders.items() if name != by})
 
 
 def taken(row, lock, now):
@@ -58,7 +69,7 @@ def taken(row, lock, now):
 
 def released(row):
     """The WorkloadRow without a lock."""
-    return replace(row, locked_by='', locked_for='', locked_until=0)
+    return replace(row, locked_by='', locked_for='', locked_until=0, holders={})
 
 
 def check_releases(row, by, now):

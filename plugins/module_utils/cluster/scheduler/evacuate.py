@@ -22,13 +22,13 @@ def pinned(row, report, copies, hosts):
     :param row: its WorkloadRow. :param report: its last LoadReport, or None. :param copies: cluster.standby_copies.StandbyCopies of its data.
     :param hosts: the HostRows of the fleet.
     """
-    if copies.overrides(report) and copies.usable(hosts, report):
+    if copies.overrides(report) and copies.usable(row, hosts, report):
         # A person has decided that the copy starts, with its own spec.
         return ''
     if report is not None and report.pinned:
         remedy = ' (to start its copy anyway: ringfleet use-copy)' if copies.hosts and not copies.overrides(report) else ''
         return 'it cannot run elsewhere (%s)%s' % ('; '.join(report.pinned), remedy)
-    reason = copies.why_unusable(hosts, report.data, report) if report is not None else ''
+    reason = copies.why_unusable(row, hosts, report) if report is not None else ''
     if reason:
         return reason
     if copies.is_manual(row) and (copies.failover or report is not None and report.data):

@@ -27,19 +27,10 @@ from ...model import WorkloadRow
 from ...names import DRILL
 from ...store.interface import Store
 from ...workloads.host_files import FOLDER, MISSING, HostFiles
-from ..standby.received import arrived_at, folder_of
+from ..standby.received import folder_of
 from ..transfer.ssh import SshTransfer
 from .manifest import described
-from .points import (
-    BEFORE_DEPLOYMENT,
-    BEFORE_OTHER_DATA,
-    LAST_COPY,
-    MANUAL,
-    PERIODIC,
-    Point,
-    new_id,
-    streams_text,
-)
+from .points import MANUAL, PERIODIC, Point, new_id, streams_text
 
 _RECORD = 'history-holds'
 # While no point can be stored, each deployment would otherwise keep one more copy.
@@ -69,20 +60,8 @@ def point_of(name: str, copy: StandbyCopy, why: str) -> Point:
     """The point of a standby copy, without what follows from its specification."""
     return Point.from_dict({
         **copy.position, 'id': point_id(name, copy, why), 'name': name, 'why': why,
-        'taken_at': copy.copied_at, 'size': copy.size, 'streams': streams_text(copy.streams),
+        'taken_at': copy.taken_at, 'size': copy.size, 'streams': streams_text(copy.streams),
         'failed': '+'.join(copy.failed), 'generation': copy.generation if copy.position else 0})
-
-
-def reason_to_keep(copies: StandbyCopies, copy: StandbyCopy) -> str:
-    """Point.why if a copy is the last one of its version or its data, otherwise ''."""
-    if copy.generation and copy.generation == copies.ended:
-        return LAST_COPY
-    if copy.is_superseded:
-        return BEFORE_OTHER_DATA
-    is_older = 0 < copy.position.get('step', 0) < copies.active_since
-    if is_older or copy.deployment and copies.deployment not in ('', copy.deployment):
-        return BEFORE_DEPLOYMENT
-    return ''
 
 
 class Holds:
@@ -134,11 +113,8 @@ class Holds:
             return
         if copy.is_asked:
             self.take(name, copy, MANUAL)
-        is_newest = copy.generation >= max(each.generation for each in copies.hosts.values())
-        # Another host may already have a copy of the next version.
-        was_newest = copy.generation in copies.before_deployment
-        if (is_newest or was_newest) and (why := reason_to_keep(copies, copy)):
-            self.take(name, copy, why)
+        if copy.kept_for:
+            self.take(name, copy, copy.kept_for)
 
     def take(self, name: str, copy: StandbyCopy, why: str,
              is_due: Callable[[Point], bool] = bool) -> None:
@@ -149,10 +125,7 @@ class Holds:
         if copy.is_changed or self.is_off(name, copy):
             return
         folder = folder_of(self._engine, name, copy.slot)
-        # The time of a superseded copy is set back, for older versions.
-        at = copy.made_at or (arrived_at(self._files, folder) if copy.is_superseded else 0)
-        point = described(replace(point_of(name, copy, why), taken_at=at or copy.taken_at),
-                          self._key, self._spec(name, copy))
+        point = described(point_of(name, copy, why), self._key, self._spec(name, copy))
         if is_due(point):
             row = self._store.read(WorkloadRow, name) or WorkloadRow(name)
             self._add_if_complete(

@@ -34,7 +34,7 @@ from ..standby.received import ReceivedCopies
 from . import manifest, retention
 from .access import Access
 from .catalogue import History
-from .holds import Hold, Holds, point_id, reason_to_keep
+from .holds import Hold, Holds, point_id
 from .points import MANUAL, PERIODIC, REMOVAL, Point, image_key, is_due, tags_of
 from .restic import Folder, Restic
 from .saved_image import checked
@@ -297,7 +297,7 @@ class Keeper:
             copy, stored = copies.hosts[self._host], self.repository.points(name)
             self._holds.notice(name, copies)
             is_held = any(each.point.name == name for each in self._holds.all())
-            is_outdated = bool(reason_to_keep(copies, copy))
+            is_outdated = bool(copy.kept_for) or copy.is_superseded
             if self.repository.is_listed and not (is_held or is_outdated or copy.is_asked):
                 self._holds.take(name, copy, PERIODIC, partial(
                     is_due, stored=stored, now=self._clock.wall(),
@@ -308,7 +308,7 @@ class Keeper:
                     copy.generation < copies.newest.generation):
                 self.newest.drop(name)
             elif any(self.repository.has(point_id(name, copy, why))
-                     for why in (PERIODIC, MANUAL, reason_to_keep(copies, copy))):
+                     for why in (PERIODIC, MANUAL, copy.kept_for)):
                 self.newest.put(name, copy.taken_at)
             else:
                 times = [each.taken_at for each in stored if each.has_data]

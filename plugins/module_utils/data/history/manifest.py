@@ -15,6 +15,7 @@ import posixpath
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
+from ...cluster.record import release_of
 from ...cluster.spec_store import Spec, new_spec
 from ...cluster.streams import Stream
 from ...engine import wal_label
@@ -25,7 +26,6 @@ from ...workloads.data import data_in
 from ...workloads.host_files import HostFiles
 from ...workloads.idle import idle_at_start
 from ...workloads.pinned import unsaved
-from ..version import release_of
 from .points import Point, image_key, streams_of
 from .start_script import start_script
 

@@ -19,6 +19,10 @@ PERIODIC, MANUAL = 'hourly', 'manual'
 BEFORE_DEPLOYMENT, BEFORE_OTHER_DATA, BEFORE_RESTORE = 'deployment', 'other-data', 'restore'
 # No copy follows it, for example because the data is gone. Or a person has chosen this copy.
 LAST_COPY = 'last-copy'
+# Before "ringfleet compose run" with a version that is not deployed yet.
+BEFORE_RUN = 'run'
+# Such a run is the first step of a deployment that follows so soon.
+RUN_MS = 3600_000
 # These have none. They record a deployment, and that a person has removed the application.
 VERSION, REMOVAL = 'version', 'removal'
 # The place of the repository outside the fleet. No host can have this name.

@@ -13,7 +13,7 @@ from typing import Any
 
 from ...cluster.last_pass import LastPass
 from ...cluster.spec_store import kept, kept_if_any
-from ...cluster.standby_copies import end_copies
+from ...cluster.standby_copies import keep_newest
 from ...cluster.workload_status import OURS
 from ...engine.create_request import labels_of, name_of
 from ...engine.interface import Engine, Event, Inspected
@@ -31,7 +31,7 @@ from ...workloads.workload import Workload
 from ..version import Version, absent_from, differences
 from . import timeline
 from .manifest import described
-from .points import HEALTHY, NEVER_HEALTHY, REMOVAL, VERSION, Point
+from .points import HEALTHY, LAST_COPY, NEVER_HEALTHY, REMOVAL, VERSION, Point
 from .probation import LENGTH_S, Probation, starts_of
 from .timeline import EDITS_MS, Change, Observation, Timeline
 from .timelines import Timelines
@@ -334,7 +334,7 @@ class VersionRecorder:
         now = self._clock.monotonic()
         if name not in self._removed:
             if not (self._store.read(WorkloadRow, name) or WorkloadRow(name)).owner:
-                end_copies(self._store, name)
+                keep_newest(self._store, name, LAST_COPY)
                 self._removed[name] = now
         elif now >= self._removed[name] + _REMOVED_S:
             self._timelines.change(name, lambda line: line if line.point.why == REMOVAL else (

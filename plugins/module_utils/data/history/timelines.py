@@ -10,7 +10,7 @@ import json
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 
-from ...cluster.standby_copies import change_copies, copies_of
+from ...cluster.standby_copies import copies_of, keep_newest
 from ...errors import FilesError
 from ...lib.clock import Clock
 from ...lib.files.record import RecordFiles
@@ -21,7 +21,7 @@ from ...store.interface import Store
 from ...store.retry import tried
 from ...store.values import value_at, value_in
 from . import timeline
-from .points import CONTINUED, FRESH, HEALTHY, VERSION, Point
+from .points import BEFORE_DEPLOYMENT, CONTINUED, FRESH, HEALTHY, VERSION, Point
 from .timeline import SETTLED_MS, Timeline
 
 _KEY, _RECORD = 'timeline of ', 'timelines'
@@ -100,9 +100,8 @@ class Timelines:
         return timeline.branched(line, line.point.taken_at, self._new_id(), origin)
 
     def _outdate_copies(self, point: Point) -> None:
-        copies = copies_of(self._store, point.name)
-        if copies.hosts and copies.active_since != point.active_since:
-            change_copies(self._store, point.name, lambda found: found.deployed(point.active_since))
+        keep_newest(self._store, point.name, BEFORE_DEPLOYMENT,
+                    lambda copy: 0 < copy.position.get('step', 0) < point.active_since)
 
     def restored(self, point: Point, restore: str) -> None:
         """A point was restored. Can be repeated. :param restore: its id."""

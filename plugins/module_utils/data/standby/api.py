@@ -12,7 +12,8 @@ from ...cluster.last_pass import LastPass
 from ...cluster.lookups import Lookups
 from ...cluster.maintenance_api import remedy_if_away
 from ...cluster.membership import Membership
-from ...cluster.standby_copies import all_copies, change_copies, copies_of
+from ...cluster.record import may_have_migrated
+from ...cluster.standby_copies import all_copies, change_copies, copies_of, starts_with
 from ...engine.interface import Engine
 from ...errors import EngineUnavailable, MoveRefused
 from ...lib.clock import Clock
@@ -27,14 +28,17 @@ from .received import folder_of
 
 _MAY_RUN = ('Application %s may have no lease, so the original may still run if %s is only cut off. Switch that host off if you can. What the original '
             'writes is missing in the copy.')
+_WITNESS = 'a witness runs no applications'
+_FORMER = 'Application %s starts as it was deployed when its copy was made. Deploy the present version again when it runs.'
 _NOT_DOWN = 'If its data is gone, run this command on %s. To open a copy beside the application: ringfleet restore %s --as NAME'
 
 
 class StandbyApi:
-    """The API methods ``standby.*``. :param lost_data: GivingAway.lost_data."""
+    """The API methods ``standby.*``. :param lost_data: GivingAway.lost_data. :param heard_at: Heartbeats.heard_at."""
 
     def __init__(self, *, clock: Clock, engine: Engine, host: str, last_pass: LastPass, ledger: Ledger, lookups: Lookups, members: Membership,
-                 standby: StandbyCopier, store: Store, lost_data):
+                 standby: StandbyCopier, store: Store, lost_data, heard_at):
+        self._heard_at = heard_at
         self._clock = clock
         self._engine = engine
         self._host = host
@@ -54,11 +58,12 @@ class StandbyApi:
         witnesses = self._witnesses()
         for name, copies in sorted(known.items()):
             owner = rows[name].owner if name in rows else ''
-            found.extend({'name': name, 'host': host, 'age_s': max(0, now - each.copied_at) // 1000, 'size': each.size,
-                          'pause_ms': each.pause_ms, 'reason': _why_unusable(copies, each, now, host in witnesses),
+            found.extend({'name': name, 'host': host, 'age_s': max(0, now - each.taken_at) // 1000, 'size': each.size,
+                          'pause_ms': each.pause_ms, 'reason': reason,
                           'stretched_s': each.stretched_s, 'agents': list(each.agents), 'folder': posixpath.join(root, name, str(each.slot)),
-                          'usable': not _why_unusable(copies, each, now, host in witnesses)}
-                         for host, each in sorted(copies.hosts.items()) if owner not in ('', host))
+                          'usable': not reason}
+                         for host, each in sorted(copies.hosts.items()) if owner not in ('', host)
+                         for reason in [_WITNESS if host in witnesses else copies.flaw(rows[name], each, now)])
         return {'observer': self._host, 'copies': found, 'problems': sorted({str(each) for each in self._standby.problems().values() if not each.grace_s})}
 
     @method('standby.use')
@@ -79,6 +84,8 @@ class StandbyApi:
         if is_running:
             raise MoveRefused('Host %s, which runs application %s, is not down' % (row.owner, name),
                               remedy_if_away(self._members, host) or _NOT_DOWN % (row.owner, name))
+        if not row.owner:
+            raise MoveRefused('Application %s was removed' % name, 'To bring it back with its newest copy: ringfleet restore %s --to copy' % name)
         copies = copies_of(self._store, name)
         if not copies.hosts:
             raise MoveRefused('There is no copy of the data of application %s' % name, 'It continues when %s returns.' % row.owner)
@@ -87,9 +94,10 @@ class StandbyApi:
                               'Remove ringfleet_witness for %s, and run the playbook join.' % min(copies.hosts))
         report = next((each for each in self._store.loads(row.owner) if each.name == name), None)
         # An invalid label pins an application, and also hides it from the guard.
-        last, may_run = report.sampled_at if report else row.moved_at, not row.exclusive or report and report.pinned
+        last, may_run = max(report.sampled_at if report else row.moved_at, self._heard_at(row.owner) * is_lost), not row.exclusive or report and report.pinned
         warnings = [_MAY_RUN % (name, row.owner)] if is_lost and may_run else []
         warnings += ['%s. It starts like that if the replay fails again.' % copies.replay_loss] if copies.replay_loss else []
+        warnings += [_FORMER % name] if starts_with(row, copies.newest) != row.spec_hash or may_have_migrated(row) else []
         answer = {'name': name, 'host': row.owner, **({'warning': ' '.join(warnings)} if warnings else {})}
         if check:
             return dict(answer, needed=bool(copies.replay_loss) or not copies.is_forced or is_lost and copies.is_manual(row) and copies.forced_at != last)
@@ -113,11 +121,3 @@ class StandbyApi:
 
     def _witnesses(self):
         return {each.host for each in self._members.hosts() if WITNESS in each.facts}
-
-
-def _why_unusable(copies, copy, now, is_on_witness):
-    """Why a failover would not start a StandbyCopy, or ''."""
-    if is_on_witness:
-        return 'a witness runs no applications'
-    is_old = now - copy.taken_at > copies.max_age_s * 1000
-    return copies.flaw(copy) or ('it is older than ringfleet.standby.max_age' if is_old else '')

@@ -16,8 +16,9 @@ from ...cluster.detector.detector import FailureDetector
 from ...cluster.host_states import NORMAL
 from ...cluster.last_pass import LastPass
 from ...cluster.membership import Membership
+from ...cluster.record import revised
 from ...cluster.spec_store import kept
-from ...cluster.standby_copies import StandbyCopies, StandbyCopy, all_copies, change_copies, copies_of, end_copies
+from ...cluster.standby_copies import StandbyCopies, StandbyCopy, all_copies, change_copies, copies_of, keep_newest
 from ...cluster.workload_status import OURS
 from ...engine.interface import Engine
 from ...engine.labels import STRETCHED_S, standby_max_age_s, standby_s
@@ -33,6 +34,7 @@ from ...names import LABEL_MOVE, LABEL_STANDBY_BEFORE, UP
 from ...operations.steps import Meter
 from ...settings import Settings
 from ...store.interface import Store
+from ...store.retry import tried
 from ...workloads.data import data_in
 from ...workloads.host_files import MISSING, HostFiles
 from ...workloads.host_names import host_names
@@ -40,10 +42,10 @@ from ...workloads.idle import idle_at_copy
 from ...workloads.pinned import against_copies
 from ...workloads.workloads import Workloads
 from .. import texts
+from ..history.points import BEFORE_DEPLOYMENT, BEFORE_OTHER_DATA, LAST_COPY
 from ..ledger import Ledger
 from ..sender import FOR_A_COPY, LARGEST_PROJECT, Sender
 from ..verdict import Kind
-from ..version import digest_for_failover
 from ..wal.streamer import Streamer
 from .changed_copies import ChangedCopies
 from .pause_gate import PauseGate
@@ -60,8 +62,6 @@ _ALONE_S = 600.0
 _NO_BACKUP = 'no other host can take a copy. Add a host, or start or resume one'
 # The share of its time for which a workload with a short period may be paused.
 _PAUSED_SHARE = 0.02
-# Added to StandbyCopies.deployment, so that it matches that of no copy.
-_OTHER_DATA = ' with other data'
 _NO_DATA = ('it has no volume or data folder, so a failover would lose what it writes into its containers. Mount a volume there, or replace the label '
             'ringfleet.standby by ringfleet.exclusive=true')
 # Older versions could leave wrong bytes in a file with the right size and time (data/transfer/data_server.py).
@@ -162,7 +162,7 @@ class StandbyCopier:
         self._workloads = workloads
         self._jobs = jobs
         self._recorder = recorder
-        # {(id of a workload, hash of its specification, its desired state, backup, when this host got its state): monotonic second of its next copy}
+        # {(id of a workload, hash of its specification, its revision and desired state, backup, when this host got its state): monotonic second of its next copy}
         self._due = Notes()
         # {(workload, backup): wall-clock millisecond of its last copy}, and {the same: why the last try failed}
         self.taken, self._problems = Notes(), Notes()
@@ -194,7 +194,7 @@ class StandbyCopier:
 
     def outdate(self, name):
         """A person has chosen other data for a workload. Copy it now. Until then, no failover starts the former data unasked."""
-        change_copies(self._store, name, StandbyCopies.superseded)
+        change_copies(self._store, name, lambda copies: copies.kept(BEFORE_OTHER_DATA).superseded())
         self._due.retain(())
 
     def hurry(self, row):
@@ -277,11 +277,16 @@ class StandbyCopier:
         """Forget when the copies of a workload were filled, because it will not return."""
         self._filled.drop(name)
 
-    def run(self):
-        """Start a job for each workload of which a copy is due."""
+    def end_pauses(self):
+        """End a pause that takes too long, or that a former watcher has left."""
         self._quiescer.end_long_pause()
         if self._quiescer.must_tidy:
             self._jobs.start('tidy', self._tidy)
+
+    def run(self):
+        """Start a job for each workload of which a copy is due."""
+        self.end_pauses()
+        if self._quiescer.must_tidy:
             return
         view, backups, now = self._last_pass.view, self.backups(), self._clock.monotonic()
         wanted, keys = [], set()
@@ -311,7 +316,7 @@ class StandbyCopier:
     def _due_key(self, row, backup):
         # The return of this host must end "ringfleet use-copy" at once, not at the next copy.
         own = self._members.of(self._host)
-        return row.instance, row.spec_hash, row.desired_state, backup.host, own and own.since_at
+        return row.instance, row.spec_hash, row.revision, row.desired_state, backup.host, own and own.since_at
 
     def _is_due_for_stream(self, key, now):
         return self._streamer.needs_copy(*key) and not self._problems.get(key) and now >= self._for_stream.get(key, now)
@@ -373,7 +378,7 @@ class StandbyCopier:
             now = self._store.read(WorkloadRow, row.name)
         except StoreError:
             return True
-        return bool(now.move) or (now.owner, now.instance) != (row.owner, row.instance) or self._is_suspended(row.name)
+        return bool(now.move) or (now.owner, now.instance, now.revision) != (row.owner, row.instance, row.revision) or self._is_suspended(row.name)
 
     def _request(self, workload, row):
         """The creation request of a workload. :raises MoveRefused: its data must not replace the copies, or it has none."""
@@ -381,12 +386,11 @@ class StandbyCopier:
         spec = kept(self._store, self._key, row.name, row.spec_hash)
         if copies.is_forced and workload.state in UP:
             change_copies(self._store, row.name, lambda found: found.unforced(standby_max_age_s(workload.labels)))
+        keep_newest(self._store, row.name, BEFORE_DEPLOYMENT, lambda copy: copy.revision < row.revision)
         verdict = self._ledger.settle(row.name, row.instance, self._workloads.inspect(workload.id))
         # A person has deployed other data, or the data is on network storage now. A failover must not return to the copies unasked.
-        is_replaced = verdict.kind is Kind.FOREIGN and verdict.is_chosen and not verdict.bypassed
-        deployment = digest_for_failover(self._key, spec) + _OTHER_DATA * is_replaced
-        if copies.hosts and copies.deployment != deployment and (verdict.is_right or is_replaced):
-            change_copies(self._store, row.name, lambda found: replace(found, deployment=deployment))
+        if copies.hosts and verdict.kind is Kind.FOREIGN and verdict.is_chosen and not verdict.bypassed:
+            tried(lambda: self._reject(row, copies.newest))
         self._check(verdict, row.name)
         if against_copies(spec.request):
             raise MoveRefused('; '.join(against_copies(spec.request)))
@@ -394,10 +398,17 @@ class StandbyCopier:
             raise MoveRefused(_NO_DATA)
         return spec.request
 
+    def _reject(self, seen, copy):
+        """Let no failover start a StandbyCopy unasked. :param seen: the WorkloadRow of the containers that have other data."""
+        row = self._store.read(WorkloadRow, seen.name)
+        if (row.owner, row.instance, row.move) == (self._host, seen.instance, '') and copy.revision >= row.data_since:
+            self._store.swap(row, revised(row, True))
+            self._last_pass.dirty = True
+
     def _check(self, verdict, name):
         """Returns a data.verdict.Verdict that is right. :raises MoveRefused: it is not."""
         if not verdict.is_right:
-            end_copies(self._store, name)
+            keep_newest(self._store, name, LAST_COPY)
             raise _WrongData(verdict, name)
         return verdict
 
@@ -415,7 +426,7 @@ class StandbyCopier:
             self._for_stream.put(key, self._clock.monotonic() + max(_FOR_STREAM_S, _FOR_STREAM_TIMES * self.took_s.get(row.name, 0)))
             return
         is_good = last is not None and not (last.is_superseded or last.is_changed or shipment.is_asked)
-        if is_good and (last.instance, last.spec_hash) == (row.instance, row.spec_hash) and last.taken_at <= began:
+        if is_good and (last.instance, last.spec_hash, last.revision) == (row.instance, row.spec_hash, row.revision) and last.taken_at <= began:
             age_s = (began - last.taken_at) / 1000.0
             # The final state of a stopped workload is copied at once.
             if age_s < old_s and row.desired_state == RUNNING:
@@ -432,7 +443,7 @@ class StandbyCopier:
             since_ns = min(self._filled.entries().get(row.name, {}).get(slot, _EVER_NS), last.taken_at * 10 ** 6)
             if same_clock and not has_command and not self._sender.changed(copied_data(request), containers, since_ns):
                 self._record(workload, row, shipment.backup.host, last,
-                             replace(last, taken_at=began, pause_ms=0, stretched_s=0, idle=idle_at_copy(containers, row.stopped),
+                             replace(last, taken_at=began, pause_ms=0, stretched_s=0, idle=idle_at_copy(containers, (*row.stopped, *row.finished)),
                                      failed=row.failed, saved_at=self._quiescer.saved_at(containers, data_in(request))))
                 self._offsets.put(key, offset)
                 shipment.is_open = False
@@ -448,8 +459,7 @@ class StandbyCopier:
         # Before the first write, at which the backups keep the last copy of the former version.
         active_since = self._recorder.position(row.name, verdict.identity).get('active_since')
         project = self._project(request)
-        deployment = digest_for_failover(self._key, kept(self._store, self._key, row.name, row.spec_hash))
-        change_copies(self._store, row.name, lambda copies: replace(copies, size=expected + self._size(project), deployment=deployment))
+        change_copies(self._store, row.name, lambda copies: replace(copies, size=expected + self._size(project)))
         self._to_all(shipments, lambda each: self._copy_project(each.backup, row, project))
         with self._quiescer.commands(containers), self._quiescer.snapshots(row.name) as take_snapshots:
             saved_at = self._quiescer.saved_at(containers, data, asks=any(each.is_asked for each in shipments))
@@ -460,7 +470,8 @@ class StandbyCopier:
                 position, now = self._recorder.position(row.name, verdict.identity), self._store.read(WorkloadRow, row.name)
                 is_deployed = {each.id for each in self._workloads.find(workload.id).containers} != {each.id for each in workload.containers}
                 is_deployed |= position.get('active_since') != active_since or self._is_suspended(row.name)
-                if self._ending or is_deployed or (now.owner, now.instance, now.spec_hash, now.move) != (row.owner, row.instance, row.spec_hash, ''):
+                if self._ending or is_deployed or (now.owner, now.instance, now.spec_hash, now.revision, now.move) != (
+                        row.owner, row.instance, row.spec_hash, row.revision, ''):
                     raise _Interrupted('the watcher is restarting' if self._ending else 'the application was changed meanwhile')
                 must_flush = any(map(self._records.has_late_times, self._sender.changed(copied_data(request), containers, 0).values()))
                 if abs(offset_ms(self._clock) - offset) >= STEP_MS:
@@ -503,9 +514,9 @@ class StandbyCopier:
         generation = self._ledger.advance(row.name)
         if not generation:
             raise MoveRefused('another host has taken it over')
-        copy = StandbyCopy(0, 0, row.instance, row.spec_hash, taken_at, size, pause_ms, verdict.identity, verdict.history, deployment=deployment,
+        copy = StandbyCopy(0, 0, row.instance, row.spec_hash, taken_at, size, pause_ms, verdict.identity, verdict.history, revision=row.revision,
                            generation=generation, stretched_s=stretched_s(standby_s(workload.labels), pause_ms), host_names=host_names(request, containers),
-                           idle=idle_at_copy(containers, row.stopped), failed=row.failed, position=position, streams=streams, saved_at=saved_at, agents=agents)
+                           idle=idle_at_copy(containers, (*row.stopped, *row.finished)), failed=row.failed, position=position, streams=streams, saved_at=saved_at, agents=agents)
         for each in done:
             each.attempt(lambda each: self._record(workload, row, each.backup.host, each.last,
                                                    replace(copy, slot=next_slot(each.last), is_asked=each.is_asked and self.is_asked(row.name))))
@@ -579,11 +590,12 @@ class StandbyCopier:
         """Record a complete copy. ``last``: the StandbyCopy that was there before, or None."""
         def change(copies):
             now = self._store.read(WorkloadRow, row.name)
-            if (now.owner, now.instance, copies.hosts.get(host)) != (self._host, row.instance, last):
+            if (now.owner, now.instance) != (self._host, row.instance):
                 raise MoveRefused('another host has taken it over')
+            if copies.hosts.get(host) != last:
+                raise _Interrupted('its last copy was changed, or is to become a restore point')
             number = 1 + max((each.number for each in copies.hosts.values()), default=0)
-            return replace(copies, hosts={**copies.hosts, host: replace(copy, number=number)}, max_age_s=standby_max_age_s(workload.labels),
-                           deployment=copy.deployment, forced_at=0)
+            return replace(copies, hosts={**copies.hosts, host: replace(copy, number=number)}, max_age_s=standby_max_age_s(workload.labels), forced_at=0)
 
         change_copies(self._store, row.name, change)
         self.taken.put((row.name, host), copy.taken_at)

@@ -18,6 +18,7 @@ from ...engine.interface import Engine
 from ...errors import EngineError, MoveRefused, RingfleetError
 from ...lib.clock import Clock
 from ...model import FAILOVER, WorkloadRow
+from ...names import LABEL_CONFIG_HASH
 from ...settings import Settings
 from ...store.interface import Store
 from ...workloads.data import LAYER, LOG, VOLUME, moved_with, project_in
@@ -49,12 +50,6 @@ def _file_name(part):
     found = quote(part, safe=' ')
     # The ends of two long paths may be equal.
     return found if len(found) <= _LONGEST_NAME else '%s %s' % (hashlib.sha256(found.encode()).hexdigest(), found[-_LONGEST_NAME + 65:])
-
-
-def arrived_at(files, folder):
-    """The wall-clock millisecond at which data last arrived in the folder of a copy, or 0."""
-    text = files.read_text(folder + _ARRIVED)
-    return int(text) // 10 ** 6 if text.isdigit() else 0
 
 
 class ReceivedCopies:
@@ -149,7 +144,12 @@ class ReceivedCopies:
         if not copies.is_forced and self.mark_if_changed(name, copy):
             raise EngineError('Somebody has changed the copy of the data of %s on %s' % (name, self._host))
         containers, folder = self._workloads.inspect(instance), folder_of(self._engine, name, copy.slot)
+        former = kept(self._store, self._key, name, copy.spec_hash).request['containers']
+        # A deployment has discarded the writable layers of the containers that it has replaced.
+        replaced = set(map(_hash_of, request['containers'])).difference(map(_hash_of, former))
         for _number, each in copied_data(request):
+            if each.kind == LAYER and each.container in dict(replaced):
+                continue
             path, there = self._place_of(folder, each, copied_data(request)), each.on_host(containers)
             if self._records.kind(path) != MISSING and there:
                 self._transfer.copy_back(path, there)
@@ -192,6 +192,11 @@ class ReceivedCopies:
         if copy is None or copy.is_changed:
             return False
         return all(self._records.kind(folder_of(self._engine, name, copy.slot, _file_name(part))) != MISSING for part in wanted)
+
+
+def _hash_of(container):
+    """(the name, Compose's hash of the options) of the creation request of a container."""
+    return container['name'], (container['config'].get('Labels') or {}).get(LABEL_CONFIG_HASH, '')
 
 
 def copied_data(request):

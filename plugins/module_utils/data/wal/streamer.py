@@ -165,7 +165,8 @@ class Streamer:
         """Texts about the logs that have not caught up yet, and will by themselves."""
         if not self._has_looked:
             return ['the watcher has not looked for logs yet']
-        return [each.text for each in self.problems() if each.kind == kinds.STREAM_BEHIND]
+        return [each.text for each in self.problems() if each.kind == kinds.STREAM_BEHIND or (
+            each.kind == kinds.STREAM_IMPOSSIBLE and each.grace_s)]
 
     def _problem(self, name: str, host: str) -> Problem | None:
         if self._lag_ms(name, host) >= _BEHIND_MS:

@@ -24,7 +24,7 @@ from ...replicas.local.containers import ids_of
 from ...replicas.replica_set import HEALTHY, STARTING, UNHEALTHY, ReplicaSet
 from ...replicas.rollback import Rollback
 from ...replicas.sets import Sets
-from ...rpc.operation_record import CANCELLED, SUPERVISION, Operation
+from ...rpc.operation_record import CANCELLED, DEPLOYMENT, SUPERVISION, Operation
 from ...workloads.start_order import jobs_of
 from ...workloads.workload import Workload
 from ..policy import UpdatePolicy
@@ -38,7 +38,6 @@ from .supervisor import Deployed, Supervisor
 from .verdict import READY_S
 
 _STARTED = (STARTING, HEALTHY, UNHEALTHY)
-_CLAIM = 'supervision %s'
 # Between two looks at a version that has not been good so far.
 _AGAIN_S = 5.0
 
@@ -81,13 +80,13 @@ class Supervisions:
             return self._is_supervised(name)
 
     def _is_supervised(self, name: str) -> bool:
-        return _CLAIM % name in self._operations.claims((SUPERVISION,)).values()
+        return name in self._operations.subjects((SUPERVISION,))
 
     def run(self) -> None:
         """Look at all projects. Asks neither Docker nor the ring about those that are settled."""
         if self._last_pass.last_run_at is None:
             return
-        view, deploying = self._last_pass.view, self._supervisor.deploying()
+        view, deploying = self._last_pass.view, self._operations.subjects((DEPLOYMENT,))
         if set(self._deploying).difference(deploying):
             # The reconciler has postponed its writes.
             self._last_pass.look_again()
@@ -155,7 +154,7 @@ class Supervisions:
         policies: dict[str, UpdatePolicy] = {}
         if standing.good.spec_hash and (version or is_by_person):
             policies, noted['unread'] = self._policies_of(name, new)
-        if name in self._supervisor.deploying():
+        if name in self._operations.subjects((DEPLOYMENT,)):
             return
         if version or is_by_person:
             self._note_deployment(name, containers, new, policies)
@@ -201,7 +200,7 @@ class Supervisions:
         state = {'before': replace(standing.good, starts=starts).to_dict(), 'version': version,
                  'policies': standing.due}
         operation = Operation(self._new_id(), SUPERVISION, name)
-        self._operations.start(operation, self._steps(operation, state), _CLAIM % name, **state)
+        self._operations.start(operation, self._steps(operation, state), '', **state)
 
     def _steps(self, operation: Operation, state: State) -> Steps[Ending]:
         name = operation.subject
@@ -227,7 +226,8 @@ class Supervisions:
         row = self._last_pass.view.rows.get(name)
         if row and not version and (row.move or row.owner not in ('', self._host)):
             return 'The watch goes on after the move.'
-        return 'Another deployment has begun.' if name in self._supervisor.deploying() else ''
+        is_deployed = name in self._operations.subjects((DEPLOYMENT,))
+        return 'Another deployment has begun.' if is_deployed else ''
 
     def _note_good(self, name: str, row: WorkloadRow, seen: tuple[str, ...], version: str) -> None:
         """Remember the present version for the next deployment, as soon as it works."""

@@ -11,6 +11,8 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
+from ...cluster import record
+from ...cluster.last_pass import LastPass
 from ...data.history.points import NEVER_HEALTHY
 from ...data.history.timeline import EDITS_MS
 from ...data.history.timelines import Timelines
@@ -33,10 +35,11 @@ from ...names import LABEL_AUTO_ROLLBACK, LABEL_MOVE, LABEL_STANDBY
 from ...operations.runner import OperationRunner
 from ...operations.steps import Ending, Progress, Steps, Wait
 from ...rpc import deployment as actions
-from ...rpc.operation_record import CANCELLED, DEPLOYMENT, DONE, FAILED, RESTORE, ROLLBACK
+from ...rpc.operation_record import CANCELLED, DONE, FAILED, RESTORE, ROLLBACK
 from ...runner.restore.journal import Journal
 from ...runner.restore.present import Present
 from ...store.interface import Store
+from ...store.retry import tried
 from ..policy import UpdatePolicy
 from . import texts
 from .baseline import Baseline, fingerprints_of, service_of
@@ -48,6 +51,8 @@ from .way_back import Stopping, WayBack
 
 # Without the ring or Docker, for example after a boot.
 _PATIENCE_S = 900
+# For the inspection of new containers.
+_RECORD_S = 300.0
 # For so long, "status" shows a failure after which a whole version runs.
 _REPORTED_MS = 3600_000
 # A version that people have kept for so long counts as good. Otherwise one service that is never
@@ -84,7 +89,8 @@ class Supervisor:
     def __init__(self, *, clock: Clock, engine: Engine, host: str, journal: Journal,
                  lookout: Lookout, operations: OperationRunner, present: Present,
                  standings: Standings, store: Store, timelines: Timelines,
-                 way_back: WayBack, pause_gate: PauseGate) -> None:
+                 way_back: WayBack, pause_gate: PauseGate, last_pass: LastPass) -> None:
+        self._last_pass = last_pass
         self._clock = clock
         self._engine = engine
         self._host = host
@@ -98,11 +104,24 @@ class Supervisor:
         self._timelines = timelines
         self._way_back = way_back
 
-    def deploying(self) -> dict[str, tuple[str, ...]]:
-        """{application that a command is deploying: the ids of its accepted containers}."""
-        names = (self._operations.get(each).subject
-                 for each in self._operations.claims((DEPLOYMENT,)))
-        return {name: self._standings.of(name).seen for name in names}
+    def open(self, name: str, deployer: str) -> None:
+        """Write into the row that a deployment begins. Raises as the store does.
+
+        :raises OperationRefused: the application has left this host, or is leaving.
+        """
+        def attempt() -> None:
+            row = self._store.read(WorkloadRow, name) or WorkloadRow(name)
+            if other := row.move_to or row.owner != self._host and row.owner:
+                raise OperationRefused('Nothing was deployed: %s has taken %s over' % (other, name),
+                                       'Run the command again.')
+            if row.owner:
+                self._store.swap(row, replace(row, change=record.DEPLOYMENT, deployer=deployer))
+        tried(attempt)
+
+    def give_way(self, ident: str) -> None:
+        """An operation replaces no containers any more. The reconciler ends its change."""
+        self._operations.claim(ident, '')
+        self._last_pass.look_again()
 
     def unproven(self, name: str) -> Sequence[str]:
         """The services that have failed, or were not watched to the end."""
@@ -115,7 +134,7 @@ class Supervisor:
     def is_restoring(self, name: str) -> bool:
         """Whether a restore or rollback works on an application."""
         return name in self._journal.switching() or (
-            name in self._operations.claims((RESTORE, ROLLBACK)).values())
+            name in self._operations.subjects((RESTORE, ROLLBACK)))
 
     def before(self, name: str) -> dict[str, Any]:
         """What runs now, as JSON. :raises OperationRefused: it is being restored."""
@@ -225,14 +244,16 @@ class Supervisor:
             if deployed.end is ComposeEnd.SUCCEEDED and not failure:
                 failure, note = yield from self._watch_new(deployed)
                 if failure is None:
-                    return Ending('%s is deployed.%s' % (name, note))
+                    return (yield from self._confirmed(deployed,
+                                                       '%s is deployed.%s' % (name, note)))
                 if failure.kind == SUPERSEDED:
                     if not (self._store.read(WorkloadRow, name) or WorkloadRow(name)).move:
                         self._standings.change(
                             name, stopped=(*self._standings.of(name).stopped, failure.service))
                     return Ending('%s.' % failure, CANCELLED)
                 if deployed.tolerates(failure):
-                    return Ending('%s is deployed, but %s.%s' % (name, failure, note))
+                    return (yield from self._confirmed(
+                        deployed, '%s is deployed, but %s.%s' % (name, failure, note)))
             self._standings.change(name, operation=deployed.id, is_returning=False,
                                    failure=failure or self._visible_failure(deployed))
         try:
@@ -241,6 +262,21 @@ class Supervisor:
             raise
         except RingfleetError as exc:
             return (yield from self._leave(deployed, str(exc)))
+
+    def _confirmed(self, deployed: Deployed, message: str) -> Steps[Ending]:
+        """Success, once the row has the new version. Until then, a failover would undo it."""
+        name, until = deployed.name, self._clock.monotonic() + _RECORD_S
+        while not deployed.may_repeat:
+            row = self._store.read(WorkloadRow, name) or WorkloadRow(name)
+            if row.owner not in ('', self._host):
+                return Ending('%s has taken %s over, with %s. Deploy it again.' % (
+                    row.owner, name, row.image), FAILED)
+            if not (row.change or row.move if row.owner else self._present.is_arriving(name)):
+                break
+            if self._clock.monotonic() >= until:
+                return Ending(texts.UNRECORDED % name, FAILED)
+            yield Wait('the fleet to record the new version')
+        return Ending(message)
 
     def _changed(self, deployed: Deployed) -> list[Inspected]:
         return [each for each in self._lookout.containers(deployed.name)
@@ -260,6 +296,7 @@ class Supervisor:
         self._standings.expect(name, {each: policies[each].to_dict() for each in watched})
         flaw = max((policies[each].flaw for each in watched), default='')
         self._close(deployed, unread=flaw and texts.UNREADABLE % flaw)
+        self.give_way(deployed.id)
         if watched:
             allow_copies = partial(self._pause_gate.allow_during, deployed.id)
             try:
@@ -379,9 +416,12 @@ class Supervisor:
                                                           deployed.version, keeps_tags)
             return (yield from self._returned(deployed, ending))
         is_judged = deployed.end is ComposeEnd.SUCCEEDED
-        if self.is_restoring(name) or is_judged and any(
-                each['Id'] not in standing.seen for each in containers):
+        try:
+            self._operations.claim(deployed.id, name)
+        except OperationRefused as exc:
             # Its services stay pending.
+            return Ending('It was not taken back. %s.' % exc.message, CANCELLED)
+        if is_judged and any(each['Id'] not in standing.seen for each in containers):
             return Ending('It was deployed or restored again meanwhile.', CANCELLED)
         # A person who has pressed Ctrl-C wants to keep the edits, and the tags of new images.
         with_files = deployed.end is not ComposeEnd.INTERRUPTED

@@ -15,6 +15,8 @@ from .baseline import Baseline, service_of
 from .failure import ComposeEnd, Failure
 
 NEEDS_LABEL = 'it has data, and lacks the label %s=true' % LABEL_AUTO_ROLLBACK
+UNRECORDED = ('The new version of %s runs, but a failover would start the former one: the fleet '
+              'has not recorded it. "ringfleet status" shows why.')
 NO_FORMER_VERSION = 'no healthy former version is known'
 HAS_PASSED = 'that would also undo another deployment, of %s'
 UNREADABLE = 'its update_config cannot be read: %s'

@@ -90,7 +90,7 @@ class Traces:
             if not is_lost and (row.move or row.owner != self._host):
                 return '%s to give the application up' % row.owner
             # Rows are never deleted, because their epoch must not begin again.
-            self._store.swap(row, WorkloadRow(name=DRILL, epoch=row.epoch))
+            self._store.swap(row, WorkloadRow(name=DRILL, epoch=row.epoch, revision=row.revision))
             self._events.send(RELEASED, DRILL)
             self._last_pass.look_again()
         if move := open_move_of(self._store, self._host, DRILL):

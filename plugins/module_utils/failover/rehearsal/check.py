@@ -11,7 +11,7 @@ from ...cluster.detector.detector import FailureDetector
 from ...cluster.host_states import DOWN, NORMAL
 from ...cluster.membership import Membership
 from ...cluster.spec_store import Spec, kept
-from ...cluster.standby_copies import StandbyCopies, all_copies
+from ...cluster.standby_copies import StandbyCopies, all_copies, starts_with
 from ...errors import EngineUnavailable, RingfleetError, StoreError
 from ...lib.clock import Clock
 from ...moves.images import prefetch_protocol
@@ -87,8 +87,9 @@ class Check:
             self._copies = all_copies(self._store)
         copies = (self._copies or {}).get(row.name, StandbyCopies()) if has_copy else None
         copy = copies.hosts.get(self._host) if copies else None
+        digest = starts_with(row, copy if copies and copies.is_forced else None)
         try:
-            spec = kept(self._specs, self._key, row.name, copy.spec_hash if copy else row.spec_hash)
+            spec = kept(self._specs, self._key, row.name, digest)
             if is_pinned(spec.request):
                 return None
             if copy is None and bound_to_host(spec.request, row.exclusive):

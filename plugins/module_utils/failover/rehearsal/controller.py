@@ -8,7 +8,7 @@ of. It also checks those that all their backups refuse, and those of hosts that 
 """
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 from ...cluster.detector.detector import FailureDetector
@@ -22,7 +22,7 @@ from ...engine.interface import Engine
 from ...errors import Conflict
 from ...lib.clock import Clock
 from ...lib.fingerprint import without_sizes
-from ...model import RUNNING, WorkloadRow
+from ...model import RUNNING, HostLoad, WorkloadRow
 from ...moves.migration.controller import MigrationController
 from ...names import DRILL, WITNESS, is_replica
 from ...settings import Settings
@@ -30,7 +30,7 @@ from ...store.interface import Store
 from ...workloads.host_files import HostFiles
 from .check import Check, Specs
 from .creation import Creations
-from .refusals import FleetRefusals, Refusals
+from .refusals import FleetRefusals, Refusals, version_of
 
 # Everything is checked this often, and earlier if something has changed on this host.
 _ALL_S = 60.0
@@ -45,7 +45,8 @@ class Rehearsal:
                  engine_watch: EngineWatch, host: str, last_pass: LastPass, members: Membership,
                  migrations: MigrationController, new_check: Callable[[Specs, Creations], Check],
                  records: HostFiles, refusals: FleetRefusals, settings: Settings,
-                 store: Store) -> None:
+                 store: Store, load_of: Callable[[str], HostLoad]) -> None:
+        self._load_of = load_of
         self._are_replicas_starting = are_replicas_starting
         self._clock = clock
         self._detector = detector
@@ -67,6 +68,9 @@ class Rehearsal:
         self._checked: dict[str, tuple[str, ...]] = {}
         self._found: dict[str, list[str]] = {}
         self._awaiting: set[str] = set()
+        # Refusals.checked, and {host: its last HostLoad.versions}.
+        self._versions: dict[str, str] = {}
+        self._announced: dict[str, int] = {}
         self._view: Any = None
         self._all_at: float | None = None
         self._backups: tuple[float, dict[str, tuple[str, ...]]] | None = None
@@ -98,6 +102,7 @@ class Rehearsal:
         if self._backups is None or now - self._backups[0] >= _CHANGED_S:
             self._backups = now, self._detector.backups()
         backups, copies = self._backups[1], self._copies()
+        self._follow(owner for owner, its in backups.items() if self._host in its)
         single = [row for row in view.rows.values()
                   if not is_replica(row.name) and row.name != DRILL]
         rows = {row.name: row for row in self._rows(single, backups, copies)}
@@ -113,11 +118,13 @@ class Rehearsal:
             found = {row.name: check.reasons(row, row.name in copies) for row in due}
             self._found.update((name, each or []) for name, each in found.items())
             self._awaiting = self._awaiting.difference(found) | check.awaiting
+            self._versions.update((row.name, version_of(row)) for row in due)
             self._checked.update((row.name, () if row.name in check.postponed else _state_of(row))
                                  for row in due)
         if is_complete:
             self._all_at, self._view = now, view
         self._checked = {name: each for name, each in self._checked.items() if name in rows}
+        self._versions = {name: each for name, each in self._versions.items() if name in rows}
         self._found = {name: each for name, each in self._found.items() if each and name in rows}
         self._awaiting.intersection_update(self._found)
         self._specs.retain(rows)
@@ -125,6 +132,15 @@ class Rehearsal:
         self._publish(tuple(sorted(
             name for name, row in rows.items()
             if name not in self._found and self._host not in backups.get(row.owner, ()))))
+
+    def _follow(self, owners: Iterable[str]) -> None:
+        """Have the rows read if one of these hosts has another version of a workload."""
+        announced = {each: self._load_of(each).versions for each in owners}
+        news, self._announced = announced.items() - self._announced.items(), announced
+        # The end of a move causes a pass too.
+        if not self._migrations.open and any(
+                self._last_pass.view.versions_of(owner) != each for owner, each in news):
+            self._last_pass.look_again()
 
     def _is_due(self, row: WorkloadRow) -> bool:
         """Whether this host refuses a workload, or the workload has changed since its check."""
@@ -166,10 +182,12 @@ class Rehearsal:
     def _publish(self, accepted: tuple[str, ...]) -> None:
         before = self._result or Refusals()
         awaiting = tuple(sorted(self._awaiting))
-        if self.number and (accepted, awaiting) == (before.accepted, before.awaiting) \
-                and _bare(self._found) == _bare(before.reasons):
+        is_known = self.number and self._versions.items() <= before.checked.items()
+        if is_known and (accepted, awaiting, _bare(self._found)) == (
+                before.accepted, before.awaiting, _bare(before.reasons)):
             return
-        result = Refusals(before.number + 1, dict(self._found), accepted, awaiting)
+        result = Refusals(before.number + 1, dict(self._found), accepted, awaiting,
+                          dict(self._versions))
         try:
             self._refusals.values.write(self._host, result)
         except Conflict:

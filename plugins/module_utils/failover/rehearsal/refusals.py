@@ -11,6 +11,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 
 from ...from_dict import FromDict
+from ...model import WorkloadRow
+from ...names import is_replica
 from ...store.host_values import HostValues
 
 KEY = 'refusals of %s'
@@ -23,12 +25,19 @@ class Refusals(FromDict):
 
     ``reasons``: {workload: why the host could not start it}. ``accepted``: names of the workloads
     that it could start although it is no backup of their host. ``awaiting``: names of those that
-    only lack images which are being copied to it.
+    only lack images which are being copied to it. ``checked``: {workload: the ``version_of`` its
+    row} for which all this holds.
     """
     number: int = 0
     reasons: dict[str, list[str]] = field(default_factory=dict)
     accepted: tuple[str, ...] = ()
     awaiting: tuple[str, ...] = ()
+    checked: dict[str, str] = field(default_factory=dict)
+
+
+def version_of(row: WorkloadRow) -> str:
+    """Names what a failover would start."""
+    return str(row.spec_hash[:8])
 
 
 class KnownRefusals:
@@ -56,9 +65,25 @@ class KnownRefusals:
                            if host not in reasons and name not in each.accepted)
         return reasons
 
-    def is_awaited(self, name: str) -> bool:
-        """Whether a host could start a workload once its images have arrived."""
-        return any(name in self.hosts[host].awaiting for host in self._by_name.get(name, ()))
+    def for_forecast(self, row: WorkloadRow, backups: Iterable[str]) -> dict[str, list[str]]:
+        """Like ``against``, but no host counts before one has accepted the present version. A
+        real failover asks the hosts instead.
+        """
+        if self._is_unchecked(row, backups):
+            return {host: [_UNCHECKED] for host in self.hosts}
+        return self.against(row.name, backups)
+
+    def is_awaited(self, row: WorkloadRow, backups: Iterable[str]) -> bool:
+        """Whether a host may be able to start a workload after a check, or with its images."""
+        return self._is_unchecked(row, backups) or any(
+            row.name in self.hosts[host].awaiting for host in self._by_name.get(row.name, ()))
+
+    def _is_unchecked(self, row: WorkloadRow, backups: Iterable[str]) -> bool:
+        rehearsing = {host for host in backups if host in self.hosts}
+        done = {host for host in rehearsing
+                if self.hosts[host].checked.get(row.name) == version_of(row)}
+        return not is_replica(row.name) and bool(row.spec_hash) and done != rehearsing and (
+            done <= self._by_name.get(row.name, {}).keys())
 
     def refused_by_all(self, name: str, backups: Iterable[str]) -> bool:
         """Whether all of these backups refuse a workload."""

@@ -28,6 +28,8 @@ from .prefetch_sender import PrefetchSender
 
 # Period of both sides while an image is being copied.
 _ACTIVE_S = 5.0
+# Both sides have that period for so long after a deployment.
+_NEW_S = 30.0
 
 
 class ImagePrefetcher:
@@ -51,11 +53,19 @@ class ImagePrefetcher:
         self._from = clock.monotonic() + settings.prefetch_s
         self._errors = Notes()
         self.backups = ()
+        # The last Snapshot, the specifications in it that concern this host, and until when they are new.
+        self._view, self._versions, self._new_until = None, frozenset(), 0.0
+        self._owners = ()
 
     @property
     def period_s(self):
         """Seconds between two passes."""
-        return min(_ACTIVE_S, self._settings.prefetch_s) if self._sender.under_way or self._receiver.under_way else self._settings.prefetch_s
+        view, now = self._last_pass.view, self._clock.monotonic()
+        if view is not self._view:
+            versions = frozenset(row.spec_hash for row in view.rows.values() if row.owner in self._owners)
+            self._view, self._versions, self._new_until = view, versions, now + _NEW_S if versions - self._versions else self._new_until
+        is_active = self._sender.under_way or self._receiver.under_way or now < self._new_until
+        return min(_ACTIVE_S, self._settings.prefetch_s) if is_active else self._settings.prefetch_s
 
     @property
     def streams(self):
@@ -84,7 +94,7 @@ class ImagePrefetcher:
         rows = {row.host: row for row in self._members.hosts() if row.state == NORMAL}
         mine = tuple(rows[name] for name in backups.get(me, ()) if name in rows)
         others = tuple(name for name in sorted(rows) if name != me and me in backups.get(name, ()))
-        self.backups = tuple(row.host for row in mine)
+        self.backups, self._owners = tuple(row.host for row in mine), (me, *others)
         self._jobs.start('send images', lambda: self._try('copying images to backups', lambda: self._sender.run(mine)))
         self._jobs.start('receive images', lambda: self._try('copying images to this host', lambda: self._receiver.run(others)))
 

@@ -9,6 +9,8 @@ from dataclasses import dataclass, field, replace
 
 from ...cluster.scheduler.cooldown import ASKED, DOWN
 from ...cluster.scheduler.host_view import CALM_BELOW
+from ...cluster.protocol import FleetProtocol
+from ...cluster.record import revised
 from ...cluster.scheduler.placement_labels import priority
 from ...engine.images import ref_of
 from ...engine.interface import Engine, architecture_of
@@ -31,7 +33,9 @@ class Admission:
     """This host's resources, and what is reserved for workloads that are moving here."""
 
     def __init__(self, *, clock: Clock, engine: Engine, free_disk: Callable[[], int], host: str, host_load: Callable[[], HostLoad], mesh: Mesh,
-                 settings: Settings, shared_networks: SharedNetworks, store: RecentRows, surroundings: Surroundings, workloads: Workloads):
+                 settings: Settings, shared_networks: SharedNetworks, store: RecentRows, surroundings: Surroundings, workloads: Workloads,
+                 protocol: FleetProtocol):
+        self._protocol = protocol
         self._clock = clock
         self._free_disk = free_disk
         self._host = host
@@ -91,8 +95,9 @@ class Admission:
         :param request: the creation request of the workload. :param leftovers: its leftover copies on this host. :param listed: as for ``capacity``.
         :param missing: the result of ``missing_images``, if the caller has it. :param coming: those of them that are being copied here.
         """
-        found = [*reasons_to_decline(plan, self.capacity(leftovers, plan.id, listed)), *self.workloads.conflicts(request),
+        found = [*reasons_to_decline(plan, self.capacity(leftovers, plan.id, listed)), *self.workloads.conflicts(request, plan.mode == FAILOVER),
                  *self._shared_networks.conflicts(plan.name, plan.source), *self._surroundings.conflicts(plan.name, plan.mode == FAILOVER, not plan.id)]
+        found.extend(filter(None, [self._protocol.reason()]))
         found.extend('port %s on %s belongs to %s, which is stopped: publish another port' % (port, self._host, user)
                      for port, user in sorted(_clashes(plan.ports, self._mesh.kept_from(plan.name))))
         # In a failover, the application is down and has nothing to lose.
@@ -131,9 +136,8 @@ class Admission:
         if not plan.replacement or row.owner != self._host:
             return row
         found = next((each for each in self.workloads.list() if each.id == row.instance), None)
-        if found is None:
-            return replace(row, spec_hash=plan.spec_hash)
-        return replace(row, spec_hash=plan.spec_hash, image=found.image, priority=priority(found.labels))
+        row = revised(replace(row, spec_hash=plan.spec_hash), True)
+        return row if found is None else replace(row, image=found.image, priority=priority(found.labels))
 
 
 @dataclass(frozen=True)

@@ -62,7 +62,8 @@ def idle_of(stops, row, containers):
 
 def to_run_again(workloads, row, containers):
     """Names of the containers that have done their work, such as building static files, in volumes that start empty on another host."""
-    ended = [each for each in containers if name_of(each) not in row.stopped and (each['State']['Status'], each['State'].get('ExitCode')) == ('exited', 0)]
+    by_hand = set(row.stopped).difference(row.finished)
+    ended = [each for each in containers if name_of(each) not in by_hand and (each['State']['Status'], each['State'].get('ExitCode')) == ('exited', 0)]
     mounts = workloads.mounts(containers) if ended else None
     return tuple(name_of(each) for each in ended if writes_only_to_empty(each, mounts))
 

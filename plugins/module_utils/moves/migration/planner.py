@@ -16,12 +16,14 @@ from ...cluster.host_states import LEAVING
 from ...cluster.last_pass import LastPass
 from ...cluster.locks.lock import lock_of
 from ...cluster.membership import Membership
+from ...cluster.protocol import FleetProtocol
+from ...cluster.record import DEPLOYMENT, closed, may_have_migrated, named
 from ...cluster.scheduler.cooldown import ASKED, DOWN, DRAIN, FOR_BALANCE, REBALANCE, cools_s
 from ...cluster.scheduler.decision_log import Considered
 from ...cluster.scheduler.placement_labels import problems
 from ...cluster.scheduler.select_host import plan as choose_target
-from ...cluster.spec_store import keep, kept, kept_if_any, spec_of
-from ...cluster.standby_copies import copies_of
+from ...cluster.spec_store import keep, kept, spec_of
+from ...cluster.standby_copies import copies_of, starts_with
 from ...cluster.takeover import in_words, is_down, is_replacing, misfit
 from ...data import texts
 from ...data.ledger import Ledger
@@ -76,7 +78,8 @@ class Planner:
     def __init__(self, *, clock: Clock, giving_away: GivingAway, host: str, key: bytes, ledger: Ledger, members: Membership, new_id: Callable[[], str],
                  new_lock: Callable[[], Lock], pausing: Lock, projects: ProjectFolders, records: HostFiles, report: Callable[[str], LoadReport | None],
                  scheduler: ClusterSnapshot, source_record: Recorder, stops: KnownStops, store: RecentRows, surroundings: Surroundings, workloads: Workloads,
-                 last_pass: LastPass):
+                 last_pass: LastPass, protocol: FleetProtocol):
+        self._protocol = protocol
         self._clock = clock
         self._giving_away = giving_away
         self._host = host
@@ -106,6 +109,8 @@ class Planner:
         :raises RingfleetError: why the move is not possible. Only the move's own record may have been written; the caller must end it.
         """
         began = self._scheduler.choices
+        if reason := self._protocol.reason():
+            raise MoveRefused('Application %s stays on %s: %s' % (request.name, request.source, reason), 'Request the move again after it.')
         if request.trigger == DOWN:
             return self._plan_failover(move, request, began)
         name = request.name
@@ -141,6 +146,7 @@ class Planner:
         if request.trigger in (ASKED, *FOR_BALANCE) and not request.version:
             # The application runs without them, so they must not hold up a drain or a failover. A new version brings its own.
             reasons += self._surroundings.lost_files(name)
+        reasons += self._workloads.left_behind(containers)
         # Only the inspector can tell.
         reasons += self._last_pass.view.lacks_data.get(name, ())
         verdict = self._ledger.check_content(name, workload.id, containers) if not reasons else None
@@ -192,13 +198,17 @@ class Planner:
         if lock is not None:
             # A lock keeps a workload on its host, but this host is down. The lock stays and applies to the new host.
             request = replace(request, reasons=request.reasons + ('it is %s, but failover ignores locks' % lock,))
-        # The coordinator names the target if only some hosts have copies. A copy starts with its own image, but the newest data of a living host must not.
-        copy = copies_of(self._store, name).hosts.get(request.target) if request.target else None
+        # The coordinator names the target if only some hosts have copies. The newest data of a living host must not get the former version of a copy.
+        copies = copies_of(self._store, name)
+        copy = copies.hosts.get(request.target) if request.target else None
         copy = None if lives and copy and copy.spec_hash != row.spec_hash and self._giving_away.can_send_data(row) else copy
-        spec = kept(self._store, self._key, name, copy.spec_hash if copy is not None else row.spec_hash)
-        # The report may be older than the deployment.
-        present = kept_if_any(self._store, self._key, name, row.spec_hash) if spec.digest != row.spec_hash else None
-        if any(is_pinned(each.request) for each in (spec, present or spec)) and not (copy and copies_of(self._store, name).is_forced):
+        # The coordinator's row and report may be older than a deployment.
+        if copy is not None and (flaw := copies.flaw(row, copy, copy.taken_at)):
+            raise NotMovable('The copy of application %s on %s does not count: %s' % (name, request.target, flaw), 'It waits for %s.' % request.source)
+        spec = kept(self._store, self._key, name, starts_with(row, copy))
+        if is_pinned(spec.request) and copy is not None and copies.is_forced:
+            spec = kept(self._store, self._key, name, copy.spec_hash)
+        elif is_pinned(spec.request):
             raise NotMovable('Application %s cannot run elsewhere: it is pinned to its host' % name, 'It waits for %s.' % request.source)
         # Without a copy, a living host sends its data.
         sent = self._giving_away.own_data(row) if lives and copy is None and data_in(spec.request) else {}
@@ -206,7 +216,9 @@ class Planner:
         if reasons and copy is None and not sent:
             raise NotMovable('Application %s cannot start elsewhere: %s' % (name, '; '.join(reasons)), 'It waits for %s.' % request.source)
         if copy is not None:
-            request = replace(request, reasons=request.reasons + ('its data is that of %s' % time_of(copy.copied_at),))
+            request = replace(request, reasons=request.reasons + ('its data is that of %s' % time_of(copy.taken_at),))
+        if may_have_migrated(row):
+            request = replace(request, reasons=request.reasons + ('a deployment had not ended, so it has its former version',))
         plan = replace(failover_plan(spec, row, used, copy, id=move.id, planned_at=self._clock.wall(), source_lives=lives), **sent)
         plan = replace(plan, updates_copy=bool(lives and copy and copy.streams and self._giving_away.can_send_data(row)))
         return self._claim(move, request, row, plan, need_of(used, name, request.source), began)
@@ -248,25 +260,28 @@ class Planner:
                 return plan
             # The target can do nothing before the claim.
             store.index_move(target, move.id, plan.name, notifies=False)
-            store.remember(plan, self._swap(row, move=move.id, move_to=target, spec_hash=plan.spec_hash))
+            store.remember(plan, self._swap(row, plan))
         finally:
             chosen.drop(plan.name)
         self._record.step(move, state_machine.CLAIMED, 'requested by %s' % request.by)
         store.notify(target)
         return plan
 
-    def _swap(self, row, **changes):
+    def _swap(self, row, plan):
         """Claim the row. Tries again after an unrelated change of the row, such as a stop, a start or a newly stored spec."""
         store = self._store
         for _try in range(_CLAIM_TRIES):
             try:
-                return store.swap(row, replace(row, **changes))
+                # Only the commit of a failover ends the change of a lost host.
+                after = (named if plan.trigger == DOWN else closed)(store, self._key, row, plan.spec_hash)
+                return store.swap(row, replace(after, move=plan.id, move_to=plan.target))
             except Conflict:
                 now = store.read(WorkloadRow, row.name)
                 if now is not None and now.owner == self._host:
                     self._check_unlocked(now)
                 if now is None or (now.owner, now.epoch, now.instance, now.move, now.exclusive) != (
-                        row.owner, row.epoch, row.instance, row.move, row.exclusive):
+                        row.owner, row.epoch, row.instance, row.move, row.exclusive) or plan.trigger == DOWN and (
+                        now.spec_hash, now.revision, now.change) != (row.spec_hash, row.revision, row.change):
                     break
                 if row.owner != self._host:
                     self._check_lease(now)
@@ -291,6 +306,8 @@ class Planner:
         lock = lock_of(row, self._clock.wall())
         if lock is not None:
             raise MoveRefused('Application %s is %s' % (row.name, lock), 'Wait until the lock ends, or release it with workload_lock.')
+        if row.change == DEPLOYMENT:
+            raise MoveRefused('Application %s is being deployed' % row.name, 'Request the move again after that.')
 
     def _check_owner_is_down(self, row):
         """:raises MoveRefused: the workload must not be taken from its owner."""

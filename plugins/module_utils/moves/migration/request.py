@@ -15,6 +15,7 @@ from ...model import FAILOVER, STOP_FIRST, MovePlan
 from ...rpc import envelope
 from ...cluster.scheduler.cooldown import ASKED, DOWN as HOST_IS_DOWN, Cause
 from ...workloads.data import data_in, mode_of
+from ...workloads.idle import staying_down
 from ...workloads.workloads import stop_timeout_s
 from .state_machine import COMMITTED, DECLINED, IMAGE_READY, IMAGE_WANTED, NO_IMAGE, SOURCE_ENDS, TARGET_ENDS
 
@@ -111,7 +112,9 @@ def failover_plan(spec, row, used, copy, **more):
     """The MovePlan of a workload whose host is down. Arguments as for ``plan_from``. :param copy: the StandbyCopy with which it starts, or None."""
     if copy is not None and copy.host_names:
         spec = replace(spec, host_names=copy.host_names)
-    return plan_from(spec, row, used, source=row.owner, target='', trigger=HOST_IS_DOWN, mode=FAILOVER, running=True, idle=row.stopped,
+    # A streamed log has the work of the jobs that have run since the copy.
+    idle = staying_down(spec.request, row, copy.idle if copy is not None and not copy.streams else None)
+    return plan_from(spec, row, used, source=row.owner, target='', trigger=HOST_IS_DOWN, mode=FAILOVER, running=True, idle=idle,
                      data=tuple(map(str, data_in(spec.request))), data_size=copy.size if copy is not None else 0, **more)
 
 

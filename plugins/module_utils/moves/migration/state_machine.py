@@ -268,7 +268,8 @@ def _after_commit(plan, row, move, copy, again, hopeless):
         return Action(COMMIT)
     if copy.state == 'created' and plan.running and move.target_step == STUCK and not again and move.source_step != CLEANED:
         return Action(WAIT, 'the next attempt to start its containers')
-    if copy.state == 'created' and plan.running and (move.target_step != STUCK or move.source_step != CLEANED) and not (plan.replacement and reported):
+    if copy.state == 'created' and plan.running and (move.target_step != STUCK or move.source_step != CLEANED) and not (
+            (plan.replacement or plan.mode == FAILOVER) and reported):
         # Also after the source has cleaned up: a recreated copy has never run.
         return Action(START)
     if move.source_step == CLEANED and (reported or move.target_step == STUCK):

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import math
 from collections.abc import Callable
 from dataclasses import replace
 
@@ -41,6 +42,8 @@ from .request import as_target
 from .target_backoff import StuckMoves
 
 _CLAIMING_S, _CLAIM_S = 2.0, 60.0
+# A failover ends if a container has not started for so long.
+_STUCK_MS = 300_000
 
 
 class Target:
@@ -147,6 +150,9 @@ class Target:
             if waits:
                 return waits
             self._return_to_source(plan, row, why)
+        elif plan.mode == FAILOVER and copy.state == 'created' and self._clock.wall() - move.target_times.get(state_machine.STUCK, math.inf) >= _STUCK_MS:
+            # Its version may never have started. The runner goes on trying, and an open move would prevent a rollback.
+            self._unhealthy(plan, row, move, copy, why)
         elif move.target_step not in (state_machine.STUCK, state_machine.UNHEALTHY) or move.target_note != why:
             # A new version may never start. Its user can undo the replacement after the end of the move.
             self._record.step(move, state_machine.UNHEALTHY if plan.replacement else state_machine.STUCK, why)
@@ -268,7 +274,7 @@ class Target:
         if waits:
             return waits
         self._store.put_placement(Placement(self._host, plan.name, copy.id, plan.epoch + 1))
-        after = replace(row, owner=self._host, epoch=plan.epoch + 1, instance=copy.id, previous=plan.source, moved_at=now,
+        after = replace(row, owner=self._host, epoch=plan.epoch + 1, instance=copy.id, previous=plan.source, moved_at=now, change='',
                         moved_for='' if plan.replacement else plan.trigger, automatic_moves=automatic_moves_after(row, plan.trigger, now))
         # First: once the old host knows of the commit, it passes its connections on, and they must not come back.
         self._mesh.update(after)

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 
+from ...cluster import record
 from ...cluster.events import ADOPTED, RELEASED
 from ...cluster.locks.lock import released
 from ...cluster.takeover import is_replacing, taken_over
@@ -104,7 +105,8 @@ def was_elsewhere(local, row, host, placement):
 class Adoption:
     """Writes the rows of this host's workloads. Every method returns the new row, or None if another host changed the row first."""
 
-    def __init__(self, store, events, host):
+    def __init__(self, store, events, host, key):
+        self._key = key
         self._store = store
         self._events = events
         self._host = host
@@ -119,17 +121,28 @@ class Adoption:
                             instance=local.instance, spec_hash=local.spec_hash, image=local.image,
                             locked_by=locked_by, locked_for=locked_for, locked_until=locked_until,
                             desired_state=RUNNING if should_run else STOPPED, priority=local.priority, exclusive=local.exclusive)
-        made = self._swap(row, after)
+        # Nobody knows what has happened to the data while it had no owner.
+        made = self._swap(row, record.revised(replace(after, revision=row.revision if row else 0), True))
         if made is not None:
             self._events.send(ADOPTED, local.name)
         return made
 
     def new_version(self, local, row):
-        """The user recreated a workload of this host."""
-        stopped = tuple(name for name in row.stopped if name in local.untouched)
-        return self._swap(row, replace(row, instance=local.instance, image=local.image, spec_hash=local.spec_hash, moved_for='', priority=local.priority,
-                                       exclusive=local.exclusive, stopped=stopped, failed=tuple(name for name in row.failed if name in stopped),
-                                       desired_state=RUNNING if local.running or local.has_failed else STOPPED))
+        """The user recreated a workload of this host. Without a ``spec_hash``, the row keeps its own and the change stays open."""
+        stopped, finished = (tuple(name for name in names if name in local.untouched) for names in (row.stopped, row.finished))
+        after = replace(row, instance=local.instance, image=local.image, moved_for='', priority=local.priority, exclusive=local.exclusive,
+                        stopped=stopped, finished=finished, failed=tuple(name for name in row.failed if name in stopped + finished),
+                        desired_state=RUNNING if local.running or local.has_failed else STOPPED,
+                        change=row.change if row.change == record.DEPLOYMENT else record.NEW_CONTAINERS)
+        return self._swap(row, after if local.spec_hash is None else record.closed(self._store, self._key, after, local.spec_hash))
+
+    def open_change(self, row, change):
+        """A person is changing the containers of a workload with plain Docker. What is being removed must not start elsewhere."""
+        if change == record.REMOVAL:
+            return self._swap(row, replace(row, change=change, desired_state=STOPPED))
+        # Successors of what was removed run.
+        after = replace(row, desired_state=RUNNING, stopped=(), failed=()) if row.change == record.REMOVAL else row
+        return self._swap(row, replace(after, change=change))
 
     def take_over(self, local, row):
         """The user deployed a workload here: it replaces the one on another host."""
@@ -147,23 +160,23 @@ class Adoption:
         return self._swap(row, replace(row, exclusive=exclusive))
 
     def set_spec(self, row, spec_hash):
-        """Name the stored creation request of a workload."""
-        return self._swap(row, replace(row, spec_hash=spec_hash))
+        """Name the stored creation request of a workload, which ends its change."""
+        return self._swap(row, record.closed(self._store, self._key, row, spec_hash))
 
-    def set_desired_state(self, row, desired_state, stopped, failed=()):
+    def set_desired_state(self, row, desired_state, stopped, failed=(), finished=()):
         """The user stopped or started a workload or some of its containers. They keep that state on every host."""
-        return self._swap(row, replace(row, desired_state=desired_state, stopped=stopped, failed=failed))
+        return self._swap(row, replace(row, desired_state=desired_state, stopped=stopped, failed=failed, finished=finished))
 
     def release(self, row, detail=''):
         """The user removed a workload. Its row and epoch stay, without an owner. Its last host may still have its volumes."""
-        made = self._swap(row, released(replace(row, owner='', instance='', previous=row.owner)))
+        made = self._swap(row, released(replace(row, owner='', instance='', previous=row.owner, change='')))
         if made is not None:
             self._events.send(RELEASED, row.name, detail=detail)
         return made
 
     def give_up(self, row):
         """The user released a workload, which keeps running where it is."""
-        made = self._swap(row, released(replace(row, owner='', previous=row.owner, desired_state=RELEASED)))
+        made = self._swap(row, released(replace(row, owner='', previous=row.owner, desired_state=RELEASED, change='')))
         if made is not None:
             self._events.send(RELEASED, row.name, detail='it keeps running on %s, unmanaged' % row.owner)
         return made
@@ -201,12 +214,13 @@ class DesiredState:
         self._adoption = adoption
         self._host = host
 
-    def write(self, rows, workload, stopped=(), waiting=frozenset(), failed=(), started=()):
+    def write(self, rows, workload, stopped=(), waiting=frozenset(), failed=(), started=(), finished=()):
         """Write the desired state of a Workload and its containers, by their present states. Returns False if the next pass must try again.
 
         :param rows: {workload: WorkloadRow}, updated with the new row. :param stopped: names of containers that their user has stopped.
         :param waiting: names of containers that are down only because they wait for others of their project.
         :param failed: those of ``stopped`` that have failed. :param started: those that count as up, because they were started.
+        :param finished: names of containers that have ended by themselves, and stay down.
         """
         row = self._store.read(WorkloadRow, workload.name)
         if row is None or (row.owner, row.instance) != (self._host, workload.id):
@@ -214,14 +228,17 @@ class DesiredState:
         known = {*row.stopped, *stopped} if len(workload.containers) > 1 else set()
         ended = [each.name for each in workload.containers if each.state not in UP and each.name not in started]
         down = tuple(name for name in ended if name in known)
-        failed = tuple(name for name in ended if name in (failed if name in stopped else row.failed))
+        failed = tuple(name for name in ended if name in (failed if name in (*stopped, *finished) else row.failed))
         # The guard stops all containers of an exclusive project if the lease runs out. That is not the wish of its user.
         fenced = row.exclusive and known and {each.name for each in workload.containers} - known - waiting
         desired_state = RUNNING if workload.state in UP or started or fenced else STOPPED
-        if (row.desired_state, row.stopped, row.failed) == (desired_state, down, failed):
+        finished = tuple(name for name in ended if name in (*row.finished, *finished) and len(workload.containers) > 1)
+        if not (stopped or started):
+            desired_state = row.desired_state
+        if (row.desired_state, row.stopped, row.failed, row.finished) == (desired_state, down, failed, finished):
             return True
         # Wait for the end of a move: after a restart the watcher cannot tell its own stop for the move from a user's.
         moving = row.move or stopped and open_move_of(self._store, self._host, workload.name)
-        made = self._adoption.set_desired_state(row, desired_state, down, failed) if not moving else None
+        made = self._adoption.set_desired_state(row, desired_state, down, failed, finished) if not moving else None
         rows[workload.name] = made or row
         return made is not None

@@ -13,6 +13,7 @@ from dataclasses import replace
 
 from ...cluster.host_states import DRAINED, LEFT
 from ...cluster.name_conflict import advice, has_own_data, is_stray, stray_advice
+from ...cluster.record import NEW_CONTAINERS, REMOVAL
 from ...cluster.scheduler.placement_labels import priority, replaces
 from ...cluster.snapshot import Snapshot, inspected_in, managed_of, missing_in, with_unknown
 from ...cluster.workload_status import ADOPT, COPY, DUPLICATE, LEFTOVER, OURS, REFUSED, REPLACES, STRAY, VERSION
@@ -26,7 +27,8 @@ from ...lib.problems.problem import Problem
 from ...lib.time_slice import TimeSlice
 from ...model import RELEASED, RUNNING, STOPPED, HostRow, Placement, WorkloadRow
 from ...moves.migration.state_machine import took_effect
-from ...names import LABEL_MANAGED, LABEL_MOVE, LABEL_PROJECT, UP, container_of, has_leftover_name, selects, workload_of
+from ...names import LABEL_MANAGED, LABEL_MOVE, LABEL_PROJECT, UP, container_of, has_leftover_name, is_replica, selects, workload_of
+from ...rpc.operation_record import DEPLOYMENT
 from ...workloads.idle import untouched_by
 from ..decision import is_wanted
 from . import adoption
@@ -54,16 +56,16 @@ class Reconciler:
     :param recreate_s: seconds within which a removed workload may be recreated.
     :param more_problems: () to {workload: problem} from other parts. :param dependents: as runner.controller.Runner.dependents.
     :param switching: () to the names of the workloads whose containers a restore is replacing. They are left alone.
-    :param deploying: as deploy.supervision.supervisor.Supervisor.deploying. What Compose stops or removes meanwhile is not the wish of a user.
-    :param stands_by: as cluster.protocol.FleetProtocol.stands_by. Meanwhile only what users do to this host's own workloads is written.
+    :param operations: operations.runner.OperationRunner. What Compose stops or removes during a deployment is not the wish of a user.
+    :param stands_by: as cluster.protocol.FleetProtocol.stands_by. Meanwhile only what users do is written.
     """
 
     def __init__(self, store, workloads, clock, adoption, inspector, gate, takeovers, stops, ledger, host, recreate_s, last_pass, more_problems, dependents,
-                 modes, switching=frozenset, deploying=dict, stands_by=bool):
+                 modes, operations, switching=frozenset, stands_by=bool):
         self._stands_by = stands_by
         self._modes = modes
         self._refused_modes = set()
-        self._deploying = deploying
+        self._operations = operations
         self._switching = switching
         self._stops = stops
         self._ledger = ledger
@@ -78,6 +80,8 @@ class Reconciler:
         self._host = host
         self._pending_removals = PendingRemovals(clock, recreate_s)
         self._created = {}
+        # The workloads whose change the last pass could not write.
+        self._unwritten = set()
         # {workload that was last on another host: ((its Workload, its row), until when the result of _stray counts, that result)}
         self._strays = {}
         self._arriving = []
@@ -110,7 +114,7 @@ class Reconciler:
         if event.action in ('start', 'update', 'rename'):
             self._inspector.forget(event.id)
         elif event.action == 'destroy' and known:
-            self._pending_removals.destroyed(event, name, by_hand)
+            self._pending_removals.destroyed(event.id, name, by_hand)
             self._inspector.forget(event.id)
         elif event.action == 'prune':
             self._pending_removals.pruned()
@@ -136,6 +140,7 @@ class Reconciler:
         self._refused_until, self._arriving, self._refuses = None, [], False
         switching, self._refused_modes = self._switching(), set()
         self._modes.begin({name for name, row in rows.items() if row.owner == self._host})
+        self._open_changes(managed, rows, switching)
         for summary in managed:
             if container_of(summary.name, summary.id) in switching:
                 self._arriving.append(summary.name)
@@ -167,6 +172,45 @@ class Reconciler:
         self._last_pass.view = Snapshot(rows, statuses, tuple(managed), with_unknown(problems, summaries), missing, arriving=tuple(self._arriving),
                                         refused_modes=frozenset(self._refused_modes), **inspected)
 
+    def _deploying(self):
+        """The names of the workloads that "ringfleet compose" is deploying or watching."""
+        return self._operations.subjects((DEPLOYMENT,))
+
+    def _is_replaced(self, name):
+        """Whether Compose is replacing containers for "ringfleet compose". Until it has ended, a failover must start the former version, and no mixture."""
+        return name in self._operations.claims((DEPLOYMENT,)).values()
+
+    def _open_changes(self, managed, rows, switching):
+        """Write at once what people do with plain Docker. The inspection of new containers may take minutes, and a removal waits for a successor."""
+        view, present = self._last_pass.view, {each.name: each for each in managed}
+        before = {each.name: {one.id for one in each.containers} for each in view.managed}
+        removed, unwritten = self._pending_removals.all(), self._unwritten
+        left = set()
+        for name, row in list(rows.items()):
+            if row.owner != self._host or row.move or name in switching or is_replica(name):
+                continue
+            workload, change = present.get(name), ''
+            if workload is not None and not row.change:
+                idents = {each.id for each in workload.containers}
+                # A move, a restore or a recovery has put its containers into the row.
+                known = before.get(name, idents) if view.rows.get(name, row).instance == row.instance else idents
+                is_new = name in unwritten or idents - known or row.instance not in idents and LABEL_MOVE not in workload.labels
+                change = NEW_CONTAINERS if is_new and self._inspector.is_unknown(workload) else ''
+            elif workload is not None and row.change == REMOVAL and workload.state in UP:
+                change = NEW_CONTAINERS
+            elif workload is None and row.change == REMOVAL and name not in removed:
+                # A former watcher has seen it.
+                self._pending_removals.destroyed(row.instance, name, True)
+            elif workload is None and name in removed and row.change != REMOVAL and name not in self._deploying():
+                is_meant = removed[name].by_hand or row.desired_state == STOPPED
+                change = REMOVAL if is_meant and row.instance in removed[name].idents else ''
+            if change and (made := self.time.take() and self._adoption.open_change(row, change)):
+                rows[name] = made
+            elif change:
+                left.add(name)
+                self._last_pass.dirty = True
+        self._unwritten = left
+
     def _reconcile_one(self, summary, rows, placements, statuses, problems):
         """Bring one workload and its row together. Updates ``rows``, ``statuses`` and ``problems``."""
         local = self._takeovers.as_deployed(self.local(summary, rows.get(summary.name)), rows.get(summary.name), placements.get(summary.name))
@@ -193,13 +237,13 @@ class Reconciler:
             if stray:
                 status, problems[name] = STRAY, Problem(kinds.NAME_CONFLICT, stray)
         if status in (ADOPT, VERSION, REPLACES):
-            # New containers of its own must get into the row, or they would run without the guard.
-            if status != VERSION and self._stands_by():
+            # A migration may yet create its row, with a lock.
+            if name not in rows and self._stands_by():
                 self._arriving.append(name)
                 return
             # Store the creation request before the row names the workload. If this host died in between, no other host could create it.
             found = self._inspector.of(summary)
-            untouched = untouched_by(summary.id, self._workloads.inspect(summary.id)) if status == VERSION and rows[name].stopped else ()
+            untouched = untouched_by(summary.id, self._workloads.inspect(summary.id)) if status == VERSION and (rows[name].stopped or rows[name].finished) else ()
             local = replace(local, spec_hash=found.spec_hash if found is not None else None, untouched=untouched)
             if status != REPLACES and found is not None:
                 local = self._with_lease(local, summary, found, rows.get(name))
@@ -212,8 +256,8 @@ class Reconciler:
             elif found is None or self._starts_soon(summary) or not self.time.take() or self._waits_for_lease(local, problems):
                 self._arriving.append(name)
                 return
-            elif status == VERSION and self._is_unproven(local, summary, rows[name]):
-                status = self._adopt(replace(local, has_failed=rows[name].desired_state == RUNNING, spec_hash=rows[name].spec_hash), rows, placements)
+            elif status == VERSION and self._is_unproven(local, rows[name]):
+                status = self._adopt(replace(local, has_failed=rows[name].desired_state == RUNNING, spec_hash=None), rows, placements)
             else:
                 status = self._adopt(replace(local, has_failed=self._has_failed(summary)), rows, placements)
         statuses[name] = status
@@ -244,7 +288,7 @@ class Reconciler:
             problems.setdefault(local.name, Problem(kinds.COPY_IMPOSSIBLE, text))
         local = self._follow_mode(local, summary, found, row, problems)
         started = self._started(summary, row)
-        is_new = found is not None and found.spec_hash not in ('', row.spec_hash) and not self._is_unproven(local, summary, row)
+        is_new = found is not None and bool(found.spec_hash not in ('', row.spec_hash) or row.change) and not self._is_unproven(local, row)
         if not (started or is_new or local.exclusive != row.exclusive) or not self.time.take():
             return
         if local.exclusive != row.exclusive:
@@ -253,8 +297,11 @@ class Reconciler:
             self._desired_state.write(rows, summary, started=started)
         else:
             now = self._store.read(WorkloadRow, local.name)
-            if now is not None and (now.owner, now.instance, now.move) == (self._host, local.instance, ''):
-                rows[local.name] = self._adoption.set_spec(now, found.spec_hash) or now
+            # After the read: a deployment claims the workload before it opens its change.
+            if now is not None and (now.owner, now.instance, now.move) == (self._host, local.instance, '') and not self._is_unproven(local, now):
+                # Without a specification of the new containers, no failover may start the former ones.
+                made = self._adoption.set_spec(now, found.spec_hash if found.spec_hash or now.change else now.spec_hash)
+                rows[local.name], self._last_pass.dirty = made or now, self._last_pass.dirty or made is None
 
     def _started(self, summary, row):
         """Names of the containers that were started although their row has them stopped.
@@ -263,7 +310,7 @@ class Reconciler:
         """
         found = []
         for each in summary.containers:
-            if row.desired_state != STOPPED and each.name not in row.stopped:
+            if row.desired_state != STOPPED and each.name not in (*row.stopped, *row.finished):
                 self._stops.start_recorded(each.id)
             elif each.state in UP or row.exclusive and self._stops.has_started(each.id):
                 found.append(each.name)
@@ -292,10 +339,9 @@ class Reconciler:
         is_starting = any(is_wanted(row, self._host, each.name, each.state) for each in summary.containers)
         return replace(local, exclusive=choice.has_lease or local.exclusive and is_starting)
 
-    def _is_unproven(self, local, summary, row):
-        """Whether Compose is replacing containers of a workload. Until it has ended, a failover must start the former version, and not a mixture."""
-        idents = tuple(each.id for each in summary.containers)
-        return bool(row.spec_hash) and local.exclusive == row.exclusive and self._deploying().get(local.name, idents) != idents
+    def _is_unproven(self, local, row):
+        """Whether the row keeps its specification for now. One with another lease could not be started."""
+        return bool(row.spec_hash) and local.exclusive == row.exclusive and self._is_replaced(local.name)
 
     @staticmethod
     def local(summary, row=None):
@@ -409,9 +455,12 @@ class Reconciler:
         own = self._store.read(HostRow, self._host)
         return own.state if own is not None else ''
 
-    def record_stop(self, workload, name, has_failed):
-        """Record that a container of a Workload stays stopped."""
-        self._desired_state.write(self._last_pass.view.rows, workload, (name,), failed=(name,) * has_failed)
+    def record_stop(self, workload, name, has_failed, has_finished=False):
+        """Record that a container of a Workload stays stopped. :param has_finished: it has ended by itself."""
+        rows = self._last_pass.view.rows
+        # Without a lease, the fleet restarts nothing. The row only keeps other hosts from starting it.
+        stopped = (name,) if rows[workload.name].exclusive or not has_finished else ()
+        self._desired_state.write(rows, workload, stopped, failed=(name,) * has_failed, finished=(name,) * has_finished)
         self._last_pass.dirty = True
 
     def _confirm_stops(self, rows, managed):

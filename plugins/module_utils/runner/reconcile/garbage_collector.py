@@ -11,6 +11,7 @@ The data of a removed copy is put aside, with the files in its writable layers.
 """
 from __future__ import annotations
 
+import contextlib
 from logging import Logger
 
 from ...cluster.last_pass import LastPass
@@ -20,6 +21,9 @@ from ...cluster.workload_status import LEFTOVER
 from ...data.ledger import Ledger
 from ...errors import NoSuchContainer
 from ...lib.clock import Clock
+from ...lib.notes import Notes
+from ...lib.problems import kinds
+from ...lib.problems.problem import Problem
 from ...model import WorkloadRow
 from ...moves.migration.controller import MigrationController
 from ...names import LABEL_MOVE, UP, check_workload_name, container_of, has_leftover_name, is_replica
@@ -27,6 +31,7 @@ from ...rpc.registry import method, query
 from ...settings import Settings
 from ...store.interface import Store
 from ...workloads import layers
+from ...workloads.data import VOLUME
 from ...workloads.workloads import Workloads
 from .controller import Reconciler
 
@@ -61,6 +66,8 @@ class GarbageCollector:
         self._not_before = {}
         self._removed = []
         self._data_due = 0.0
+        # {id of a stopped leftover copy: (its name, the paths of which only it has the writes)}
+        self._stranded = Notes()
 
     def run(self):
         """Stop and remove the copies that are due."""
@@ -72,11 +79,31 @@ class GarbageCollector:
         if now >= self._data_due:
             self._data_due = now + _DATA_S
             self._jobs.start('data', self._care_for_data)
+        self._stranded.retain(leftover)
         for ident, summary in leftover.items():
             if summary.state in UP:
                 self._jobs.start('stop ' + ident, lambda summary=summary: self._stop(summary))
+            elif self._stranded.get(ident) is None:
+                self._jobs.start('look ' + ident, lambda summary=summary: self._look(summary))
+            elif self._stranded.get(ident)[1]:
+                continue
             elif now >= self._not_before.get(ident, self._since[ident] + self._settings.leftover_grace_s) and len(self._removed) < _FEW:
                 self._jobs.start('remove ' + ident, lambda summary=summary: self._remove(summary))
+
+    def problems(self):
+        """The leftover copies that stay, because they have written to what their failover took for configuration."""
+        return [Problem(kinds.DATA_LEFT_BEHIND, 'application %s lacks what it wrote to %s on %s before its failover' % (name, ', '.join(paths), self._host),
+                        'Copy what you need from there. Then remove its stopped containers on that host, or use the module ringfleet.core.cleanup', name)
+                for name, paths in self._stranded.all().values() if paths]
+
+    def _look(self, summary):
+        """The ledger reports the writes to all data that it knew when the workload left."""
+        name = container_of(summary.name, summary.id)
+        holding = self._ledger.holdings.of(name)
+        known = {each.path for each in holding.places.values()} if holding is not None else ()
+        with contextlib.suppress(NoSuchContainer):  # Its user has removed it.
+            data = self._workloads.mounts(self._workloads.inspect(summary.id)).data
+            self._stranded.put(summary.id, (name, [each.path for each in data if each.kind != VOLUME and not each.read_only and each.path not in known]))
 
     def _care_for_data(self):
         """Finish what a crash interrupted."""

@@ -145,6 +145,10 @@ class Inspector:
             self._jobs.start('inspect ' + workload.id, lambda: self._inspect(workload, stored))
         return found
 
+    def is_unknown(self, workload):
+        """Whether a Workload has no Inspection."""
+        return _key(workload) not in self._found
+
     def _compare_files(self, workload, found):
         """Inspect a workload again if its files have changed, or its image was built again. The engine has no events for that."""
         if self._workloads.files_changed_since(found.files, found.at * 10 ** 6 - 1) \

@@ -32,10 +32,10 @@ class PendingRemovals:
         self._recreate_s = recreate_s
         self._removals = {}
 
-    def destroyed(self, event, workload, by_hand):
+    def destroyed(self, ident, workload, by_hand):
         """A container was removed. :param workload: name of its workload. :param by_hand: a user had stopped it."""
         before = self._removals.get(workload, Removal(frozenset(), 0.0))
-        self._removals[workload] = Removal(before.idents | {event.id}, self._clock.monotonic() + self._recreate_s,
+        self._removals[workload] = Removal(before.idents | {ident}, self._clock.monotonic() + self._recreate_s,
                                            before.by_hand or by_hand)
 
     def pruned(self):
@@ -45,6 +45,10 @@ class PendingRemovals:
     def removing(self, name, ident):
         """Whether the removal of the container ``ident`` of a workload waits for confirmation."""
         return name in self._removals and ident in self._removals[name].idents
+
+    def all(self):
+        """{workload: its Removal}, confirmed or not."""
+        return dict(self._removals)
 
     def removals(self):
         """[(workload, Removal)] of the confirmed removals that were not dropped yet."""

@@ -28,6 +28,7 @@ from ...names import LABEL_MOVE, is_replica
 from ...settings import Settings
 from ...store.interface import Store
 from ...workloads.data import data_in
+from ...workloads.idle import staying_down
 from ...workloads.pinned import is_pinned
 from ...workloads.workloads import Workloads
 from ..starter import Starter
@@ -127,7 +128,7 @@ class MissingWorkloads:
         self._store.put_placement(Placement(self._host, name, made, row.epoch))
         if not row.exclusive:
             # An exclusive workload must only be started under the lease, after the row names it (runner/controller.py).
-            outcome = self._starter.start_at_once(name, made, row.stopped)
+            outcome = self._starter.start_at_once(name, made, staying_down(spec.request, row))
             if outcome.step is Step.REFUSE:
                 return outcome.reason
             self._workloads.set_restart(made, self._workloads.restart_policies(spec.request))

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 from typing import Any
 
 from ...cluster.host_states import DOWN, NORMAL
@@ -15,12 +16,13 @@ from ...cluster.lookups import Lookups
 from ...cluster.membership import Membership
 from ...cluster.scheduler.placement_labels import replaces
 from ...cluster.spec_store import Spec, kept
-from ...cluster.standby_copies import end_copies
+from ...cluster.standby_copies import keep_newest
 from ...data.history.access import Access
 from ...data.history.branches import Branch, branch_of, can_replace
 from ...data.history.catalogue import Catalogue, History
 from ...data.history.placement import lost_in_a_fire
 from ...data.history.points import (
+    LAST_COPY,
     PERIODIC,
     REMOVAL,
     VERSION,
@@ -36,7 +38,7 @@ from ...data.transfer.ssh import SshTransfer
 from ...data.wal.logs import FleetLogs
 from ...engine.history_label import policy_in_force
 from ...engine.labels import standby_s
-from ...errors import EngineError, HistoryError, RingfleetError
+from ...errors import EngineError, HistoryError
 from ...lib.bulk import at_once
 from ...lib.clock import Clock
 from ...lib.moments import meaning_of
@@ -57,6 +59,7 @@ from ...store.interface import Store
 from . import choice
 from .backups import Backups, shown_point
 from .exact import for_exact, ranges
+from .lost_owner import is_lost
 from .present import Present
 from .restorer import Restorer
 from .trials import Trials, copy_name
@@ -70,7 +73,6 @@ class HistoryApi:
 
     :param of_replicas: returns the Spec of an application with replicas, otherwise None.
     :param best_host: as Arrivals.best_host.
-    :param check_restore, is_watching: as in Deployments.
     """
 
     def __init__(self, jobs: Workers, *, access: Access, catalogue: Catalogue, clock: Clock,
@@ -80,12 +82,9 @@ class HistoryApi:
                  restorer: Restorer, settings: Settings, backups: Backups, store: Store,
                  transfer: SshTransfer, trials: Trials, present: Present,
                  best_host: Callable[[str], str], for_each: ForEach,
-                 check_restore: Callable[[str], None], is_watching: Callable[[str], bool],
                  wal_logs: FleetLogs) -> None:
         self._waiting = Waiting(clock=clock, hurry=hurry, new_id=new_id, store=store)
         self._wal_logs = wal_logs
-        self._is_watching = is_watching
-        self._check_restore = check_restore
         self._jobs = jobs
         self._best_host = best_host
         self._access = access
@@ -198,7 +197,7 @@ class HistoryApi:
             self._hurry('restore points')
             return {'is_new': not is_recorded, 'is_stale': self._present.is_stale(row)}
         if owner is None or owner.state == DOWN:
-            end_copies(self._store, name)
+            keep_newest(self._store, name, LAST_COPY)
         else:
             # The restore itself reports a host that cannot be reached.
             with contextlib.suppress(EngineError):
@@ -250,7 +249,7 @@ class HistoryApi:
     @method('history.keep_copy')
     def keep_copy(self, name: str) -> Answer:
         """Let the newest standby copy become a point. Returns its id as ``point``."""
-        end_copies(self._store, _checked(name))
+        keep_newest(self._store, _checked(name), LAST_COPY)
         return {'point': self._newest_copy(name, self._catalogue.read(name)).id}
 
     def _newest_copy(self, name: str, history: History) -> Point:
@@ -268,7 +267,8 @@ class HistoryApi:
         :param with_data: False to wait only for its versions.
         """
         history = self._catalogue.read(_checked(name))
-        if not with_data:
+        row = self._store.read(WorkloadRow, name) or WorkloadRow(name)
+        if not (with_data or is_lost(self._store, self._key, row)):
             head = self._present.head(name)
             return {'pending': history.is_pending and not (head and head.id in history.places),
                     'is_due': False}
@@ -285,6 +285,7 @@ class HistoryApi:
         was taken, or 0. ``health``, ``passed_over`` and ``other``: as in choice.Choice.
         ``until_ms``: the wall-clock millisecond of an ``exact`` restore, or 0.
         ``log_end_text``: the time that a log would reach if it were exact, or ''.
+        ``lost_host``: its host if that is down, or ''.
         """
         now = self._clock.wall()
         history = self._catalogue.read_for(_checked(name), to, now, self._clock.zone())
@@ -306,12 +307,18 @@ class HistoryApi:
                 'The points on %s are unknown: %s.' % each for each in sorted(
                     history.silent.items()))])) from exc
         point, version = found.point, found.version or found.point
+        lost = row.owner if in_place and is_lost(self._store, self._key, row) else ''
+        if lost and rollback and point.needs_data and not point.has_data:
+            # That is all there is of its present data.
+            point = self._newest_copy(name, history)
+            found = replace(found, point=point, version=version, deployed_at=0)
+            until = max((last for _first, last in self._ranges([point])), default=0)
         if rollback and choice.is_latest(to) and not (row.owner and head and head.branch):
             self._check_edits(version)
         is_other = spec is None or head is None or not is_same_version(head, version)
         offered = copy if not rollback and choice.fits(copy, point, to, now,
                                                        self._clock.zone()) else None
-        unused = self._ranges([point]) if in_place and not exact else []
+        unused = self._ranges([point]) if in_place and not until else []
         return {'name': name, 'now_at': now,
                 'point': dict(shown_point(point, history), version=version.version),
                 'to_means': meaning_of(to, now, self._clock.zone()), 'former_host': point.host,
@@ -319,6 +326,7 @@ class HistoryApi:
                 'host': self._host_for(row, point) if in_place else self._host,
                 'exists': bool(row.owner) or spec is not None, 'silent': history.silent,
                 'has_data': bool(row.owner or self._ledger.holder(name)),
+                'lost_host': lost,
                 'present': (head and head.version or '') if spec else '',
                 'is_other_version': is_other, 'health': found.health,
                 'changes': self._present.changes_to(version, head) if is_other else '',
@@ -359,16 +367,19 @@ class HistoryApi:
 
     def _host_for(self, row: WorkloadRow, point: Point) -> str:
         """The host of a restore in place. :raises HistoryError: there can be none now."""
-        name, lock = row.name, lock_of(row, self._clock.wall())
-        if row.move or lock is not None and not self._may_take_lock(row):
+        name, lock = row.name, lock_of(row, self._clock.wall(), but=row.deployer)
+        if row.move or lock is not None and not is_lost(self._store, self._key, row):
             raise HistoryError('Application %s is %s' % (name, lock or 'moving'), 'Try again.')
         states = {each.host: each.state for each in self._catalogue.keepers()}
         host = row.owner or self._ledger.holder(name)
-        if states.get(host) == DOWN:
-            raise HistoryError('Application %s belongs to %s, which is down' % (name, host),
-                               'Wait for the host or its failover, or run "ringfleet use-copy %s". '
-                               '--as and --into work meanwhile.' % name)
-        if not row.owner and point.needs_data and not point.has_data:
+        if is_lost(self._store, self._key, row, host):
+            host = ''
+        elif states.get(host) == DOWN:
+            raise HistoryError(
+                'Application %s may still run on %s, or depends on that host' % (name, host),
+                'If it has a lease, try again in a minute. Otherwise switch that host off, and run '
+                '"ringfleet use-copy %s" or "ringfleet release %s" first.' % (name, name))
+        if not (row.owner and host) and point.needs_data and not point.has_data:
             raise HistoryError('Point %s has no data, so %s would start empty' % (point.id, name),
                                'Deploy it as usual. --into writes its Compose files.')
         found = host or next((each for each in (row.previous, point.host, self._best_host(name),
@@ -377,20 +388,6 @@ class HistoryApi:
         if not found:
             raise HistoryError('No host can run application %s' % name)
         return str(found)
-
-    def _may_take_lock(self, row: WorkloadRow) -> bool:
-        if row.owner == self._host:
-            return self._is_watching(row.locked_by)
-        # The lock stays if its host does not answer.
-        with contextlib.suppress(RingfleetError):
-            answer = self._ask(row.owner, 'history.watching', locked_by=row.locked_by)
-            return bool(answer['is_watching'])
-        return False
-
-    @query('history.watching')
-    def watching(self, locked_by: str) -> Answer:
-        """``is_watching``: a lock is that of a deployment of this host that only watches."""
-        return {'is_watching': self._is_watching(locked_by)}
 
     @method('history.restore')
     def restore(self, name: str, point: str, host: str, version: str = '', copy: str = '',
@@ -422,10 +419,11 @@ class HistoryApi:
         elif is_trial:
             kind, claim, steps = record.TRIAL, copy_name(name), self._trials.try_point(name, point)
         else:
-            self._check_restore(name)
             restorer.resume()
+            self._operations.check_free(name)
             kind, claim = record.ROLLBACK if rollback else record.RESTORE, name
-            steps = self._recorded(name, restorer.in_place(ident, name, point, version, until))
+            steps = self._recorded(name, restorer.in_place(ident, name, point, version, until,
+                                                           rollback))
         if not check:
             self._operations.start(Operation(ident, kind, name, can_cancel=True), steps, claim,
                                    copy=copy, folder=folder)

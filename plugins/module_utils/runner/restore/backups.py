@@ -112,7 +112,7 @@ class Backups:
         if history.has_offsite and not (point and is_outside(point, history)):
             missing.append('offsite')
         waiting = [host for host, each in sorted(copies.items())
-                   if each.copied_at >= asked and host not in places and (each.is_asked or is_open)]
+                   if each.taken_at >= asked and host not in places and (each.is_asked or is_open)]
         return BackupStatus(history, point, waiting, missing)
 
     def _ask(self, row: WorkloadRow) -> int:
@@ -127,7 +127,7 @@ class Backups:
             yield Wait('Docker and the ring, after a restart of the watcher')
         found = yield from self._read(partial(self.status, name, asked, after))
         copies = yield from self._read(partial(copies_of, self._store, name))
-        if found.point or any(each.is_asked and each.generation > after and each.copied_at >= asked
+        if found.point or any(each.is_asked and each.generation > after and each.taken_at >= asked
                               for each in copies.hosts.values()):
             return (yield from self._stored(name, asked, after, {}))
         return (yield from self._run(name, asked, after, state['containers']))

@@ -15,9 +15,11 @@ from datetime import tzinfo
 from ...data.history import branches
 from ...data.history.branches import SKEW_MS, Branch
 from ...data.history.points import (
+    BEFORE_RUN,
     NEVER_HEALTHY,
     RECOVERED,
     REMOVAL,
+    RUN_MS,
     VERSION,
     Point,
     as_deployed,
@@ -195,9 +197,9 @@ def for_rollback(points: Sequence[Point], head: Point, with_data: bool, to: str,
     found = Choice(version, version, end.taken_at if end else 0, run[-1].health, passed_over)
     if not (with_data and run[-1].needs_data):
         return found
-    point = _last_data(past, run, end)
+    point, later = _last_data(past, run, end)
     has_all = point.digest and (point.digest, point.release) == (version.digest, version.release)
-    return replace(found, point=point, version=point if has_all else version)
+    return replace(found, point=point, version=point if has_all else version, other=later)
 
 
 def _named_run(name: str, runs: Sequence[list[Point]], to: str, now: int,
@@ -234,8 +236,12 @@ def _last_healthy(name: str, runs: Sequence[list[Point]],
     raise HistoryError('No former version of application %s is known' % name, _SEE % name)
 
 
-def _last_data(past: Sequence[Point], run: Sequence[Point], end: Point | None) -> Point:
-    """The last point with the data of a deployment. :param end: the first step of the next one."""
+def _last_data(past: Sequence[Point], run: Sequence[Point],
+               end: Point | None) -> tuple[Point, Point | None]:
+    """The last point with the data of a deployment, and Choice.other.
+
+    :param end: the first step of the next one.
+    """
     first, last = run[0], run[-1]
 
     def belongs(point: Point) -> bool:
@@ -261,4 +267,8 @@ def _last_data(past: Sequence[Point], run: Sequence[Point], end: Point | None) -
             'Roll back without its data, or go further back: ringfleet restore %s --to %s' % (
                 last.name, earlier[-1].id) if earlier else
             'Roll back without its data. The label ringfleet.standby keeps it.')
-    return found[-1]
+    # A pipeline migrates with "compose run" before it deploys.
+    ran = [each for each in found if each.why == BEFORE_RUN and end
+           if each.data_since == found[-1].data_since and end.taken_at - each.taken_at < RUN_MS]
+    is_later = bool(ran) and ran[0].generation != found[-1].generation
+    return (ran[0], found[-1]) if is_later else (found[-1], None)

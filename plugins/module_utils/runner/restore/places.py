@@ -22,6 +22,7 @@ from ...engine.interface import Engine, Inspected
 from ...errors import FilesError, HistoryError
 from ...lib.files.folders import parents
 from ...names import LABEL_MOVE, UP, is_one_off
+from ...workloads.configuration import CODE
 from ...workloads.data import LAYER, VOLUME, Data, data_in, project_in
 from ...workloads.file_versions import hidden, is_below
 from ...workloads.host_files import FILE, FOLDER, MISSING, HostFiles
@@ -52,6 +53,8 @@ class Places:
             path = posixpath.join(folder, name_of(each))
             if not entry.with_data:
                 self._check_present(each, present)
+                if each.read_only and each.path not in spec.request.get(CODE, ()):
+                    untouched.append(each.volume or each.path)
             elif files.kind(path) == MISSING:
                 raise HistoryError('point %s lacks %s' % (entry.point, each))
             # What containers only read may belong to others.

@@ -8,19 +8,19 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from ...cluster.last_pass import LastPass
+from ...cluster.record import release_of
 from ...cluster.snapshot import managed_of
 from ...cluster.spec_store import Spec, kept_if_any
-from ...cluster.standby_copies import copies_of, end_copies
+from ...cluster.standby_copies import copies_of, keep_newest
 from ...cluster.workload_status import REPLACES
-from ...data.history.holds import point_id, point_of, reason_to_keep
+from ...data.history.holds import point_id, point_of
 from ...data.history.manifest import described
-from ...data.history.points import MANUAL, PERIODIC, VERSION, Point
+from ...data.history.points import LAST_COPY, MANUAL, PERIODIC, VERSION, Point
 from ...data.history.recorder import VersionRecorder
 from ...data.history.timelines import Timelines
 from ...data.history.version_reader import VersionReader, changes
 from ...data.ledger import Ledger
 from ...data.verdict import Kind
-from ...data.version import release_of
 from ...engine.history_label import policy_in_force
 from ...errors import NoSuchContainer
 from ...lib.clock import Clock
@@ -66,7 +66,7 @@ class Present:
             return True
         workload = next((each for each in self._workloads.list() if each.name == name), None)
         if workload is None:
-            end_copies(self._store, name)
+            keep_newest(self._store, name, LAST_COPY)
         elif workload.id != row.instance or workload.is_changing:
             return False
         else:
@@ -86,7 +86,7 @@ class Present:
             self._inspect(workload)
         verdict = self._ledger.check(name, workload.id, containers)
         if not verdict.is_right and verdict.kind is not Kind.UNKNOWN:
-            end_copies(self._store, name)
+            keep_newest(self._store, name, LAST_COPY)
 
     def is_stale(self, row: WorkloadRow) -> bool:
         """Whether the reconciler has yet to take up the last inspection of an application."""
@@ -152,11 +152,10 @@ class Present:
         """The newest standby copy as a point: one of those that are stored, if it has become one.
         Otherwise it is PERIODIC, unless its hosts are about to store it.
         """
-        copies = copies_of(self._store, name)
-        copy = copies.newest
+        copy = copies_of(self._store, name).newest
         if copy is None or copy.is_changed:
             return None
-        why = reason_to_keep(copies, copy) or PERIODIC
+        why = copy.kept_for or PERIODIC
         idents = {point_id(name, copy, each) for each in (why, PERIODIC, MANUAL)}
         if found := [each for each in stored if each.id in idents]:
             return found[-1]

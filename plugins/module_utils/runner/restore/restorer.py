@@ -44,7 +44,9 @@ from ...rpc.operation_record import (
     Operation,
 )
 from ...store.interface import Store
+from ...workloads.configuration import CODE
 from ...workloads.host_files import FILE, FOLDER, HostFiles
+from ...workloads.idle import finished_jobs, idle_at_start, staying_down
 from .cut_off import names_in, needs
 from .former_files import Fetched, FilePlan, FormerFiles
 from .journal import Journal, Restore
@@ -129,14 +131,15 @@ class Restorer:
         raise HistoryError('%s finds no point %s of %s' % (self._host, ident, name))
 
     def fetch(self, point: Point, history: History,
-              folder: str) -> Steps[Manifest]:
+              folder: str, with_images: bool = True) -> Steps[Manifest]:
         """Write a point into a folder, and give Docker its images."""
         self._fetcher.check_room(point.size)
         yield from self._fetcher.bring(point.id, point.size, history.places[point.id], folder,
                                        'the restore point')
         found = manifest.read(self._files, folder, self._key, point.name)
-        yield from self._fetcher.bring_images(
-            found.spec.images, history, posixpath.join(posixpath.dirname(folder), 'image'))
+        if with_images:
+            yield from self._fetcher.bring_images(
+                found.spec.images, history, posixpath.join(posixpath.dirname(folder), 'image'))
         return found
 
     def replay(self, point: Point, spec: Spec, folder: str, until: int = 0,
@@ -159,7 +162,7 @@ class Restorer:
         return min(times, default=0)
 
     def in_place(self, ident: str, name: str, point_id: str, version_id: str,
-                 until: int = 0) -> Steps[Ending]:
+                 until: int = 0, is_rollback: bool = False) -> Steps[Ending]:
         """Replace an application. :param version_id: the point with its files, or ''.
 
         :param until: the wall-clock millisecond of an exact restore.
@@ -169,7 +172,9 @@ class Restorer:
         version = point
         if version_id not in ('', point_id):
             version, _history = yield from self.find(name, version_id)
-        found = yield from self.fetch(point, history, self.point_folder(ident))
+        # The images of the version that is left may have been on a lost host only.
+        found = yield from self.fetch(point, history, self.point_folder(ident),
+                                      bool(until) or version.release == point.release)
         if until:
             yield from self.replay(point, found.spec, self.point_folder(ident), until, history)
         restored = replace(point, spec_hash=found.spec.digest, digest=version.digest)
@@ -185,14 +190,21 @@ class Restorer:
             # The data was copied while a service had no container.
             whole = yield from self.fetch(version, history, self._fetcher.folder(ident, 'whole'))
             found = replace(found, spec=replace(whole.spec, host_names=found.spec.host_names))
+        if is_rollback:
+            # A copy may have the specification of the next version's files.
+            self._check_code(
+                kept_if_any(self._store, self._key, name, version.spec_hash) or found.spec)
         yield Progress('bringing the files to their disks')
         row = self._row(name)
         if row.owner and row.instance != before.instance:
             raise HistoryError('Application %s was not restored: it has moved or was deployed '
                                'meanwhile' % name, 'Try again.')
-        if row.owner:
-            # A service that was stopped for that backup or deployment may have been started since.
-            found = replace(found, idle=tuple(each for each in found.idle if each in row.stopped))
+        down = staying_down(found.spec.request, row, found.idle if point.has_data else None)
+        # A service that was stopped for that backup or deployment may have been started since.
+        idle = {each for each in found.idle if each in down or not row.owner}
+        # What has failed in this version may work in the other one.
+        idle.update(finished_jobs(found.spec.request, row).intersection(down) - set(row.failed))
+        found = replace(found, idle=idle_at_start(found.spec.request, sorted(idle)))
         position = self._timelines.read(name).head.position
         entry = Restore(
             ident, name, point.id, with_data=point.has_data, restored=restored.to_dict(),
@@ -224,6 +236,8 @@ class Restorer:
                   before_stop: Steps[None]) -> Steps[Ending]:
         """Undo a failed deployment. The ring has the former version, so no point is needed."""
         name, own, files = entry.name, Fetched(spec, self.point_folder(entry.id)), FilePlan()
+        if with_files:
+            self._check_code(spec)
         yield from self.bring_images(entry.id, name,
                                      replace(spec, images=spec.images_without(entry.staying)))
         manifest.write(self._files, own.folder, spec, entry.idle)
@@ -241,6 +255,16 @@ class Restorer:
         if any(each.id == ident for each in self._journal.all()):
             return (yield from self._switch.resume(name))
         return None
+
+    def _check_code(self, spec: Spec) -> None:
+        """:raises HistoryError: a version would get the mounted code of another one."""
+        if changed := [path for path, digest in spec.request.get(CODE, {}).items()
+                       if self._files.children(path)
+                       if self._files.source_digest([path]) != digest]:
+            raise HistoryError(
+                'The code in %s has changed since that version, and is too large to be taken back'
+                % listed(changed),
+                'Check the former code out there. Then run this again, or deploy it.')
 
     def _row(self, name: str) -> WorkloadRow:
         return self._store.read(WorkloadRow, name) or WorkloadRow(name)
@@ -268,8 +292,8 @@ class Restorer:
         present = kept_if_any(self._store, self._key, point.name, head.spec_hash or row.spec_hash)
         is_same = (head.release, head.composed) == (version.release, version.composed)
         return self._former_files.gather(own, configured, composed, present,
-                                         not (row.owner and is_same),
-                                         with_keys=point.has_data or not row.owner)
+                                         not (row.owner == self._host and is_same),
+                                         with_keys=point.has_data or row.owner != self._host)
 
     def _announced(self, name: str, steps: Steps[Ending],
                    point: Point | None = None) -> Steps[Ending]:

@@ -17,7 +17,8 @@ from dataclasses import replace
 from logging import Logger
 
 from ...cluster.last_pass import LastPass
-from ...cluster.locks.lock import Lock, lock_of, released, taken
+from ...cluster.locks.lock import Lock, lock_of, shared, unshared
+from ...cluster.record import closed, revised
 from ...cluster.scheduler.placement_labels import priority
 from ...cluster.spec_store import Spec, keep, kept, kept_if_any
 from ...data.history.manifest import Manifest
@@ -56,6 +57,7 @@ from ..stops import Stops
 from .first_start import FirstStart
 from .former_files import FilePlan
 from .journal import FINISHING, PLACING, PREPARING, STARTING, STOPPING, UNDOING, Journal, Restore
+from .lost_owner import is_lost
 from .places import Places
 
 _STUCK_S = 20.0
@@ -64,7 +66,7 @@ _BY, _LOCK_S = 'ringfleet restore', 1800
 _PATIENCE_S = 60.0
 # What a restore changes in a row.
 _DEPLOYED = ('owner', 'instance', 'spec_hash', 'image', 'desired_state', 'stopped', 'failed',
-             'exclusive', 'priority', 'moved_for', 'previous')
+             'finished', 'exclusive', 'priority', 'moved_for', 'previous', 'data_since')
 
 
 class Switch:
@@ -73,7 +75,7 @@ class Switch:
     """
 
     def __init__(self, *, accepted: Callable[[Restore], None], clock: Clock, engine: Engine,
-                 is_starting: Callable[[str], bool], is_watching: Callable[[str], bool],
+                 is_starting: Callable[[str], bool],
                  first_start: FirstStart, folder_of: Callable[[str], str], host: str,
                  journal: Journal, key: bytes, last_pass: LastPass, ledger: Ledger, log: Logger,
                  places: Places, records: HostFiles, starter: Starter, stops: Stops, store: Store,
@@ -84,7 +86,6 @@ class Switch:
         self._accepted = accepted
         self._clock = clock
         self._is_starting = is_starting
-        self._is_watching = is_watching
         self._engine = engine
         self._first_start = first_start
         self._folder_of = folder_of
@@ -106,7 +107,7 @@ class Switch:
         spec, before = manifest.spec, self._row(entry.name)
         last = kept_if_any(self._store, self._key, entry.name,
                            entry.present_hash if entry.is_partial else before.spec_hash)
-        present = last if before.owner else None
+        present = last if before.owner == self._host else None
         reasons = self._workloads.conflicts(dict(spec.request, data=[], files=''))
         if reasons:
             raise HistoryError('Application %s cannot be restored: %s' % (entry.name,
@@ -142,8 +143,11 @@ class Switch:
                     continue
                 entry = self._journal.of(name)
                 # After the loss of all hosts, it may only wait for another application.
-                stays = entry.stage == STARTING and not entry.before['owner'] and isinstance(
-                    exc, HistoryError) and self._row(name).instance == entry.instance
+                # A lost host cannot take it back.
+                owner = entry.before['owner']
+                stays = entry.stage == STARTING and owner != self._host and (
+                    owner or isinstance(exc, HistoryError)) and (
+                        self._row(name).instance == entry.instance)
                 self._journal.put(replace(self._journal.settle(entry), failure=str(exc),
                                           stage=FINISHING if stays else UNDOING))
         yield Progress('cleaning up' if entry.stage == FINISHING else 'undoing the restore')
@@ -179,8 +183,8 @@ class Switch:
         for path in entry.near:
             self._files.delete(path)
         row = self._row(entry.name)
-        if row.locked_by == _BY:
-            self._store.swap(row, released(row))
+        if (free := unshared(row, _BY)) != row:
+            self._store.swap(row, free)
         ending = _ending(entry, self._host, row.owner, readers)
         if entry.is_partial:
             ending = replace(ending, result={'kept': list(entry.kept),
@@ -203,15 +207,15 @@ class Switch:
         here = [each for each in self._workloads.list() if each.name == entry.name]
         if (row.owner, row.epoch, row.instance) != (before.owner, before.epoch, before.instance):
             raise HistoryError('it has moved or was deployed meanwhile', 'Try again.')
-        if row.owner not in ('', self._host) or any(each.id != row.instance or not row.owner
-                                                    for each in here):
+        self._check_owner(row)
+        if any(each.id != row.instance or row.owner != self._host for each in here):
             raise HistoryError('%s has containers of that name which the fleet does not own'
                                % self._host, 'Remove them, or wait until they are adopted.')
-        # The command that has deployed the failed version still has its lock.
-        if row.owner and not (entry.is_partial and lock_of(row, now)):
-            free = released(row) if self._is_watching(row.locked_by) else row
-            lock = Lock(_BY, 'a restore', now + _LOCK_S * 1000, _LOCK_S)
-            self._store.swap(row, taken(free, lock, now))
+        # The claim of this operation has decided between it and a deployment.
+        if row.owner == self._host:
+            if (lock := lock_of(row, now, but=row.deployer)) and not entry.is_partial:
+                raise HistoryError('it is %s' % lock, 'Try again.')
+            self._store.swap(row, shared(row, Lock(_BY, 'a restore', now + _LOCK_S * 1000), now))
         old = self._workloads.inspect(row.instance) if here else []
         if any(each['HostConfig'].get('AutoRemove') for each in old):
             raise HistoryError('it was started with --rm, so Docker would delete it at its stop',
@@ -224,6 +228,10 @@ class Switch:
             down=tuple(name_of(each) for each in old if each['State']['Status'] not in UP),
             policies={name_of(each): each['HostConfig'].get('RestartPolicy') or NO_RESTART
                       for each in old}))
+
+    def _check_owner(self, row: WorkloadRow) -> None:
+        if row.owner not in ('', self._host) and not is_lost(self._store, self._key, row):
+            raise HistoryError('it may still run on %s' % row.owner, 'Try again.')
 
     def _advance(self, entry: Restore) -> Steps[None]:
         """Take the next stage."""
@@ -283,11 +291,18 @@ class Switch:
 
     def _name(self, row: WorkloadRow, entry: Restore, spec: Spec) -> None:
         """Let the row name the new containers. Only then may exclusive ones start."""
+        self._check_owner(row)
         # The row of a removed application does not know why a container of the point was down.
         failed = (*row.failed, *(() if row.owner else entry.restored.get('failed', '').split('+')))
+        # Before the containers start: from then on, no failover may bring back what is rejected.
+        after = revised(closed(self._store, self._key, row, spec.digest),
+                        entry.with_data or row.owner != self._host)
         after = replace(
-            row, owner=self._host, epoch=row.epoch + (not row.owner), instance=entry.instance,
-            spec_hash=spec.digest, image=self._workloads.find(entry.instance).image, moved_for='',
+            after, owner=self._host, epoch=row.epoch + (row.owner != self._host),
+            instance=entry.instance,
+            previous=row.previous if row.owner in ('', self._host) else row.owner,
+            finished=tuple(each for each in row.finished if each in entry.idle),
+            image=self._workloads.find(entry.instance).image, moved_for='',
             desired_state=RUNNING, stopped=entry.idle, exclusive=has_lease(spec.labels, row),
             failed=tuple(each for each in failed if each in entry.idle),
             priority=priority(spec.labels))
@@ -404,14 +419,17 @@ class Switch:
     def _unname(self, entry: Restore, before: WorkloadRow) -> bool:
         """Let the row name the former containers again. Returns whether they may run."""
         row = self._row(entry.name)
-        if before.owner:
+        if before.owner == self._host:
             self._store.put_placement(Placement(self._host, entry.name, before.instance,
                                                 before.epoch))
         if entry.instance and (row.owner, row.instance, row.move) == (self._host, entry.instance,
                                                                       ''):
-            row = self._store.swap(row, replace(row, **{key: getattr(before, key)
-                                                        for key in _DEPLOYED}))
-        if not before.owner:
+            undone = replace(row, **{key: getattr(before, key) for key in _DEPLOYED})
+            # Without its own data, the restored version may have migrated the present one.
+            is_touched = entry.has_run and not entry.with_data and (
+                row.data_since > before.data_since)
+            row = self._store.swap(row, revised(undone, is_touched))
+        if before.owner != self._host:
             self._store.drop_placement(self._host, entry.name)
         elif before.spec_hash:
             # The former image has got the name of the present one.
@@ -453,6 +471,9 @@ def _ending(entry: Restore, host: str, owner: str, readers: Iterable[str]) -> En
         lines[0] += ' Its database is as it was at %s.' % time_of(entry.until)
     if entry.with_data and entry.former:
         lines.append('Its former data is put aside there ("ringfleet data"), and becomes a point.')
+    if ended := [each for each in entry.idle if each in entry.before.get('finished', ())]:
+        lines.append('Not started, because it had ended by itself: %s. "docker start" runs it.'
+                     % ', '.join(ended))
     if entry.kept:
         lines.append('The replaced files are kept as %s.' % ', '.join(entry.kept))
     if entry.untouched:

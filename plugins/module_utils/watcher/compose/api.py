@@ -163,6 +163,7 @@ class ComposeApi:
         named: list,  # type: ignore[type-arg]
         used: list,  # type: ignore[type-arg]
         check: bool = False,
+        overwrites: bool = False,
     ) -> dict[str, Any]:
         """Bring the files of a project to its host. Arguments, result and errors as for
         ProjectFiles.send.
@@ -170,7 +171,8 @@ class ComposeApi:
         found = self._replicas.sets.read(check_workload_name(name))
         # People go back from an update that has stopped by deploying the former files.
         sent = self._files.send(self._lookups.hosts_of(host)[0], name, folder, named, used, check,
-                                may_undo=found.proven not in ('', found.version))
+                                may_undo=found.proven not in ('', found.version),
+                                has_replicas=bool(found.replicas), overwrites=overwrites)
         renewed = self._renewed.send_to(self._store.read(WorkloadRow, name), check)
         return {**sent, 'write': (*sent['write'], *renewed)}
 

@@ -16,6 +16,7 @@ from typing import Any
 
 from ...data.transfer.ssh import SshTransfer
 from ...errors import FilesError, NoSuchContainer, NotPermitted
+from ...lib.compose_file import parse
 from ...model import HostRow
 from ...names import application_of, check_workload_name
 from ...rpc.registry import method
@@ -31,6 +32,7 @@ _FOLDER = 'com.docker.compose.project.working_dir'
 _FILES = 'com.docker.compose.project.config_files'
 # Largest size of a mounted folder, in bytes. All of it is read at each deployment.
 _LARGEST = 100 << 20
+_INSIST = 'With RINGFLEET_OVERWRITE=1, it deploys the files of this host all the same.'
 
 
 class ProjectFiles:
@@ -50,13 +52,16 @@ class ProjectFiles:
     # -- on the host where Compose runs -----------------------------------------------------------
 
     def send(self, row: HostRow, name: str, folder: str, named: list[str], used: list[str],
-             check: bool, *, may_undo: bool) -> dict[str, Any]:
+             check: bool, *, may_undo: bool, has_replicas: bool,
+             overwrites: bool) -> dict[str, Any]:
         """Bring the files of a project to another host. Returns Merged as a dictionary, and what
         stays here with changes: ``large``, paths that are too large, and ``data``, paths to which
         containers write there.
 
         :param named: the Compose files. :param used: what the project mounts of its host.
         :param check: only compare. :param may_undo: the Compose files here may be the older ones.
+        :param has_replicas: their hosts may keep their own variables.
+        :param overwrites: put aside there what would cause a refusal.
         :raises FilesError: files that the project needs have changed on both hosts, or Compose
             files only there.
         """
@@ -83,22 +88,31 @@ class ProjectFiles:
             # An automatic rollback is nobody's edit, so the next deployment may undo it.
             if (common.get(path), there['digests'].get(path)) == (bad, former):
                 common[path] = former
+        variables = set() if has_replicas else self._variables(folder, named).difference(named)
         found = merge(
             {path: digest for path, digest in here.items() if path not in data},
             {path: digest for path, digest in common.items() if path not in data},
             there['digests'],
             [*named, *used],
-            () if may_undo else named,
+            () if may_undo else [*named, *variables],
         )
+        # A pipeline writes its tag into ".env" before each deployment, on whichever host.
+        newer = [path for path in found.refuse if overwrites or (
+            path in variables and here[path] != common.get(path))]
+        found = replace(found, write=(*found.write, *newer),
+                        refuse=tuple(path for path in found.refuse if path not in newer))
         outdated = [path for path in found.refuse if here[path] == common.get(path)]
         if outdated:
             raise FilesError(
                 '%s has been changed on %s, and this host has an older version' % (
                     ', '.join(outdated), row.host),
                 'Compose would undo that change. Copy the file from %s to this host, or run the '
-                'command there.' % row.host)
+                'command there. %s' % (row.host, _INSIST))
         if found.refuse:
-            raise _refusal(name, row.host, found.refuse)
+            raise _refusal(name, row.host, found.refuse, ' ' + _INSIST)
+        if not check and newer:
+            self._write(row, name, folder, Merged(remove=tuple(newer)), there['digests'])
+            there['digests'].update(dict.fromkeys(newer, ''))
         if not check and (found.write or found.remove):
             self._write(row, name, folder, found, there['digests'])
         if not check:
@@ -106,6 +120,15 @@ class ProjectFiles:
             self._files.note(equal, found.remove)
         roots = [path for path in there['data'] if any(is_below(each, (path,)) for each in changed)]
         return {**asdict(found), 'large': large, 'data': roots}
+
+    def _variables(self, folder: str, named: list[str]) -> set[str]:
+        """The paths of ".env", and of the files that Compose files name for their services."""
+        found = {posixpath.join(folder, '.env')}
+        for path, text in self._files.texts(named).items():
+            found.update(posixpath.normpath(posixpath.join(base, each))
+                         for each in parse(text.encode()).inputs
+                         for base in (folder, posixpath.dirname(path)))
+        return found
 
     def send_mounted(self, row: HostRow, name: str, changed: dict[str, str],
                      common: dict[str, str], check: bool) -> Merged:
@@ -255,10 +278,10 @@ def check_open(host: str, compose_from: Iterable[str], asking: str) -> None:
         )
 
 
-def _refusal(name: str, host: str, paths: tuple[str, ...]) -> FilesError:
+def _refusal(name: str, host: str, paths: tuple[str, ...], more: str = '') -> FilesError:
     shown = ', '.join(paths[:3]) + (' and %d more' % (len(paths) - 3) if len(paths) > 3 else '')
     return FilesError(
         'Files of %s have been changed on %s, and differently here: %s' % (name, host, shown),
         'Copy what you need of that version, and rename the file on %s. Then run the command again.'
-        % host,
+        % host + more,
     )

@@ -41,7 +41,7 @@ def merge(
 
     :param common: the last common versions. :param there: without the files that do not exist.
     :param needed: files and folders that the project uses.
-    :param named: its Compose files, which Compose reads on this host.
+    :param named: the files that Compose reads on this host.
     """
     write, keep, refuse, needed = [], [], [], tuple(needed)
     for path, digest in sorted(here.items()):

@@ -4,6 +4,8 @@
 """API methods that return the state of hosts, workloads and events, as this host sees them. Every member can answer for the whole fleet."""
 from __future__ import annotations
 
+from dataclasses import replace
+
 from ...cluster.detector.clock_skew import is_off
 from ...cluster.detector.detector import FailureDetector
 from ...cluster.detector.heartbeats import Heartbeats
@@ -193,7 +195,8 @@ class StatusApi:
         missing = self._reconciler.missing()
         for row in rows:
             lock = lock_of(row, self._clock.wall())
-            data = {key: value for key, value in (row if lock else released(row)).to_dict().items() if key != 'nonce'}
+            shown = replace(row, locked_by=lock.by, locked_for=lock.reason, locked_until=lock.until) if lock else released(row)
+            data = {key: value for key, value in shown.to_dict().items() if key not in ('nonce', 'holders', 'deployer')}
             status = view.statuses.get(row.name, '')
             if row.owner not in reasons:
                 reasons[row.owner] = self._lookups.all_reasons(row.owner, reports[row.owner].values())

@@ -8,6 +8,7 @@ It is computed from the answers of the other queries, so that all of them agree.
 from __future__ import annotations
 
 from ...cluster.rotation import DONE
+from ...cluster.record import REMOVAL
 from ...lib import texts
 from ...lib.fingerprint import without_figures
 from ...lib.problems import kinds
@@ -87,10 +88,12 @@ def _missing(workloads, own):
 
 
 def _new(watcher, workloads):
-    """People ask right after a deployment, and must not hear that all is well before the fleet knows their application."""
+    """People ask right after a deployment, and must not hear that all is well before the fleet knows what they have deployed."""
     known = {application_of(each['name']) for each in workloads['workloads'] if each['owner']}
-    return [Problem(kinds.ADOPTION_UNDER_WAY, 'the new application %s is being adopted' % name, application=name, host=watcher['host'])
-            for name in watcher['arriving'] if application_of(name) not in known]
+    return [*(Problem(kinds.ADOPTION_UNDER_WAY, 'the new application %s is being adopted' % name, application=name, host=watcher['host'])
+              for name in watcher['arriving'] if application_of(name) not in known),
+            *(Problem(kinds.ADOPTION_UNDER_WAY, 'the new version of %(name)s is not recorded yet' % each, application=each['name'], host=each['owner'])
+              for each in workloads['workloads'] if each['owner'] and each['change'] not in ('', REMOVAL))]
 
 
 def _stuck(moves):

@@ -38,7 +38,7 @@ def test_a_typing_error_deletes_no_point():
     for number in range(24):
         write(fleet["h1"], f"day {number}")
         skip(fleet, 86400)
-    before = {each["id"] for each in points(fleet)[-3:]}
+    before = set([each["id"] for each in points(fleet) if each["why"] == "hourly"][-3:])
     for labels in ({"ringfleet.history": "2 hourly, 18 montly"}, {"ringfleet.histroy": "18 monthly"}, {}):
         deploy(fleet["h1"], labels=labels)
         assert before & old_points(fleet).keys() == before

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.data.history import holds
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_copies import StandbyCopies
 from simulator.fixtures.variants import variants
 from simulator.seeded.run import simulate
 from simulator.way_back.story import STEPS, plot_of
@@ -27,5 +27,5 @@ def test_every_kind_of_step_occurs():
 
 @pytest.mark.extended
 def test_the_model_notices_if_last_copies_are_not_kept(monkeypatch):
-    monkeypatch.setattr(holds, "reason_to_keep", lambda _copies, _copy: "")
+    monkeypatch.setattr(StandbyCopies, "kept", lambda copies, _why: copies)
     assert any("last copy" in simulate(seed, about=("history",)).problem for seed in SEEDS)

@@ -166,7 +166,7 @@ def test_a_watcher_that_is_killed_leaves_one_of_the_two(fleet, number, when):
 
 
 @pytest.mark.parametrize("off_s", [5, 300])
-def test_a_host_that_dies_during_a_restore_leaves_the_former_data(fleet, off_s):
+def test_a_restore_whose_host_dies_waits_for_it(fleet, off_s):
     begin(fleet, to="latest")
     fleet.run_until(lambda: read(fleet["h1"]) == "first")
     power_off(fleet["h1"])
@@ -174,8 +174,8 @@ def test_a_host_that_dies_during_a_restore_leaves_the_former_data(fleet, off_s):
     power_on(fleet["h1"])
     fleet.run(100)
     owner = fleet[fleet.row("shop").owner]
-    assert (owner.name == "h1", [host for host in fleet.hosts.values() if ledger.runs(host)]) == (off_s == 5, [owner])
-    assert (read(owner) in ("dropped", "first" * (off_s == 5)), fleet["h1"].watcher.journal.all(), fleet.row("shop").locked_by) == (True, [], "")
+    assert (owner.name, [host for host in fleet.hosts.values() if ledger.runs(host)]) == ("h1", [owner])
+    assert (read(owner), fleet["h1"].watcher.journal.all(), fleet.row("shop").holders) == ("first", [], {})
 
 
 def test_a_damaged_point_is_read_from_the_next_repository(fleet):

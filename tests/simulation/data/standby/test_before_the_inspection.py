@@ -75,7 +75,7 @@ def test_only_a_person_starts_the_data_that_a_restore_has_replaced(restored):
     power_off(restored["h1"])
     restored.run(300)
     assert restored.row("shop").owner == "h1"
-    assert "its data was restored or replaced, and has not been copied since" in ringfleet(restored["h3"], "status", code=1)
+    assert "the data was restored or replaced since" in ringfleet(restored["h3"], "status", code=1)
     restored["h3"].call("standby.use", name="shop")
     assert read(fail_over(restored, "h1")) == "mistake"
 

@@ -296,9 +296,9 @@ def test_no_old_copy_is_released_while_its_host_is_up(host: SimulatedHost) -> No
 
 def test_a_changed_variable_is_a_new_deployment() -> None:
     fleet = fleet_with()
-    before = on_h2(fleet["h1"]).deployment
+    before = on_h2(fleet["h1"]).revision
     fleet["h1"].engine.boxes[fleet.row("db").instance]["Config"]["Env"] = ["SCHEMA=2"]
     fleet["h1"].watcher.inspector.forget(fleet.row("db").instance)
     fleet["h1"].watcher.last_pass.look_again()
     fleet.run(10)
-    assert (on_h2(fleet["h1"]).deployment != before, fleet["h1"].host_files.content[VOLUME]) == (True, "row 1")
+    assert (before < fleet.row("db").data_since == on_h2(fleet["h1"]).revision, fleet["h1"].host_files.content[VOLUME]) == (True, "row 1")

@@ -168,7 +168,7 @@ def test_a_rollback_is_refused_until_compose_has_ended(config):
     shop.fleet.run(70)
     command = Command(shop, "web:3")
     assert command.wait_for_compose()
-    with pytest.raises(RingfleetError, match="is being deployed"):
+    with pytest.raises(RingfleetError, match="A deployment of shop is under way"):
         rolled_back(shop)
     shop.up("web:3")
     command.call("follow", ident=command.begun["id"], report="succeeded")
@@ -178,7 +178,7 @@ def test_a_rollback_is_refused_until_compose_has_ended(config):
     with pytest.raises(RingfleetError, match="locked by ada"):
         rolled_back(shop)
     shop.host.call("lock.release", name="shop", by="ada")
-    shop.host.call("lock.take", name="shop", by="command", reason="up", for_s=90)
+    shop.host.call("lock.take", name="shop", by="command", reason="up", for_s=90, is_shared=True)
     assert rolled_back(shop) == ("web:2", "first")
     command.end()
     assert (shop.problems(), image(shop)) == ({}, "web:2")

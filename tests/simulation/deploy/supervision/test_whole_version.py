@@ -11,6 +11,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.deploy.supervision.
 )
 from simulator.fake_engine import LABEL_LIFE
 from simulator.fake_images import image_of
+from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.exclusive import power_off, power_on
 from simulator.fixtures.history import running
 from simulator.fixtures.kills import kill_at_each_step
@@ -162,13 +163,17 @@ def test_a_failover_during_compose_starts_the_former_version(labels, steps):
     assert "has taken shop over" in shop.result().message
 
 
-def test_a_failover_during_the_watch_starts_the_former_version():
+def test_a_version_that_was_never_ready_has_no_copy_and_goes_back_without_its_host():
     shop = Shop(labels=ALLOWED)
     shop.begin()
     shop.up("broken:2")
     shop.end = ComposeEnd.SUCCEEDED
     shop.fleet.run(20)
-    assert running(fail_over(shop)) == FORMER
+    power_off(shop.host)
+    shop.fleet.run(200)
+    assert "made before the last deployment" in ringfleet(shop.fleet["h2"], "status", code=1)
+    assert "stays on h1, which is down" in ringfleet(shop.fleet["h2"], "rollback", "shop", "--yes")
+    assert running(shop.fleet[shop.fleet.row("shop").owner]) == FORMER
 
 
 @pytest.mark.parametrize("labels", [{}, pytest.param(ALLOWED, marks=pytest.mark.extended)], ids=["ordinary", "with data"])

@@ -77,14 +77,27 @@ def test_an_address_of_one_host_is_shown() -> None:
     assert 'h2 has no address 10.0.0.1, on which a port is published' in would_wait(fleet)
 
 
-@pytest.mark.parametrize(('name', 'waits'), [('.env', False), ('site.conf', True)])
-def test_each_host_may_have_its_own_env(name: str, waits: bool) -> None:
+@pytest.mark.parametrize('name', ['.env', 'site.conf'])
+def test_a_differing_file_is_put_aside(name: str) -> None:
     fleet = fleet_with()
     for host in fleet.hosts.values():
         host.host_files.edit('/srv/shop/%s' % name, 'NODE=%s' % host.name)
     fleet.run(120)
-    assert ('/srv/shop on h2 has other content: 1 file differs' in would_wait(fleet)) == waits
-    if not waits:
-        assert_it_fails_over(fleet)
-        owner = fleet.row('shop').owner
-        assert fleet[owner].host_files.content['/srv/shop/.env'] == 'NODE=%s' % owner
+    assert would_wait(fleet) == ''
+    assert_it_fails_over(fleet)
+    owner = fleet.row('shop').owner
+    content = fleet[owner].host_files.content
+    assert content['/srv/shop/%s' % name] == 'NODE=h1'
+    assert [text for path, text in content.items() if path.startswith('/srv/shop/.%s.ringfleet-' % name)] == ['NODE=%s' % owner]
+
+
+@pytest.mark.parametrize('name', ['.env', 'site.conf'])
+def test_a_differing_file_that_another_application_mounts_is_never_touched(name: str) -> None:
+    fleet, path = fleet_with(), '/srv/shop/%s' % name
+    for host in fleet.hosts.values():
+        host.host_files.edit(path, 'NODE=%s' % host.name)
+    for host in ('h2', 'h3'):
+        fleet[host].engine.add_image(image_of('other:1'))
+        fleet[host].engine.run('other', 'other:1', {}, Binds=['%s:/etc/site:ro' % path])
+    fleet.run(120)
+    assert '/srv/shop on h2 has other content: 1 file differs' in would_wait(fleet)

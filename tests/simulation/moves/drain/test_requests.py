@@ -33,7 +33,10 @@ def test_a_drain_of_nine_services_needs_few_requests(monkeypatch):
             break
         fleet.run(1)
     assert host_row(fleet).state == "drained"
-    assert calls.total() <= 560, calls
+    # These follow the clock.
+    for name in ("gossip", "heartbeats", "put_heartbeat"):
+        del calls[name]
+    assert calls.total() <= 530, calls
 
 
 @variants("seed", range(5))

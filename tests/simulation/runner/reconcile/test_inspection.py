@@ -68,7 +68,7 @@ def test_a_workload_that_cannot_be_inspected_is_reported(fleet, monkeypatch):
     with monkeypatch.context() as patch:
         patch.setattr(fleet['h1'].engine, 'changes', too_slow)
         fleet['h1'].engine.run('web', 'web:1', {**MANAGED, 'com.docker.compose.project': 'web'})
-        fleet.run(70)
+        fleet.run(80)
         assert 'application web cannot be inspected' in str(fleet['h2'].call('fleet.status'))
     fleet.run(70)
     assert (fleet.row('web').owner, fleet['h1'].watcher.own_problems.texts()) == ('h1', ())

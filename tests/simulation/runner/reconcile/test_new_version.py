@@ -43,7 +43,7 @@ def test_the_previous_version_is_failed_over_if_the_new_one_was_not_stored_yet(f
     deploy(fleet, 'h1', dict(MANAGED, **NEWER))
     fleet.run_until(lambda: host.crashes)
     die(fleet, 'h1')
-    assert fleet.row('web') == before
+    assert (fleet.row('web').spec_hash, fleet.row('web').change) == (before.spec_hash, 'new containers')
     fleet.run(60)
     owner = fleet.row('web').owner
     assert (owner in ('h2', 'h3'), (owner, 'running') in states(fleet)) == (True, True)

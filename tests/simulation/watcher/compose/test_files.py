@@ -93,12 +93,30 @@ def test_what_a_person_has_changed_on_the_other_host_stays(fleet: Any) -> None:
 
 def test_a_file_that_the_project_does_not_need_never_stops_a_deployment(fleet: Any) -> None:
     fleet["h2"].host_files.edit(README, "of h2")
-    fleet["h2"].host_files.edit(f"{FOLDER}/.env", "PORT=2")
     fleet["h1"].host_files.edit(README, "of h1")
-    fleet["h1"].host_files.edit(f"{FOLDER}/.env", "PORT=1")
-    assert send(fleet) == {"keep": (f"{FOLDER}/.env", README)}
-    assert send(fleet) == {"keep": (f"{FOLDER}/.env", README)}
+    assert send(fleet) == {"keep": (README,)}
+    assert send(fleet) == {"keep": (README,)}
     assert files(fleet, "h2")[README] == "of h2"
+
+
+@pytest.mark.parametrize("name", [".env", "secrets/app"])
+def test_older_variables_are_refused(fleet: Any, name: str) -> None:
+    fleet["h1"].host_files.edit(COMPOSE, "services: {web: {env_file: [secrets/app]}}")
+    fleet["h1"].host_files.edit(f"{FOLDER}/{name}", "KEY=revoked")
+    send(fleet)
+    fleet["h2"].host_files.edit(f"{FOLDER}/{name}", "KEY=fresh")
+    with pytest.raises(FilesError, match=f"{name} has been changed on h2, and this host has an older version"):
+        send(fleet)
+    fleet["h1"].call("compose.send", name="shop", host="h2", folder=FOLDER, named=[COMPOSE], used=[], overwrites=True)
+    there = files(fleet, "h2")
+    assert (there[f"{FOLDER}/{name}"], "KEY=fresh" in there.values(), send(fleet)) == ("KEY=revoked", True, {})
+
+
+def test_variables_that_have_changed_on_both_hosts_follow_the_deployment(fleet: Any) -> None:
+    fleet["h2"].host_files.edit(f"{FOLDER}/.env", "TAG=2")
+    fleet["h1"].host_files.edit(f"{FOLDER}/.env", "TAG=3")
+    assert send(fleet) == {"write": (f"{FOLDER}/.env",)}
+    assert (files(fleet, "h2")[f"{FOLDER}/.env"], "TAG=2" in files(fleet, "h2").values()) == ("TAG=3", True)
 
 
 def test_a_deleted_file_is_put_aside(fleet: Any) -> None:

@@ -35,7 +35,8 @@ def test_the_status_of_the_copy_on_the_old_host(row, status):
 
 
 def test_the_row_of_the_new_version_keeps_nothing_of_the_old_one():
-    assert takeover.taken_over(ROW, NEW, 'h1') == WorkloadRow('web', 'h1', 4, 'new', image='web:2', previous='h2', priority=5, nonce='n')
+    assert takeover.taken_over(ROW, NEW, 'h1') == WorkloadRow('web', 'h1', 4, 'new', image='web:2', previous='h2', priority=5, nonce='n',
+                                                              revision=1, data_since=1)
     again = takeover.taken_over(MARKED, replace(DB, instance='newest'), 'h1')
     assert (again.epoch, again.instance, again.previous, again.move, again.move_to) == (5, 'newest', 'h2', 'replace-5-newest', 'h1')
 

@@ -82,6 +82,7 @@ class Core:
         for name in ('h1', 'h2', 'h3', 'h4'):
             self.store.change(HostRow, name, state='normal')
         self.arming = Arming(self.host, self.store, self.members, self.config, self.detector, SimpleNamespace(reason=str))
+        self.heartbeats = SimpleNamespace(heard_at=lambda _host: 0)
         self.pending = wired(PendingWorkloads, self, own_reasons=lambda: self.failover.reasons, own_timed=lambda: set(self.failover.timed()))
         self.early_plans = wired(EarlyPlans, self, new_forecast=None)
         self.failover = wired(FailoverController, self, placing=self.rescheduler(), copy_delay=wired(CopyDelay, self), pending_workloads=self.pending,

@@ -83,6 +83,7 @@ class Ring:
             "system.peers_v2": [{"host_id": "id-" + name, "peer": each} for each, name in names.items() if each != address],
             "system_schema.tables": [{"table_name": "fleet"}],
             "ringfleet.fleet": [{"key": each} for each in self.fleet],
+            "ringfleet.workloads": [],
             "ringfleet.hosts": self.rows,
             "ringfleet.heartbeats": self.heartbeats,
             "system_views.permissions_cache_keys": [{"role": each, "resource": "data"} for each in self.cached[address]],

@@ -117,7 +117,7 @@ def test_a_sync_reaches_the_kernel(files, monkeypatch):
 @pytest.mark.parametrize(('mounted', 'counts'), [('conf', True), ('lost', False), ('/dev/unseen', True)])
 def test_a_new_file_for_compose_counts_unless_a_mounted_path_is_lost(files, shop, mounted, counts):
     (shop / 'compose.override.yaml').touch()
-    assert Configuration(files, None, None).has_other_names({str(shop): ['conf']}, [str(shop / mounted)]) == counts
+    assert Configuration(files, None, None, None).has_other_names({str(shop): ['conf']}, [str(shop / mounted)]) == counts
 
 
 @pytest.mark.parametrize('parent', ['disk', 'link'])
@@ -131,7 +131,7 @@ def test_a_lost_folder_keeps_its_stored_files_unless_permissions_outside_it_chan
         path.parent.chmod(0o755)
         path.write_text('text')
     config = {'Labels': {'com.docker.compose.project.working_dir': str(folder)}}
-    configuration = Configuration(files, None, None)
+    configuration = Configuration(files, None, None, None)
 
     def request(*paths):
         return {'containers': [{'config': config}], **configuration.packed(Mounts(tuple(map(str, paths))), [], False)}
@@ -144,7 +144,8 @@ def test_a_lost_folder_keeps_its_stored_files_unless_permissions_outside_it_chan
 
 
 def request_for(configuration, files, folder, names):
-    labels = {'com.docker.compose.project.working_dir': str(folder), 'com.docker.compose.project.config_files': ','.join(names)}
+    labels = {'com.docker.compose.project': 'shop', 'com.docker.compose.project.working_dir': str(folder),
+              'com.docker.compose.project.config_files': ','.join(names)}
     containers = [{'Config': {'Labels': labels, 'HostConfig': {}}}]
     paths = local_project_files(containers, files, set())[0]
     return {'containers': [{'config': containers[0]['Config']}], 'paths': paths, 'data': [], **configuration.packed(Mounts(tuple(paths)), containers, True)}
@@ -155,7 +156,7 @@ def request_for(configuration, files, folder, names):
 def test_the_last_copy_of_a_compose_file_stays_under_any_path(files, shop, name, gone, deleted):
     (shop.parent / 'parent').symlink_to('.')
     (shop.parent / 'link').symlink_to('shop')
-    configuration, names = Configuration(files, Mock(containers=list), Mock()), ['compose.yaml', 'prod.yaml']
+    configuration, names = Configuration(files, Mock(containers=list), Mock(), None), ['compose.yaml', 'prod.yaml']
     for each in (*names, '.env'):
         (shop / each).write_text(each)
     request_for(configuration, files, shop.parent / name, names)
@@ -169,7 +170,7 @@ def test_the_last_copy_of_a_compose_file_stays_under_any_path(files, shop, name,
 
 
 def test_a_lost_link_to_a_compose_file_deletes_nothing(files, shop):
-    configuration, link, env = Configuration(files, Mock(containers=list), Mock()), shop / 'compose.yaml', shop / '.env'
+    configuration, link, env = Configuration(files, Mock(containers=list), Mock(), None), shop / 'compose.yaml', shop / '.env'
     (shop / 'prod.yaml').write_text('services: {}')
     request = request_for(configuration, files, shop, ['compose.yaml'])
     link.symlink_to('prod.yaml')
@@ -183,4 +184,30 @@ def test_a_renamed_compose_file_is_stored_in_a_folder_with_many_files(files, sho
     (shop / 'compose.yaml').write_text('services: {}')
     for number in range(90):
         (shop / f'{number}.jpg').write_bytes(os.urandom(50000))
-    assert request_for(Configuration(files, None, None), files, shop, ['docker-compose.yml'])['paths'] == [str(shop / 'compose.yaml')]
+    assert request_for(Configuration(files, None, None, None), files, shop, ['docker-compose.yml'])['paths'] == [str(shop / 'compose.yaml')]
+
+
+@pytest.mark.parametrize('name', ['shop', 'link'])
+def test_differing_files_are_put_aside_where_no_server_shows_them(files, shop, name):
+    (shop.parent / 'link').symlink_to('shop')
+    configuration, folder = Configuration(files, Mock(containers=list), Mock(), None), shop.parent / name
+    (shop / '.env').write_text('A=1')
+    request = request_for(configuration, files, folder, ['compose.yaml'])
+    request['containers'][0]['config']['HostConfig']['Binds'] = [f'{folder}/conf:/www']
+    for each in ('.env', 'conf/app.conf'):
+        (shop / each).write_text('edited')
+    assert (bool(configuration.conflicts(request, False)), configuration.conflicts(request, True)) == (True, {})
+    configuration.make_way(request, 'x')
+    configuration.unpack(request, 'x')
+    assert {str(each.relative_to(shop)): each.read_text() for each in shop.rglob('*') if each.is_file()} == {
+        '.env': 'A=1', 'conf/app.conf': 'a = 1', '..env.ringfleet-x': 'edited', '.conf.ringfleet-x/app.conf': 'edited'}
+
+
+def test_a_folder_in_the_place_of_a_link_is_never_put_aside(files, shop):
+    configuration = Configuration(files, Mock(containers=list), Mock(), None)
+    (shop / 'shared').symlink_to('conf')
+    request = request_for(configuration, files, shop, ['compose.yaml'])
+    (shop / 'shared').unlink()
+    (shop / 'shared' / 'db').mkdir(parents=True)
+    configuration.make_way(request, 'x')
+    assert (shop / 'shared' / 'db').is_dir() and configuration.conflicts(request, True)

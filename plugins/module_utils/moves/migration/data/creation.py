@@ -59,6 +59,7 @@ class Creation:
                 self._arriving.folders.check_unfilled(plan.id, request)
             workloads.files.create_parents(request)
             self._arriving.folders.reserve(plan.id, request)
+            workloads.files.make_way(request, plan.id[:12])
         images = {name: ImageIdentity.from_dict(each) for name, each in plan.images.items()}
         instance: str = workloads.create(request, plan.id, images, plan.host_names)
         local.storage.record(plan.name, [instance], request['host_paths'])

@@ -24,7 +24,7 @@ def test_a_private_folder_stays_private_and_an_existing_one_is_left_alone(tmp_pa
     os.chown(folder, user, -1)
     (folder / "secret").write_text("1")
     path = str(folder / "secret")
-    files = Configuration(HostFiles(str(tmp_path)), None, None)
+    files = Configuration(HostFiles(str(tmp_path)), None, None, None)
     request = files.packed(Mounts(data=(Data("file", path),)) if is_data else Mounts((path,)), [], True)
     shutil.rmtree(folder)
     if exists:

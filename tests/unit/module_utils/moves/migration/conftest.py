@@ -80,6 +80,7 @@ class Host:
         self.ledger, stops = ledger_of(name, self.store, self.host_files, self.workloads, self.clock, ring.of), stops_of(self.host_files, self.clock)
         self.parts = parts = SimpleNamespace(
             host=name, settings=settings_of(name), store=recent, engine=self.engine, workloads=self.workloads, records=self.host_files, clock=self.clock,
+            protocol=SimpleNamespace(reason=str),
             key=KEY, new_id=lambda: new_id(self.clock), host_load=lambda: ring.heartbeat_of(name).load, free_disk=lambda: self.disk,
             report=lambda each: snapshot.report(each, name), members=Members(ring), scheduler=snapshot, start_gate=others.gate, ledger=self.ledger,
             stops=stops, starter=starter_of(name, self.store, self.engine, self.workloads, self.host_files, self.ledger, stops, others.gate),

@@ -81,8 +81,8 @@ def test_only_the_stopped_containers_that_a_plan_names_give_way_to_a_new_version
 def test_the_row_describes_the_new_version_after_a_replacement(h2):
     row = WorkloadRow('web', 'h2', instance=h2.engine.run('web', 'web:1', {'ringfleet.priority': '7'}), spec_hash='old', image='web:0')
     plan = replace(PLAN, spec_hash='new', replacement={'spec_hash': 'new'})
-    assert h2.parts.admission.as_new_version(plan, row) == replace(row, spec_hash='new', image='web:1', priority=7)
+    assert h2.parts.admission.as_new_version(plan, row) == replace(row, spec_hash='new', image='web:1', priority=7, revision=1, data_since=1)
     assert h2.parts.admission.as_new_version(replace(plan, replacement={}), row) == row
     assert h2.parts.admission.as_new_version(plan, replace(row, owner='h3')).spec_hash == 'old'
     h2.engine.remove_running('web')
-    assert h2.parts.admission.as_new_version(plan, row) == replace(row, spec_hash='new')
+    assert h2.parts.admission.as_new_version(plan, row) == replace(row, spec_hash='new', revision=1, data_since=1)

@@ -220,7 +220,7 @@ def test_a_living_host_sends_its_own_data_if_there_is_no_copy_of_the_current_ver
         add_copy(ring, older if copy == 'older' else '')
     h1.others.giving_away.configure_mock(**{'can_send_data.return_value': can_send, 'own_data.return_value': {'data_size': 5}})
     plan = ring.ask(trigger='down').plan
-    assert (plan.source_lives, plan.data_size, plan.spec_hash == older) == (True, size, not can_send)
+    assert (plan.source_lives, plan.data_size, plan.spec_hash == older) == (True, size, False)
 
 
 def test_a_move_is_refused_while_an_aborted_one_may_still_have_to_restart_the_workload(ring):

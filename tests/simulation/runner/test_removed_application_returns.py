@@ -1,0 +1,49 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Somebody ends an application with "docker compose down", and then reboots or switches off its host.
+
+The application must stay down. In no case may another host run it with the rows of its last standby copy.
+"""
+import pytest
+from simulator.fixtures import ledger
+from simulator.fixtures.command_line import ringfleet
+from simulator.fixtures.exclusive import power_off, power_on
+
+WAITS = pytest.mark.parametrize("wait_s", [40, 20], ids=["control: 40 s later", "20 s later"])
+
+
+def removed(wait_s):
+    fleet = ledger.fleet_with_shop({"db": {"ringfleet.standby": "15m"}}, "old rows")
+    host = fleet["h1"]
+    fleet.run(60)
+    host.host_files.write(ledger.ROWS, "newest rows")
+    host.engine.stop("shop-db-1", 1)
+    host.engine.remove("shop-db-1")
+    fleet.run(wait_s)
+    # As at each orderly shutdown.
+    ringfleet(host, "away")
+    power_off(host)
+    return fleet
+
+
+def served(fleet):
+    return {name: ledger.rows_of(host) for name, host in fleet.hosts.items() if ledger.runs(host)}
+
+
+@WAITS
+def test_it_stays_down_if_the_host_stays_off(wait_s):
+    fleet = removed(wait_s)
+    fleet.run(1200)
+    assert served(fleet) == {}
+
+
+@WAITS
+def test_it_stays_down_after_a_reboot(wait_s):
+    fleet = removed(wait_s)
+    fleet.run(60)
+    # Docker forgets its events at a boot.
+    fleet["h1"].engine.queue.clear()
+    power_on(fleet["h1"])
+    fleet.run(300)
+    assert served(fleet) == {}
