@@ -23,6 +23,7 @@ from simulator.seeded.random_scenario import scenario_of
 from simulator.seeded.replica_history import ReplicaHistory
 from simulator.seeded.undisturbed_move import move_undisturbed
 from simulator.seeded.world import SeededFleet
+from simulator.stories import story as stories
 from simulator.stream_history import StreamHistory
 from simulator.way_back.story import Story
 
@@ -48,10 +49,10 @@ def simulate(seed, verbose=False, about=()):
     """Run a seed. Returns its Outcome, which is the same on every machine.
 
     :param about: see random_scenario.scenario_of; with 'replicas' or 'power', see replica_history.py and power_history.py; with 'ledger', see
-        simulator/data_history.py; with 'wal', see simulator/stream_history.py; with 'history', see simulator/way_back/.
+        simulator/data_history.py; with 'wal', see simulator/stream_history.py; with 'history', see simulator/way_back/; with 'stories', see simulator/stories/.
     """
-    if 'history' in about:
-        story = Story(seed)
+    if 'history' in about or 'stories' in about:
+        story = Story(seed) if 'history' in about else stories.Story(seed)
         problem = story.problem()
         return Outcome(seed, problem, '', story.seconds, (('steps', len(story.steps)),), tuple(story.told))
     if 'ledger' in about or 'wal' in about:
