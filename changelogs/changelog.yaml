@@ -1307,7 +1307,8 @@ releases:
           ``pipx install --force 'ansible-core>=2.22'``. Hosts keep their Python.
         - The file ``.env`` follows its application. A differing one on the new host
           is renamed to ``..env.ringfleet-ID``, and ``ringfleet compose`` refuses
-          an older one. ``RINGFLEET_OVERWRITE=1`` overrules that. Set variables that
+          an older one, or another one on a host that has never had the fleet's.
+          ``RINGFLEET_OVERWRITE=1`` overrules that. Set variables that
           must differ between hosts in their shells instead.
         - The hosts get newer Python packages. With ``ringfleet_wheels``, download
           those that the playbook names.

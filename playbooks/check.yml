@@ -23,7 +23,6 @@
     - name: Test the fence agent of the host
       ringfleet.core.fence_check:
         agent: "{{ ringfleet_fence.agent | default('') }}"
-        # As JSON, because Ansible would hide each value of a dictionary in all later output, even "1".
-        parameters: "{{ ringfleet_fence | dict2items | rejectattr('key', 'equalto', 'agent') | items2dict | to_json }}"
+        parameters: "{{ ringfleet_fence | dict2items | rejectattr('key', 'equalto', 'agent') | items2dict }}"
       delegate_to: "{{ (ansible_play_hosts * 2)[ansible_play_hosts.index(inventory_hostname) + 1] }}"
       when: ringfleet_fence | default({}) | length > 0

@@ -31,7 +31,7 @@ def server(port, start_s, update_config=None, **more):
 
 def start(host, name, version, command="ringfleet compose up -d"):
     """Begin to deploy a version. The host has the command's process group in /run/NAME.pid."""
-    script = f"cd /srv/{name} && echo VERSION={version} > .env && echo $$ > /run/{name}.pid && exec {command}"
+    script = f"cd /srv/{name} && echo VERSION={version} > .env && echo $$ > /run/{name}.pid && RINGFLEET_OVERWRITE=1 exec {command}"
     return subprocess.Popen(["docker", "exec", host.name, "setsid", "--wait", "sh", "-c", script], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
 
 

@@ -159,8 +159,10 @@ class Forecast:
         """A workload that would stay down."""
         row, reason = self._rows[departure.name], departure.reason
         others = _with_copies(row, self._hosts, copies)
-        kind = obstacle(row, report, copies, bool(copies.usable(row, others, report)), refusals.is_awaited(row, self._backups.get(row.owner, ())))
-        if kind == UNDER_WAY and not row.change and not any(self._hosts[host].state == NORMAL for host in self._backups.get(row.owner, ()) if host in self._hosts):
+        kind = obstacle(row, report, copies, bool(copies.usable(row, others, report)),
+                        refusals.is_awaited(row, self._backups.get(row.owner, ())))
+        backups = [self._hosts[host] for host in self._backups.get(row.owner, ()) if host in self._hosts]
+        if kind == UNDER_WAY and not row.change and not any(each.state == NORMAL for each in backups):
             kind = NO_PLACE
         if report.standby and report.data and not report.pinned and not copies.hosts:
             reason = 'no other host has a copy of its data yet'

@@ -140,10 +140,11 @@ class Configuration:
 
     def make_way(self, request: dict[str, Any], suffix: str) -> None:
         """An application arrives, and its folder must describe it. Put other files aside."""
+        mounted = mount_sources([each['config'] for each in request['containers']])
         for path in self._outdated(request, True) if request['files'] else ():
             # In a linked folder, a file has two paths.
             if self._files.exists(path):
-                self._files.rename(path, self._aside(request, path, suffix))
+                self.put_aside(path, mounted, suffix)
 
     def _outdated(self, request: dict[str, Any], is_failover: bool) -> list[str]:
         """The files that people have changed here, and that give way to those of a request: its
@@ -165,17 +166,16 @@ class Configuration:
         folder, name = posixpath.split(path)
         return posixpath.join(self._files.locally_real(folder), name)
 
-    def _aside(self, request: dict[str, Any], path: str, suffix: str) -> str:
-        """Where a file is kept. Not in a mounted folder, where a server would show it."""
-        configs, path = [each['config'] for each in request['containers']], self._located(path)
-        mounted = [self._files.locally_real(each) for each in mount_sources(configs)
-                   if each.startswith('/')]
-        top = min((each for each in mounted if is_below(path, (each,))), default=path)
-        if top == path or self._files.is_mount_point(top):
-            return hidden(path, suffix)
-        self._files.create_empty(hidden(top, suffix), FOLDER)
-        self._files.make_private(hidden(top, suffix))
-        return hidden(top, suffix) + path[len(top):]
+    def put_aside(self, path: str, mounted: Iterable[str], suffix: str) -> None:
+        """Give a file a hidden name. Not in a mounted folder, where a server would show it."""
+        files, path = self._files, self._located(path)
+        folders = [files.locally_real(each) for each in mounted if each.startswith('/')]
+        top = min((each for each in folders if is_below(path, (each,)) and not is_wide(each)
+                   if not files.is_mount_point(each)), default=path)
+        if top != path:
+            files.create_empty(hidden(top, suffix), FOLDER)
+            files.make_private(hidden(top, suffix))
+        files.rename(path, hidden(top, suffix) + path[len(top):])
 
     def _used_by_others(self, configs: list[dict[str, Any]]) -> set[str]:
         """The paths that other applications mount or are deployed from, also after "down"."""

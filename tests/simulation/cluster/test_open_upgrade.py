@@ -5,7 +5,7 @@
 
 import pytest
 from simulator.fake_images import image_of
-from simulator.fixtures import ledger, replicas, standby, streaming
+from simulator.fixtures import ledger, project, replicas, standby, streaming
 from simulator.fixtures.exclusive import LABELS, exclusive_overlaps, power_off, power_on
 from simulator.fixtures.host_down import ALWAYS
 from simulator.fleet import Fleet
@@ -290,3 +290,19 @@ def test_a_replacement_without_data_after_the_upgrade_runs_once(is_open):
     set_number(fleet, PROTOCOL)
     fleet.run(100)
     assert running(fleet, "db") == ["h2"]
+
+
+@both
+def test_a_port_that_is_closed_meanwhile_stays_closed(is_open):
+    fleet = switch(project.fleet_with_project(), is_open)
+    host = fleet["h1"]
+    fleet.run(15)
+    host.engine.remove_running("shop-web-1")
+    project.up(host, {"web": (*project.SHOP["web"][:2], {})})
+    fleet.run(100)
+    power_off(host)
+    host.engine.boxes.clear()
+    host.engine.queue.clear()
+    power_on(host)
+    fleet.run(100)
+    assert not host.engine.inspect("shop-web-1")["HostConfig"].get("PortBindings")

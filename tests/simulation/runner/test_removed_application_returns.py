@@ -6,6 +6,7 @@
 The application must stay down. In no case may another host run it with the rows of its last standby copy.
 """
 import pytest
+from simulator.fake_guard import exit_process
 from simulator.fixtures import ledger
 from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.exclusive import power_off, power_on
@@ -47,3 +48,16 @@ def test_it_stays_down_after_a_reboot(wait_s):
     power_on(fleet["h1"])
     fleet.run(300)
     assert served(fleet) == {}
+
+
+def test_what_watchtower_has_removed_still_fails_over():
+    fleet = ledger.fleet_with_shop({"db": {"ringfleet.standby": "15m"}}, "old rows")
+    fleet.run(60)
+    engine = fleet["h1"].engine
+    box = engine.boxes[engine.inspect("shop-db-1")["Id"]]
+    engine._emit("kill", box)
+    exit_process(engine, box["Id"])
+    engine.remove(box["Id"])
+    fleet.run(8)
+    power_off(fleet["h1"])
+    fleet.run_until(lambda: served(fleet), 900)

@@ -162,7 +162,8 @@ class StandbyCopier:
         self._workloads = workloads
         self._jobs = jobs
         self._recorder = recorder
-        # {(id of a workload, hash of its specification, its revision and desired state, backup, when this host got its state): monotonic second of its next copy}
+        # {(id of a workload, hash of its specification, its revision and desired state, backup, when this host got its state):
+        #  monotonic second of its next copy}
         self._due = Notes()
         # {(workload, backup): wall-clock millisecond of its last copy}, and {the same: why the last try failed}
         self.taken, self._problems = Notes(), Notes()
@@ -516,7 +517,8 @@ class StandbyCopier:
             raise MoveRefused('another host has taken it over')
         copy = StandbyCopy(0, 0, row.instance, row.spec_hash, taken_at, size, pause_ms, verdict.identity, verdict.history, revision=row.revision,
                            generation=generation, stretched_s=stretched_s(standby_s(workload.labels), pause_ms), host_names=host_names(request, containers),
-                           idle=idle_at_copy(containers, (*row.stopped, *row.finished)), failed=row.failed, position=position, streams=streams, saved_at=saved_at, agents=agents)
+                           idle=idle_at_copy(containers, (*row.stopped, *row.finished)), failed=row.failed, position=position,
+                           streams=streams, saved_at=saved_at, agents=agents)
         for each in done:
             each.attempt(lambda each: self._record(workload, row, each.backup.host, each.last,
                                                    replace(copy, slot=next_slot(each.last), is_asked=each.is_asked and self.is_asked(row.name))))

@@ -82,6 +82,8 @@ class Reconciler:
         self._created = {}
         # The workloads whose change the last pass could not write.
         self._unwritten = set()
+        # Ids of the containers whose last run has ended with the event "stop".
+        self._stopped = set()
         # {workload that was last on another host: ((its Workload, its row), until when the result of _stray counts, that result)}
         self._strays = {}
         self._arriving = []
@@ -103,6 +105,11 @@ class Reconciler:
         by_hand = self._stops.is_signalled(event.id)
         # Before its first pass, only one service of a project may show that it is managed.
         self._stops.event(event, bool(known) or LABEL_PROJECT in event.labels)
+        was_stopped = event.id in self._stopped
+        if event.action == 'stop':
+            self._stopped.add(event.id)
+        elif event.action in ('start', 'destroy'):
+            self._stopped.discard(event.id)
         if event.action == 'destroy':
             self._workloads.restarts.forget(event.id)
         # A workload without a label is known by its name only, and a rename event has the new name: let all of them through.
@@ -114,7 +121,7 @@ class Reconciler:
         if event.action in ('start', 'update', 'rename'):
             self._inspector.forget(event.id)
         elif event.action == 'destroy' and known:
-            self._pending_removals.destroyed(event.id, name, by_hand)
+            self._pending_removals.destroyed(event.id, name, by_hand, by_hand and was_stopped)
             self._inspector.forget(event.id)
         elif event.action == 'prune':
             self._pending_removals.pruned()
@@ -200,9 +207,9 @@ class Reconciler:
                 change = NEW_CONTAINERS
             elif workload is None and row.change == REMOVAL and name not in removed:
                 # A former watcher has seen it.
-                self._pending_removals.destroyed(row.instance, name, True)
+                self._pending_removals.destroyed(row.instance, name, True, True)
             elif workload is None and name in removed and row.change != REMOVAL and name not in self._deploying():
-                is_meant = removed[name].by_hand or row.desired_state == STOPPED
+                is_meant = removed[name].was_stopped or row.desired_state == STOPPED
                 change = REMOVAL if is_meant and row.instance in removed[name].idents else ''
             if change and (made := self.time.take() and self._adoption.open_change(row, change)):
                 rows[name] = made
@@ -243,7 +250,8 @@ class Reconciler:
                 return
             # Store the creation request before the row names the workload. If this host died in between, no other host could create it.
             found = self._inspector.of(summary)
-            untouched = untouched_by(summary.id, self._workloads.inspect(summary.id)) if status == VERSION and (rows[name].stopped or rows[name].finished) else ()
+            has_idle = status == VERSION and (rows[name].stopped or rows[name].finished)
+            untouched = untouched_by(summary.id, self._workloads.inspect(summary.id)) if has_idle else ()
             local = replace(local, spec_hash=found.spec_hash if found is not None else None, untouched=untouched)
             if status != REPLACES and found is not None:
                 local = self._with_lease(local, summary, found, rows.get(name))
@@ -274,7 +282,8 @@ class Reconciler:
         row = rows[local.name]
         # During a move the copy has a temporary restart policy, which must not get into the stored creation request.
         found = self._inspector.of(summary, row.spec_hash) if not row.move else None
-        if self._stands_by():
+        # Another program describes the same containers otherwise, so only a person's change counts.
+        if self._stands_by() and not row.change:
             if started := self._started(summary, row):
                 self._desired_state.write(rows, summary, started=started)
             return
@@ -286,7 +295,7 @@ class Reconciler:
         elif found is not None and found.unstored and standby_s(summary.labels):
             text = 'Application %s gets no copies and no restore points of its present version: %s' % (local.name, found.unstored)
             problems.setdefault(local.name, Problem(kinds.COPY_IMPOSSIBLE, text))
-        local = self._follow_mode(local, summary, found, row, problems)
+        local = replace(local, exclusive=row.exclusive) if self._stands_by() else self._follow_mode(local, summary, found, row, problems)
         started = self._started(summary, row)
         is_new = found is not None and bool(found.spec_hash not in ('', row.spec_hash) or row.change) and not self._is_unproven(local, row)
         if not (started or is_new or local.exclusive != row.exclusive) or not self.time.take():

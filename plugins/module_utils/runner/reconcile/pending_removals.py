@@ -13,12 +13,13 @@ from dataclasses import dataclass, replace
 @dataclass(frozen=True)
 class Removal:
     """The containers ``idents`` of a workload were removed, which counts from ``due`` on. ``by_hand``: a user had stopped one before. ``pruned``: a
-    prune followed.
+    prune followed. ``was_stopped``: by "docker stop" or Compose. Watchtower only sends signals, and creates the containers again.
     """
     idents: frozenset
     due: float
     by_hand: bool = False
     pruned: bool = False
+    was_stopped: bool = False
 
 
 class PendingRemovals:
@@ -32,11 +33,11 @@ class PendingRemovals:
         self._recreate_s = recreate_s
         self._removals = {}
 
-    def destroyed(self, ident, workload, by_hand):
+    def destroyed(self, ident, workload, by_hand, was_stopped):
         """A container was removed. :param workload: name of its workload. :param by_hand: a user had stopped it."""
         before = self._removals.get(workload, Removal(frozenset(), 0.0))
         self._removals[workload] = Removal(before.idents | {ident}, self._clock.monotonic() + self._recreate_s,
-                                           before.by_hand or by_hand)
+                                           before.by_hand or by_hand, was_stopped=before.was_stopped or was_stopped)
 
     def pruned(self):
         """A prune ended. The engine reports its removals just before, so all removals that still wait count as pruned."""

@@ -22,7 +22,7 @@ from ...names import application_of, check_workload_name
 from ...rpc.registry import method
 from ...settings import Settings
 from ...workloads.data import VOLUME
-from ...workloads.file_versions import hidden, is_below
+from ...workloads.file_versions import is_below
 from ...workloads.host_files import FOLDER, LARGE, LIMIT, HostFiles
 from ...workloads.mounts import is_wide, project_files, without
 from ...workloads.workloads import Workloads
@@ -96,9 +96,10 @@ class ProjectFiles:
             [*named, *used],
             () if may_undo else [*named, *variables],
         )
-        # A pipeline writes its tag into ".env" before each deployment, on whichever host.
+        # A pipeline writes its tag into ".env" before each deployment, on whichever host. Without a
+        # common version, nobody knows whether the file is newer.
         newer = [path for path in found.refuse if overwrites or (
-            path in variables and here[path] != common.get(path))]
+            path in variables and here[path] != common.get(path, here[path]))]
         found = replace(found, write=(*found.write, *newer),
                         refuse=tuple(path for path in found.refuse if path not in newer))
         outdated = [path for path in found.refuse if here[path] == common.get(path)]
@@ -239,8 +240,10 @@ class ProjectFiles:
                 raise FilesError('%s has just been changed' % path, 'Try again.')
         self._files.note({path: digest for path, digest in before.items() if digest})
         self._files.unpack(base64.b64decode(archive))
+        mounted = [path for each in self._workloads.list() if application_of(each.name) == name
+                   for container in each.containers for path in container.mounts]
         for path in remove:
-            self._files.rename(path, hidden(path, self._new_id()))
+            self._workloads.files.put_aside(path, mounted, self._new_id())
         self._files.note({}, remove)
         return {}
 

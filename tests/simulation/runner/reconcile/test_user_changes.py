@@ -51,7 +51,7 @@ def test_a_removed_container_is_released_even_if_a_prune_follows(fleet, remove):
     fleet.run(28)
     assert fleet.row('web').owner == 'h1'
     fleet.run(5)
-    assert (fleet.row('web').owner, fleet.row('web').desired_state) == ('', 'stopped')
+    assert (fleet.row('web').owner, fleet.row('web').instance, fleet.row('web').change) == ('', '', '')
     fleet.run(60)
     assert fleet.copies('web') == []
 

@@ -9,8 +9,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, FilesError
-from simulator.fixtures.project import FOLDER
+from simulator.fixtures.project import FOLDER, up
 from simulator.fixtures.project_data import UPLOADS, fleet_with_data, read, write
+from simulator.fleet import Fleet
 
 COMPOSE, NGINX, README = f"{FOLDER}/compose.yaml", f"{FOLDER}/nginx.conf", f"{FOLDER}/README"
 
@@ -113,6 +114,12 @@ def test_older_variables_are_refused(fleet: Any, name: str) -> None:
 
 
 def test_variables_that_have_changed_on_both_hosts_follow_the_deployment(fleet: Any) -> None:
+    fleet["h2"].host_files.edit(f"{FOLDER}/.env", "TAG=1")
+    fleet["h1"].host_files.edit(f"{FOLDER}/.env", "TAG=0")
+    with pytest.raises(FilesError, match="RINGFLEET_OVERWRITE=1"):
+        send(fleet)
+    fleet["h1"].host_files.edit(f"{FOLDER}/.env", "TAG=1")
+    send(fleet)
     fleet["h2"].host_files.edit(f"{FOLDER}/.env", "TAG=2")
     fleet["h1"].host_files.edit(f"{FOLDER}/.env", "TAG=3")
     assert send(fleet) == {"write": (f"{FOLDER}/.env",)}
@@ -186,3 +193,16 @@ def test_a_file_that_changes_in_the_last_moment_stays(fleet: Any) -> None:
     for path in ("/etc/passwd", UPLOADS + "/a.png"):
         with pytest.raises(FilesError, match=f"{path} is no configuration file of shop"):
             peer.call("compose.write", before={path: ""}, **write_)
+
+
+def test_a_replaced_file_is_not_kept_in_a_mounted_folder() -> None:
+    fleet, root = Fleet(), f"{FOLDER}/html"
+    fleet["h1"].host_files.write(f"{root}/config.php", "first")
+    up(fleet["h1"], {"web": ("web:1", "", {"Binds": [f"{root}:/var/www/html:ro"]})})
+    fleet.run(30)
+    for name in ("h1", "h2"):
+        fleet[name].host_files.edit(f"{root}/config.php", f"password of {name}")
+    fleet["h2"].call("compose.send", name="shop", host="h1", folder=FOLDER, named=[], used=[root], overwrites=True)
+    there = fleet["h1"].host_files.content
+    assert {path: text for path, text in there.items() if path.startswith(f"{root}/")} == {f"{root}/config.php": "password of h2"}
+    assert "password of h1" in there.values()
