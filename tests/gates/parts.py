@@ -95,7 +95,7 @@ TEST = Plan(
 # The minutes of the parts are those of a machine on which make test takes so long.
 TEST_MINUTES = 30
 # No slow part covers these, because make test checks all that there is to check, or because they are tools for developers.
-WITHOUT_SLOW_PART = (".", ".ci", ".config", "changelogs", "meta", "tests", "tests/gates", "tests/sanity", "tests/integration/story", "tests/page",
+WITHOUT_SLOW_PART = (".", ".ci", ".config", "changelogs", "meta", "tests", "tests/gates", "tests/integration/story", "tests/page",
                      "tests/bench", "tests/chaos", "tests/demo", "tests/endure", "tests/mutants")
 # The parts of a share can use one lab. A part that removes the fleet is the last of its share.
 SHARES = (

@@ -1,6 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
+# pylint: disable=ansible-bad-function  # run_command needs an AnsibleModule.
 """Starts maintenance of this host when it shuts down or reboots, so that the planned shutdown does not trigger failover.
 
 The unit ``ringfleet-away.service`` runs this when it stops. If only the unit is stopped, as during an upgrade, this does nothing.

@@ -1,6 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
+# pylint: disable=ansible-bad-function  # run_command needs an AnsibleModule.
 """What containerd knows about Docker's containers and images, and the Docker API does not tell.
 
 New installations of Docker 29 keep images and writable layers in containerd's image store. Docker's

@@ -1,6 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
+# pylint: disable=ansible-bad-function  # run_command needs an AnsibleModule.
 """Copies images and data from host to host over SSH.
 
 The public keys of both sides are in the hosts' rows. The source accepts only the SSH host key of the target. The target accepts the keys of the

@@ -1,6 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
+# pylint: disable=ansible-bad-function  # run_command needs an AnsibleModule.
 """When files were created on their disk. Unlike their other times, programs cannot set that.
 
 Python does not report this time, and the "stat" of uutils drops its decimals. So statx(2) is asked.

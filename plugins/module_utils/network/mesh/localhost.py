@@ -1,6 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
+# pylint: disable=ansible-bad-function  # run_command needs an AnsibleModule.
 """Lets published ports of other hosts answer at 127.0.0.1 of this host, too.
 
 The kernel sends packets from 127.0.0.1 to another host only with the option ``route_localnet``.
