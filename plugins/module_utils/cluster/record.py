@@ -8,6 +8,8 @@ certificate. A standby copy has the revision at which it was taken, and starts u
 is at least ``data_since``. While ``change`` is set, the containers on the owner may not be those of
 ``spec_hash``. The functions return the row that the caller has to write.
 """
+from __future__ import annotations
+
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any

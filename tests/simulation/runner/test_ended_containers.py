@@ -25,8 +25,8 @@ def command(host, *words):
         return main(list(words), out, out), out.getvalue()
 
 
-def end(host, name, code, policy=NO):
-    host.engine.set_restart(name, policy)
+def end(host, name, code):
+    host.engine.set_restart(name, NO)
     exit_process(host.engine, host.engine.inspect(name)["Id"], code)
 
 
