@@ -24,9 +24,9 @@ def live_fleet(tmp_path):
 def ending_of(playbook, facts):
     """The play of a playbook that runs the drill, after the role member has set {host: (is new, has changed)}."""
     (play,) = [each for each in yaml.safe_load(playbook_text(playbook)) if each["name"].startswith("Try the")]
-    remember = {"ansible.builtin.set_fact": {"member_is_new": "{{ facts[inventory_hostname][0] }}", "member_changed": "{{ facts[inventory_hostname][1] }}",
-                                             "maintenance_hosts": list(facts)}}
-    return yaml.safe_dump([{"hosts": list(facts), "gather_facts": False, "vars": {"facts": facts}, "tasks": [remember]}, play])
+    remember = {"ansible.builtin.set_fact": {"member_is_new": "{{ facts[inventory_hostname][0] }}", "member_changed": "{{ facts[inventory_hostname][1] }}"}}
+    return yaml.safe_dump([{"hosts": list(facts), "gather_facts": False, "vars": {"facts": facts}, "tasks": [remember]},
+                           {**play, "vars": {**play.get("vars", {}), "maintenance_hosts": list(facts)}}])
 
 
 def test_the_playbook_shows_each_step(live_fleet):
