@@ -76,8 +76,9 @@ def test_a_reason_is_shown_proves_true_and_its_end_starts_the_application(
 
 
 def test_a_reason_disappears_within_seconds() -> None:
+    # Not a port: the mesh reads those of other programs only every 20 s.
     fleet = fleet_of(**PORTS)
-    undo = [take_port(fleet[name]) for name in ('h2', 'h3')]
+    undo = [take_name(fleet[name]) for name in ('h2', 'h3')]
     fleet.run_until(lambda: would_wait(fleet) != '', 90)
     undo[0]()
     fleet.run_until(lambda: would_wait(fleet) == '', 10)
