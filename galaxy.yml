@@ -25,7 +25,6 @@ build_ignore:
   - .cache
   - .ci
   - .config
-  - .ansible-lint
   - .ansible
   - .gitignore
   - .hypothesis
