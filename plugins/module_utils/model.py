@@ -60,6 +60,9 @@ class WorkloadRow(FromDict):
     revision: int = 0
     data_since: int = 0
     change: str = ''
+    # While the present version has not passed: the last one that has, and what is pending or has failed (deploy/supervision/shared.py).
+    good: dict = field(default_factory=dict)
+    watch: dict = field(default_factory=dict)
     # {command that keeps it on its host: [why, until when]}, and the one of them that has begun the last deployment (cluster/locks/lock.py).
     holders: dict = field(default_factory=dict)
     deployer: str = ''

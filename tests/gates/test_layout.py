@@ -58,7 +58,7 @@ PURE = (
     "moves/migration/state_machine.py",
     "network/tunnel/paths.py", "network/tunnel/peers.py", "network/tunnel/ruleset.py", "moves/balance/offload.py", "moves/balance/rebalance.py",
     "replicas/placement.py", "replicas/progress.py", "replicas/replica_set.py", "replicas/rollout.py", "cluster/hints/message.py", "failover/power/ledger.py",
-    "data/history/timeline.py", "data/history/branches.py", "data/history/probation.py",
+    "data/history/timeline.py", "data/history/branches.py",
     "data/entries.py", "data/verdict.py", "data/texts.py", "runner/decision.py", "lib/outcome.py", "network/surroundings/firewall/*.py",
     "network/surroundings/addresses.py", "lib/compose_file.py", "network/surroundings/dependencies.py",
     "network/surroundings/starters.py", "network/mesh/port_users.py",

@@ -58,8 +58,8 @@ class _Run:
     is_killed: bool = False
     # Its time in the record when it ended, in case that turns out to be a shutdown.
     seen: int | None = None
-    # The run before it has ended by itself.
-    follows_crash: bool = False
+    # When the run before it has ended by itself.
+    crashed_at: float | None = None
     # Its row may still say that it is stopped.
     is_unrecorded: bool = False
 
@@ -112,9 +112,8 @@ class Stops:
         if event.action == 'start':
             began, ended = self._clock.boottime(), last.ended_at
             is_fenced = ended is not None and event.id in self._fenced()
-            follows_crash = ended is not None and began < ended + SETTLED_S and not (
-                last.is_signalled or is_fenced)
-            self._runs[event.id] = _Run(began, follows_crash=follows_crash, is_unrecorded=(
+            crashed_at = None if last.is_signalled or is_fenced else ended
+            self._runs[event.id] = _Run(began, crashed_at=crashed_at, is_unrecorded=(
                 not is_before(event.at_ms, self._recorded_until, now)))
             self._seen[event.id] = now
             self._stopping.pop(event.name, None)
@@ -274,9 +273,10 @@ class Stops:
         has_crashed = state.get('ExitCode', 0) not in (0, *_SIGNALLED) or state.get('OOMKilled')
         return bool(is_new and (has_crashed or state.get('Error')))
 
-    def has_crashed(self, ident: str) -> bool:
-        """Whether a container has ended by itself just before its last start."""
-        return self._runs.get(ident, _Run()).follows_crash
+    def has_crashed(self, ident: str, within_s: float = SETTLED_S) -> bool:
+        """Whether a container has ended by itself so shortly before its last start."""
+        run = self._runs.get(ident, _Run())
+        return run.crashed_at is not None and (run.started_at or 0.0) < run.crashed_at + within_s
 
     def is_signalled(self, ident: str) -> bool:
         """Whether somebody else than the fleet has sent a container a signal since its start."""

@@ -59,7 +59,7 @@ TABLES = (
         '''name text, owner text, epoch int, instance text, spec_hash text, image text, desired_state text, stopped text, move text, move_to text,
            previous text, moved_at bigint, moved_for text, automatic_moves int, exclusive boolean, priority int, locked_by text, locked_for text,
            locked_until bigint, failed text, finished text, ports text, revision int, data_since int, change text,
-           holders text, deployer text, nonce text'''), 'name'),
+           good text, watch text, holders text, deployer text, nonce text'''), 'name'),
     Table('hosts', _columns(
         '''host text, state text, generation int, since_at bigint, by text, boot_id text, address text, more_addresses text, ssh_port int,
            ssh_host_key text, ssh_user_key text, coordinator text, failover_epoch int, facts text, maintenance_until bigint, maintenance_for_s int,

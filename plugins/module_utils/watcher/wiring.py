@@ -110,6 +110,7 @@ from ..deploy.fresh_copy import FreshCopy
 from ..deploy.supervision.api import SupervisionApi
 from ..deploy.supervision.compose_config import PolicyReader
 from ..deploy.supervision.controller import Supervisions
+from ..deploy.supervision.judge import Judge
 from ..deploy.supervision.lookout import Lookout
 from ..deploy.supervision.shared import SharedStandings
 from ..deploy.supervision.standings import Standings
@@ -457,6 +458,7 @@ class Watcher:
 
     def _build_leases(self, outside: Outside) -> None:
         self.fencing = Fencing(outside.post, self.me.boot_id, self.clock)
+        self.stops = Stops(self.records, self.clock, self.fencing.fenced, self.log)
         self.lease = Lease(
             self.store, self.clock, self.settings, self.fencing,
             lambda: too_few(self.members.hosts()) if self.members.hosts() else None,
@@ -470,7 +472,7 @@ class Watcher:
             self.host, self.store, self.workloads, self.lease, self.fencing, self.log)
         self.without_docker = WithoutDocker(
             self.fencing, processes=outside.processes,
-            interrupt=lambda idents: self.stops.interrupt(idents), clock=self.clock, host=self.host,
+            interrupt=self.stops.interrupt, clock=self.clock, host=self.host,
             last_pass=self.last_pass, new_lock=self.new_lock, new_pool=self.new_pool,
             records=self.records, store=self.store, workloads=self.workloads)
         jobs = self.new_pool('failsafe', 4)
@@ -575,8 +577,13 @@ class Watcher:
             lock=self.new_lock(), clock=self.clock, host=self.host, new_id=self.new_id,
             records=self.records, store=self.store)
         self.standings = Standings(self.records, self.clock, self.new_lock())
+        self.lookout = Lookout(
+            clock=self.clock, engine=self.engine, ports=self.traffic_switch.ports, stops=self.stops)
+        self.judge = Judge(
+            clock=self.clock, lookout=self.lookout, settings=self.settings,
+            standings=self.standings)
         self.recorder = VersionRecorder(
-            is_unproven=self.standings.is_unproven,
+            judge=self.judge,
             replicated=lambda name: self.rollback.deployed(self.host, name), lock=self.new_lock(),
             reader=self.version_reader, clock=self.clock, engine=self.engine, host=self.host,
             key=self.key, last_pass=self.last_pass, settings=self.settings, store=self.store,
@@ -659,7 +666,6 @@ class Watcher:
         self.journal = Journal(self.records)
 
     def _build_starts(self) -> None:
-        self.stops = Stops(self.records, self.clock, self.fencing.fenced, self.log)
         self.starter = Starter(
             self.host, self.store, self.engine, self.workloads, self.records, self.ledger,
             self.start_gate, self.stops, self.for_each)
@@ -1090,8 +1096,8 @@ class Watcher:
             for_each=self.for_each, store=self.store, transfer=self.transfer, trials=self.trials)
 
     def _build_supervision(self) -> None:
-        lookout = Lookout(clock=self.clock, engine=self.engine, ports=self.traffic_switch.ports,
-                          stops=self.stops)
+        lookout, shared = self.lookout, SharedStandings(
+            host=self.host, last_pass=self.last_pass, standings=self.standings, store=self.store)
         way_back = WayBack(
             clock=self.clock, last_pass=self.last_pass,
             engine=self.engine, first_start=self.first_start, host=self.host, key=self.key,
@@ -1104,13 +1110,13 @@ class Watcher:
             clock=self.clock, engine=self.engine, host=self.host, journal=self.journal,
             lookout=lookout, operations=self.operations, present=self.present,
             standings=self.standings, store=self.store, timelines=self.timelines, way_back=way_back,
-            pause_gate=self.pause_gate, last_pass=self.last_pass)
+            pause_gate=self.pause_gate, last_pass=self.last_pass, judge=self.judge, shared=shared)
         self.supervisions = Supervisions(
             clock=self.clock, host=self.host,
             last_pass=self.last_pass, lock=self.new_lock(), lookout=lookout, new_id=self.new_id,
             operations=self.operations, policies=PolicyReader(self.records, self._outside.compose),
             rollback=self.rollback, sets=self.sets, standings=self.standings,
-            shared=SharedStandings(self.standings, self.store), supervisor=self.supervisor)
+            judge=self.judge, shared=shared, supervisor=self.supervisor)
         self.supervision_api = SupervisionApi(
             host=self.host, members=self.members, reader=self.version_reader,
             rollback=self.rollback, sets=self.sets, standings=self.standings,

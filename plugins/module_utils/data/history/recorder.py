@@ -9,7 +9,7 @@ import contextlib
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
-from typing import Any
+from typing import Any, Protocol
 
 from ...cluster.last_pass import LastPass
 from ...cluster.spec_store import kept, kept_if_any
@@ -24,7 +24,7 @@ from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
 from ...lib.workers import Lock
 from ...model import WorkloadRow
-from ...names import LABEL_MOVE, UP, application_of, is_replica, selects
+from ...names import LABEL_MOVE, UP, application_of, is_replica, selects, workload_of
 from ...settings import Settings
 from ...store.interface import Store
 from ...workloads.workload import Workload
@@ -32,8 +32,7 @@ from ..version import Version, absent_from, differences
 from . import timeline
 from .manifest import described
 from .points import HEALTHY, LAST_COPY, NEVER_HEALTHY, REMOVAL, VERSION, Point
-from .probation import LENGTH_S, Probation, starts_of
-from .timeline import EDITS_MS, Change, Observation, Timeline
+from .timeline import EDITS_MS, PROBATION_S, Change, Observation, Timeline
 from .timelines import Timelines
 from .version_reader import VersionReader, changes
 
@@ -57,20 +56,28 @@ class _Inspection:
     at: int
 
 
+class Judge(Protocol):
+    """As deploy.supervision.judge.Judge."""
+
+    def is_unproven(self, name: str, spec_hash: str) -> bool:
+        """Whether the deployment of a version is being watched, or has failed."""
+
+    def health(self, row: WorkloadRow, containers: Sequence[Inspected], known: str = '') -> str:
+        """Point.health, apart from any watch."""
+
+
 class VersionRecorder:
     """``run`` needs a thread of its own. Methods raise as store and engine do.
 
     :param replicated: returns {application: (the hash of its specification, Point.health)} for the
         replicas on this host that have the last deployment. With a name, it reads that set first.
-    :param is_unproven: as deploy.supervision.standings.Standings.is_unproven.
     """
 
     def __init__(self, *, clock: Clock, engine: Engine, host: str, key: bytes, last_pass: LastPass,
                  lock: Lock, reader: VersionReader,
                  replicated: Callable[[str], Mapping[str, tuple[str, str]]], settings: Settings,
-                 store: Store, timelines: Timelines,
-                 is_unproven: Callable[[str, str], bool]) -> None:
-        self._is_unproven = is_unproven
+                 store: Store, timelines: Timelines, judge: Judge) -> None:
+        self._judge = judge
         self._clock = clock
         self._engine = engine
         self._host = host
@@ -84,8 +91,9 @@ class VersionRecorder:
         self._timelines = timelines
         # {(application, a number): an _Inspection that is not recorded yet}
         self._queue = Notes()
-        # By application: the last _Inspection; its Probation; why it cannot be recorded.
-        self._last, self._probations, self._problems = Notes(), Notes(), Notes()
+        # By application: the last _Inspection; (Judge.is_unproven, the monotonic second) when its
+        # health was last asked for; why it cannot be recorded.
+        self._last, self._asked, self._problems = Notes(), Notes(), Notes()
         self._replicas: dict[str, tuple[str, str]] = {}
         # {application without an owner: since which monotonic second}
         self._removed: dict[str, float] = {}
@@ -119,8 +127,8 @@ class VersionRecorder:
 
     def event(self, event: Event) -> None:
         """Take note of an engine's event."""
-        for each in self._probations.all().values():
-            each.event(event)
+        if event.action in ('start', 'die'):
+            self._asked.drop(workload_of(event.name, event.labels))
 
     def knows(self, workload: Workload) -> bool:
         """Whether the timeline has the containers of a workload, if it needs them."""
@@ -158,7 +166,7 @@ class VersionRecorder:
         replicas = self._replicated('')
         names = {name for name, each in replicas.items() if self._replicas.get(name) != each}
         names.update(name for name, _number in self._queue.all() if view.statuses.get(name) == OURS)
-        for name in sorted({*names, *self._probations.all()}):
+        for name in sorted({*names, *filter(self._is_due, self._last.all())}):
             self.record(name)
         owners = {(application_of(row.name), row.owner) for row in view.rows.values() if row.owner}
         owned = {name for name, _owner in owners}
@@ -175,7 +183,7 @@ class VersionRecorder:
         here = {each.name for each in view.managed}
         for key, each in self._queue.all().items():
             # The pass that lists its containers may not have ended yet.
-            if key[0] not in here and each.began < self._last_pass.last_run_at - LENGTH_S:
+            if key[0] not in here and each.began < self._last_pass.last_run_at - PROBATION_S:
                 self._queue.drop(key)
 
     def _repeat_if_due(self, line: Timeline) -> None:
@@ -215,27 +223,16 @@ class VersionRecorder:
             self._queue.drop(key)
 
     def _record_inspection(self, row: WorkloadRow, found: _Inspection) -> None:
-        now, idents = self._clock.monotonic(), _short(found.containers)
-        probation = Probation(now, idents)
-        health = probation.judge(found.containers, row.stopped, '', now, self._settings.settle_s)
+        health = self._judge.health(row, found.containers)
         seen = Observation(
             Point('', row.name, VERSION, found.at, self._host, spec_hash=found.spec_hash,
                   health=health if found.spec_hash else NEVER_HEALTHY,
-                  failed='+'.join(row.failed)), idents,
+                  failed='+'.join(row.failed)), _short(found.containers),
             _short([each for each in found.containers if LABEL_MOVE in labels_of(each)]),
-            starts_of(found.containers),
+            _starts(found.containers),
             tuple(name_of(each) for each in found.containers
                   if name_of(each) in row.stopped and each['State']['Status'] not in UP))
-        before = self._timelines.known.get(row.name)
-        point = self._timelines.change(row.name, partial(self._observed, seen)).point
-        is_new = before is None or (before.point.active_since, before.point.digest) != (
-            point.active_since, point.digest)
-        known = self._probations.get(row.name)
-        if not point.release:
-            self._probations.drop(row.name)
-        elif is_new and before is not None or point.health != HEALTHY and (
-                known is None or known.containers != idents):
-            self._probations.put(row.name, probation)
+        self._timelines.change(row.name, partial(self._observed, seen))
 
     def _observed(self, seen: Observation, line: Timeline) -> Timeline:
         name, version = seen.point.name, Version({})
@@ -263,44 +260,45 @@ class VersionRecorder:
         spec = kept_if_any(self._store, self._key, name, spec_hash)
         return None if spec is None else self._reader.of(spec)
 
+    def _is_due(self, name: str) -> bool:
+        line = self._timelines.known.get(name)
+        if line is None or not self._is_open(line):
+            return False
+        was_unproven, at = self._asked.get(name) or (None, 0.0)
+        return was_unproven != self._judge.is_unproven(name, line.deployed) or (
+            line.point.health != HEALTHY and self._is_young(line)) or (
+                self._clock.monotonic() >= at + _CHECK_S)
+
+    def _is_young(self, line: Timeline) -> bool:
+        return bool(0 <= self._clock.wall() - line.began_at < PROBATION_S * 1000)
+
+    def _is_open(self, line: Timeline) -> bool:
+        """Whether the health of a version may still change."""
+        return bool(line.point.release) and (
+            line.point.health != HEALTHY or self._is_young(line) or self._judge.is_unproven(
+                line.point.name, line.deployed))
+
     def _record_health(self, name: str) -> None:
-        probation, now = self._probations.get(name), self._clock.monotonic()
-        view, line = self._last_pass.view, self._timelines.known.get(name)
-        if probation is None or line is None or view.statuses.get(name) != OURS:
+        view, last = self._last_pass.view, self._last.get(name)
+        line = self._timelines.known.get(name)
+        if last is None or line is None or view.statuses.get(name) != OURS or (
+                view.rows[name].move or not self._is_open(line)):
             return
-        is_over, known = now >= probation.began + LENGTH_S, line.point.health
-        probation.set_unproven(self._is_unproven(name, line.deployed))
-        if view.rows[name].move or not probation.is_due(now, (
-                _CHECK_S if is_over or known == HEALTHY else 0.0)):
-            return
+        is_unproven = self._judge.is_unproven(name, line.deployed)
+        self._asked.put(name, (is_unproven, self._clock.monotonic()))
         # The next inspection has those that have replaced them.
         with contextlib.suppress(NoSuchContainer):
-            containers = [self._engine.inspect(each['Id'])
-                          for each in self._last.get(name).containers]
-            health = probation.judge(containers, view.rows[name].stopped, known, now,
-                                     self._settings.settle_s)
-            if health != known:
+            containers = [self._engine.inspect(each['Id']) for each in last.containers]
+            health = NEVER_HEALTHY if is_unproven else self._judge.health(
+                view.rows[name], containers, line.point.health)
+            if health != line.point.health:
                 self._set_health(line, health)
-            if is_over and health == HEALTHY:
-                self._probations.drop(name)
 
-    def judge_again(self, name: str) -> None:
-        """Begin another probation of the present version, which lasts until it is healthy."""
-        with self._lock:
-            if last := self._last.get(name):
-                self._probations.put(
-                    name, Probation(self._clock.monotonic(), _short(last.containers)))
-                self._record_health(name)
-
-    def reject(self, name: str, good: str, bad: str = '') -> None:
-        """The present version has failed its deployment, although it may have looked healthy.
-
-        :param good, bad: the hashes of a specification that is not meant, and of the one that is.
-        """
+    def reject(self, name: str, spec_hash: str) -> None:
+        """A version of replicas has failed its deployment, although their set had it as healthy."""
         with self._lock:
             line = self._timelines.known.get(name)
-            if line is not None and line.deployed != good and bad in ('', line.deployed):
-                self._probations.drop(name)
+            if line is not None and line.deployed == spec_hash:
                 self._set_health(line, NEVER_HEALTHY)
 
     def _set_health(self, known: Timeline, health: str) -> None:
@@ -345,7 +343,7 @@ class VersionRecorder:
     def _forget(self, name: str) -> None:
         with self._lock:
             self._timelines.forget(name)
-            for notes in (self._last, self._probations, self._problems):
+            for notes in (self._last, self._asked, self._problems):
                 notes.drop(name)
             self._replicas.pop(name, None)
             self._removed.pop(name, None)
@@ -355,5 +353,9 @@ def _short(containers: Sequence[Inspected]) -> tuple[str, ...]:
     return tuple(sorted(each['Id'][:12] for each in containers))
 
 
+def _starts(containers: Sequence[Inspected]) -> tuple[str, ...]:
+    return tuple(sorted(each['State']['StartedAt'] for each in containers))
+
+
 def _runs(containers: Sequence[Inspected]) -> tuple[str, ...]:
-    return (*_short(containers), *starts_of(containers))
+    return (*_short(containers), *_starts(containers))

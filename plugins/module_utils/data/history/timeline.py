@@ -32,6 +32,8 @@ from .points import (
 SETTLED_MS = 15_000
 # Edits belong to a start that follows so soon. Files that make no version are stored so often.
 EDITS_MS = 3600_000
+# A version that crashes so soon was not healthy, until it has run for so long.
+PROBATION_S = 60.0
 
 
 @dataclass(frozen=True)
@@ -46,7 +48,7 @@ class Timeline(FromDict):
     # Short ids of its containers, and of those that this deployment has created.
     containers: tuple[str, ...] = ()
     created: tuple[str, ...] = ()
-    # When its containers have last started, as probation.starts_of.
+    # When its containers have last started.
     starts: tuple[str, ...] = ()
     # The names of those that a person has stopped.
     idle: tuple[str, ...] = ()

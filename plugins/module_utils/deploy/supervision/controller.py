@@ -11,7 +11,6 @@ from dataclasses import replace
 
 from ...cluster.last_pass import LastPass
 from ...cluster.workload_status import OURS
-from ...engine.create_request import labels_of, name_of
 from ...engine.interface import Inspected
 from ...errors import EngineError, FilesError
 from ...lib.clock import Clock
@@ -25,12 +24,12 @@ from ...replicas.replica_set import HEALTHY, STARTING, UNHEALTHY, ReplicaSet
 from ...replicas.rollback import Rollback
 from ...replicas.sets import Sets
 from ...rpc.operation_record import CANCELLED, DEPLOYMENT, SUPERVISION, Operation
-from ...workloads.start_order import jobs_of
 from ...workloads.workload import Workload
 from ..policy import UpdatePolicy
 from . import texts
 from .baseline import Baseline, fingerprints_of, service_of
 from .compose_config import PolicyReader
+from .judge import Judge
 from .lookout import Lookout
 from .shared import SharedStandings
 from .standings import Standings
@@ -45,13 +44,14 @@ _AGAIN_S = 5.0
 class Supervisions:
     """``run`` needs a thread of its own, and raises as the store does."""
 
-    def __init__(self, *, clock: Clock, host: str, last_pass: LastPass,
+    def __init__(self, *, clock: Clock, host: str, judge: Judge, last_pass: LastPass,
                  lock: Lock, lookout: Lookout, new_id: Callable[[], str],
                  operations: OperationRunner, policies: PolicyReader, rollback: Rollback,
                  sets: Sets, shared: SharedStandings, standings: Standings,
                  supervisor: Supervisor) -> None:
         self._clock = clock
         self._host = host
+        self._judge = judge
         self._last_pass = last_pass
         self._lock = lock
         self._lookout = lookout
@@ -109,7 +109,7 @@ class Supervisions:
         self._looks = {name: each for name, each in self._looks.items() if name in names}
         for name in sorted(self._standings.known):
             if view.statuses.get(name) == OURS:
-                self._shared.publish(view.rows[name])
+                self._shared.publish(name)
 
     def _look(self, name: str, workload: Workload, row: WorkloadRow) -> None:
         standing, version = self._standings.of(name), ''
@@ -243,57 +243,15 @@ class Supervisions:
         if not containers or not version and tuple(each['Id'] for each in containers) != seen:
             return
         age_s = min(map(self._lookout.age_s, containers))
-        if standing.unproven:
-            self._review(name, row, containers)
-        self._note_given_up(name, row, containers)
-        # The history needs a moment to follow a review.
-        if self._standings.of(name) != standing or not is_whole or (
-                not self._supervisor.is_good(name, row.stopped)):
+        self._judge.review(name, row, containers)
+        if not (is_whole and self._judge.is_good(name, row, containers)):
             return
         good = self._lookout.baseline(name, spec_hash, row.stopped)
         if list(good.starts) == [each['Id'] for each in containers]:
             self._standings.note_good(name, good)
-            if not standing.unproven:
+            if not self._standings.of(name).unproven:
                 # A young container may open more ports.
                 self._looks[name] = found, now + READY_S if age_s < READY_S else float('inf')
-
-    def _note_given_up(self, name: str, row: WorkloadRow, containers: Sequence[Inspected]) -> None:
-        """After a move, what plain Compose has not started would look like a person's stop."""
-        standing = self._standings.of(name)
-        unstarted = {service_of(each) for each in containers
-                     if each['State']['Status'] == 'created' and name_of(each) in row.stopped
-                     if LABEL_MOVE not in labels_of(each) and not standing.good.proves(each)}
-        if failed := sorted(unstarted.difference(standing.unproven)):
-            self._standings.settle(name, containers, (), failed)
-            self._standings.change(name, report=self._standings.of(name).report or (
-                texts.given_up(failed)))
-
-    def _review(self, name: str, row: WorkloadRow, containers: Sequence[Inspected]) -> None:
-        """Note the failed services that have recovered, and the stopped ones that run again."""
-        standing, jobs = self._standings.of(name), jobs_of(containers)
-
-        def has_recovered(container: Inspected) -> bool:
-            if standing.good.proves(container) and name_of(container) in row.stopped:
-                return True
-            # A service that a person stops may also end with 0.
-            is_job = service_of(container) in jobs or self._lookout.has_ended_by_itself(container)
-            return (container['State']['Status'] in UP or is_job) and (
-                self._lookout.works(container, standing.good, READY_S))
-
-        failed = set(standing.unproven).difference(standing.pending, standing.outdated)
-        ill = {service_of(each) for each in containers
-               if service_of(each) in failed and not has_recovered(each)}
-        # The removal of a service ends its problem, but must not make its version a good one.
-        removed = set(standing.unproven).difference(map(service_of, containers))
-        recovered = failed - removed - ill
-        if recovered or removed and removed.issubset(standing.excused):
-            self._standings.settle(name, containers, recovered)
-        down = {service_of(each) for each in containers if each['State']['Status'] not in UP}
-        up = set(map(service_of, containers)) - down
-        if self._supervisor.is_kept(name):
-            self._standings.change(name, excused=(*standing.excused, *standing.stopped))
-        self._standings.expect(
-            name, {each: standing.pending[each] for each in standing.stopped if each in up})
 
 
 def _hold_nothing(_services: Collection[str]) -> Steps[None]:

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 
@@ -82,7 +83,8 @@ class Lookout:
     def works(self, container: Inspected, before: Baseline, for_s: float | None = None) -> bool:
         """Whether a container is ready, or has done its work. :param for_s: its least age."""
         if container['State']['Status'] != 'running':
-            return is_well(container)
+            return has_finished(container) or container['State']['Status'] == 'paused' and (
+                health_of(container).check not in (STARTING, UNHEALTHY))
         return (for_s is None or self.age_s(container) >= for_s) and self.is_ready(
             service_of(container), container, before)
 
@@ -90,6 +92,18 @@ class Lookout:
         """Whether a container is known to have ended without a signal."""
         return self._stops.stopper(container) is Stopper.ITSELF and (
             not self._stops.is_signalled(container['Id']))
+
+    def has_crashed(self, container: Inspected, within_s: float) -> bool:
+        """Whether a container has ended by itself, and has not run for so long since."""
+        health, ident = health_of(container), container['Id']
+        if health.status == 'exited':
+            stopper = self._stops.stopper(container)
+            return not self._stops.is_signalled(ident) and (
+                stopper is Stopper.ITSELF or stopper is Stopper.UNKNOWN and bool(health.exit_code))
+        # The event of its next start may still be on its way.
+        has_ended = self._stops.ended_at(ident) is not None and not self._stops.is_signalled(ident)
+        return health.status == 'restarting' or self.age_s(container) < within_s and bool(
+            health.restarts or has_ended or self._stops.has_crashed(ident, math.inf))
 
     def watch(self, containers: Mapping[str, Sequence[str]], before: Baseline,
               policies: Mapping[str, UpdatePolicy],
@@ -191,10 +205,3 @@ class Lookout:
         except EngineError:
             return ''
         return '\n'.join(text.rstrip()[:_LINE_LENGTH] for _at, text in lines)
-
-
-def is_well(container: Inspected) -> bool:
-    """Whether a container runs and passes its health check, or has done its work."""
-    health = health_of(container)
-    return has_finished(container) or health.status in ('running', 'paused') and (
-        health.check not in (STARTING, UNHEALTHY))

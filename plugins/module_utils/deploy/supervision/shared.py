@@ -1,83 +1,72 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Brings what is unsettled about a deployment to the next host of its application."""
+"""Keeps the last good version and the open watch in the row, so that they reach the next host."""
 
 from __future__ import annotations
 
+import json
 from collections.abc import Sequence
-from dataclasses import dataclass, field
+from dataclasses import replace
 from typing import Any
 
+from ...cluster.last_pass import LastPass
 from ...engine.create_request import name_of
 from ...engine.interface import Inspected
-from ...from_dict import FromDict
 from ...model import WorkloadRow
 from ...store.interface import Store
-from ...store.values import change_value, value_at
-from .baseline import Baseline, fingerprints_of, service_of
-from .standings import Standings
+from ...store.retry import tried
+from .baseline import fingerprints_of, service_of
+from .standings import Standing, Standings
 
-_KEY = 'deployment:'
-
-
-@dataclass(frozen=True)
-class SharedStanding(FromDict):
-    """Fields of a Standing, without secrets. ``epoch``: that of the WorkloadRow."""
-
-    epoch: int = 0
-    unproven: tuple[str, ...] = ()
-    pinned: tuple[str, ...] = ()
-    pending: dict[str, dict[str, Any]] = field(default_factory=dict)
-    good: dict[str, Any] = field(default_factory=dict)
-    report: str = ''
-    stopped: tuple[str, ...] = ()
-    outdated: tuple[str, ...] = ()
-    excused: tuple[str, ...] = ()
-    passed: dict[str, str] = field(default_factory=dict)
-    fingerprints: dict[str, str] = field(default_factory=dict)
+# The fields of a Standing in WorkloadRow.watch. They have no secrets.
+_WATCH = ('unproven', 'pending', 'report', 'stopped', 'outdated', 'excused', 'passed', 'pinned',
+          'fingerprints')
 
 
 class SharedStandings:
-    """Rows of the table ``fleet``. Methods raise as the store does."""
+    """Methods raise as the store does."""
 
-    def __init__(self, standings: Standings, store: Store) -> None:
+    def __init__(self, *, host: str, last_pass: LastPass, standings: Standings,
+                 store: Store) -> None:
+        self._host = host
+        self._last_pass = last_pass
         self._standings = standings
         self._store = store
-        self._written: dict[str, SharedStanding] = {}
 
-    def publish(self, row: WorkloadRow) -> None:
+    def publish(self, name: str) -> None:
         """Write what has changed. Makes no request for a project that is settled."""
-        name, known = row.name, self._standings.of(row.name)
-        is_open = bool(known.unproven or known.pinned)
-        value = SharedStanding(row.epoch, pinned=known.pinned)
-        if known.unproven:
-            value = SharedStanding(
-                row.epoch, known.unproven, known.pinned, dict(known.pending), known.good.to_dict(),
-                known.report, known.stopped, known.outdated, known.excused, dict(known.passed),
-                dict(known.fingerprints))
-        if (is_open or known.is_shared) and self._written.get(name) != value:
-            # A write that fails may still be applied.
-            self._written.pop(name, None)
-            self._standings.change(name, is_shared=True)
-            change_value(self._store, _KEY + name, SharedStanding,
-                         lambda stored: stored if stored.epoch > row.epoch else value)
-            self._written[name] = value
-            self._standings.change(name, is_shared=is_open)
+        def attempt() -> None:
+            row = self._store.read(WorkloadRow, name)
+            if row is not None and row.owner == self._host and self._updated(row) != row:
+                self._store.swap(row, self._updated(row))
+
+        row = self._last_pass.view.rows.get(name)
+        if row is not None and row.owner == self._host and self._updated(row) != row:
+            tried(attempt)
+            self._last_pass.look_again()
+
+    def _updated(self, row: WorkloadRow) -> WorkloadRow:
+        known = self._standings.of(row.name)
+        is_open = known.unproven or known.good.spec_hash and set(known.good.starts) != set(
+            known.seen)
+        if not (is_open or known.pinned):
+            return replace(row, good={}, watch={})
+        # As the store returns it.
+        found: dict[str, Any] = json.loads(json.dumps(known.to_dict()))
+        return replace(row, good=found['good'] if is_open else {},
+                       watch={key: found[key] for key in _WATCH})
 
     def inherit(self, row: WorkloadRow, containers: Sequence[Inspected], has_moved: bool) -> None:
         """Go on where the previous host has stopped, or this one before it lost its record."""
-        found = value_at(self._store, _KEY + row.name, SharedStanding)
-        # "down" and "up" begin another epoch without a move.
-        is_here = found.epoch == row.epoch or found.epoch < row.epoch and not has_moved
-        is_own = is_here and found.fingerprints == fingerprints_of(containers)
-        if not (is_own or has_moved and found.epoch + 1 == row.epoch):
+        if not row.watch:
             return
-        self._standings.change(
-            row.name, good=Baseline.from_dict(found.good), unproven=found.unproven,
-            pinned=found.pinned, pending=found.pending, report=found.report, stopped=found.stopped,
-            outdated=found.outdated, excused=found.excused, passed=found.passed)
-        if not is_own:
+        found = Standing.from_dict({**row.watch, 'good': row.good, 'failure': None})
+        is_own = not has_moved and found.fingerprints == fingerprints_of(containers)
+        if is_own or has_moved:
+            self._standings.change(row.name, good=found.good,
+                                   **{key: getattr(found, key) for key in _WATCH})
+        if has_moved:
             # A failover may have started the former version.
             idle = {service_of(each) for each in containers if name_of(each) in row.stopped}
             proven = self._standings.of(row.name).proven_by_return(containers)

@@ -3,13 +3,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What this host remembers about the last deployment of each of its projects.
 
-The only place that says what is pending, failed or good. docs/contributing/deployments.md explains:
+The only place that says what is pending or failed. docs/contributing/deployments.md explains:
 
 - A service is pending until its watch has a result, and failed from a bad result until it recovers
   or gets another version. Both are unproven. A stop, a move or a restore is no result.
 - A version is good only if it has no unproven service, apart from those that are excused.
 - A deployment that passes excuses the failed and stopped services that it leaves as they are.
-- A service without update_config is excused if it has started: the history judges its health.
+- A service without update_config is excused if it has started, so only its health counts.
 - What has passed never goes back by itself.
 """
 
@@ -73,8 +73,6 @@ class Standing(FromDict):
     reported_until: int = 0
     # Why the last deployment was not watched.
     unread: str = ''
-    # The ring has a SharedStanding.
-    is_shared: bool = False
 
     @classmethod
     def from_dict(cls, data: dict[str, Any]) -> Standing:
@@ -133,12 +131,18 @@ class Standings:
                 outdated=_among(new.outdated, new.unproven),
                 excused=_among(new.excused, new.unproven))})
 
+    def doubt(self, name: str, services: Collection[str]) -> None:
+        """Services count against the present version."""
+        known = self.of(name)
+        self.change(name, unproven=tuple(sorted({*known.unproven, *services})),
+                    excused=set(known.excused).difference(services))
+
     def expect(self, name: str, pending: Mapping[str, dict[str, Any]]) -> None:
         """Services have to be watched, by whichever operation and on whichever host."""
+        self.doubt(name, pending)
         known = self.of(name)
-        self.change(name, unproven=tuple(sorted({*known.unproven, *pending})),
-                    pending={**known.pending, **pending}, stopped=set(known.stopped) - set(pending),
-                    excused=set(known.excused) - set(pending))
+        self.change(name, pending={**known.pending, **pending},
+                    stopped=set(known.stopped) - set(pending))
 
     def protect(self, name: str, containers: Sequence[Inspected]) -> None:
         """Containers have passed, except for those of unproven services."""
@@ -187,11 +191,6 @@ class Standings:
             outdated=_among(known.outdated, left),
             pending={service: each for service, each in known.pending.items() if service in left},
             pinned=tuple(each for each in pinned_in(containers) if each in known.pinned))
-
-    def is_unproven(self, name: str, spec_hash: str) -> bool:
-        """Whether the history must not count the version that runs as healthy."""
-        known = self.of(name)
-        return not known.is_proven and known.good.spec_hash not in ('', spec_hash)
 
     def retain(self, names: Collection[str]) -> None:
         """Forget all other projects."""

@@ -13,7 +13,6 @@ from typing import Any
 
 from ...cluster import record
 from ...cluster.last_pass import LastPass
-from ...data.history.points import NEVER_HEALTHY
 from ...data.history.timeline import EDITS_MS
 from ...data.history.timelines import Timelines
 from ...data.standby.pause_gate import PauseGate
@@ -44,7 +43,9 @@ from ..policy import UpdatePolicy
 from . import texts
 from .baseline import Baseline, fingerprints_of, service_of
 from .failure import SUPERSEDED, ComposeEnd, Failure
-from .lookout import Lookout, is_well
+from .judge import Judge
+from .lookout import Lookout
+from .shared import SharedStandings
 from .standings import Standings, pinned_in
 from .verdict import READY_S
 from .way_back import Stopping, WayBack
@@ -55,9 +56,6 @@ _PATIENCE_S = 900
 _RECORD_S = 300.0
 # For so long, "status" shows a failure after which a whole version runs.
 _REPORTED_MS = 3600_000
-# A version that people have kept for so long counts as good. Otherwise one service that is never
-# healthy would bring back a version of months ago.
-_ACCEPTED_MS = 3600_000
 
 
 @dataclass(frozen=True)
@@ -89,7 +87,10 @@ class Supervisor:
     def __init__(self, *, clock: Clock, engine: Engine, host: str, journal: Journal,
                  lookout: Lookout, operations: OperationRunner, present: Present,
                  standings: Standings, store: Store, timelines: Timelines,
-                 way_back: WayBack, pause_gate: PauseGate, last_pass: LastPass) -> None:
+                 way_back: WayBack, pause_gate: PauseGate, last_pass: LastPass, judge: Judge,
+                 shared: SharedStandings) -> None:
+        self._judge = judge
+        self._shared = shared
         self._last_pass = last_pass
         self._clock = clock
         self._engine = engine
@@ -149,7 +150,7 @@ class Supervisor:
         self.note_seen(name)
         found = self._lookout.baseline(name, self.deployed_spec(row), row.stopped)
         standing = self._standings.of(name)
-        if self.is_good(name, row.stopped):
+        if self._judge.is_good(name, row, self._lookout.containers(name)):
             self._standings.note_good(name, found)
             found = self._standings.of(name).good
         elif standing.good.spec_hash:
@@ -167,32 +168,16 @@ class Supervisor:
         is_edited = line.is_edit and self._clock.wall() < line.began_at + EDITS_MS
         return line.former if is_edited else line.deployed
 
-    def is_kept(self, name: str) -> bool:
-        """Whether people have left the seen containers as they are for a long time."""
-        return bool(self._clock.wall() >= self._standings.of(name).seen_at + _ACCEPTED_MS)
-
     def protect_kept(self, name: str) -> None:
         """A deployment begins. What has worked so far has passed, even in a version that is not
         good, unless it is part of an unproven deployment directly before.
         """
         standing = self._standings.of(name)
-        if standing.good.spec_hash and (standing.is_proven or self.is_kept(name)):
+        if standing.good.spec_hash and (standing.is_proven or self._judge.is_kept(name)):
             self._standings.protect(name, [
                 each for each in self._lookout.containers(name)
                 if each['Id'] in standing.seen and not standing.good.has(each)
                 if each['State']['Status'] == 'running' and self._lookout.age_s(each) >= READY_S])
-
-    def is_good(self, name: str, idle: Sequence[str]) -> bool:
-        """Whether the present version is one to go back to."""
-        if not self._standings.of(name).is_proven:
-            return False
-        if self.is_kept(name):
-            return True
-        line = self._timelines.known.get(name)
-        if line is not None:
-            return line.point.health != NEVER_HEALTHY
-        return all(is_well(each) for each in self._lookout.containers(name)
-                   if name_of(each) not in idle)
 
     def note_seen(self, name: str) -> None:
         """The present containers need no other supervision."""
@@ -296,6 +281,8 @@ class Supervisor:
         self._standings.expect(name, {each: policies[each].to_dict() for each in watched})
         flaw = max((policies[each].flaw for each in watched), default='')
         self._close(deployed, unread=flaw and texts.UNREADABLE % flaw)
+        # Before the row names the new version: the next host must not take it for a good one.
+        self._shared.publish(name)
         self.give_way(deployed.id)
         if watched:
             allow_copies = partial(self._pause_gate.allow_during, deployed.id)
@@ -434,6 +421,9 @@ class Supervisor:
         if not target.spec_hash:
             raise HistoryError(texts.NO_FORMER_VERSION)
         files = way_back.differing_files(name, target) if with_files else {}
+        if target == standing.good:
+            self._standings.doubt(name, {service_of(each) for each in containers
+                                         if name_of(each) in differing})
         self._standings.change(name, is_returning=True, taken_back={**standing.taken_back, **files})
         tags = {} if with_files else way_back.tags(target.images.values())
         ending = yield from way_back.replace_containers(
@@ -511,7 +501,7 @@ class Supervisor:
             lines.append(texts.TWIN_HAS_RUN % name)
         lines.append(texts.remedy(name, is_other))
         ending = self._failed(deployed, '\n'.join(lines))
-        note = yield from self._way_back.judge_again(name)
+        note = yield from self._way_back.record(name)
         return Ending(ending.message + note, FAILED)
 
     def _report(self, deployed: Deployed, text: str) -> str:

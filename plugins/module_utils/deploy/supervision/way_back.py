@@ -207,7 +207,6 @@ class WayBack:
                     data.container not in map(name_of, containers)):
                 raise HistoryError('the container that had %s is gone' % data)
         present = self._record(row) if containers else ''
-        self._recorder.reject(name, target.spec_hash)
         entry = Restore(
             ident, name, is_partial=True, present_hash=present, running=target.running,
             idle=target.idle,
@@ -240,12 +239,6 @@ class WayBack:
 
         return self._waiting.recording(attempt)
 
-    def judge_again(self, name: str) -> Steps[str]:
-        """Like ``record``, and let the history know that the present version has failed."""
-        note = yield from self.record(name)
-        self._recorder.judge_again(name)
-        return note
-
     def differing_files(self, name: str, target: Baseline) -> dict[str, list[str]]:
         """{file that a version has otherwise: its digests now, and in that version}."""
         return {path: [now, digest] for path, digest in self._packed(name, target.spec_hash).items()
@@ -263,7 +256,7 @@ class WayBack:
         yield from self._restorer.bring_images(ident, name, spec)
         yield Progress('replacing its replicas one after the other')
         self._recorder.record(name)
-        self._recorder.reject(name, target.spec_hash, bad)
+        self._recorder.reject(name, bad)
         failed, former = self._packed(name, bad), self._packed(name, target.spec_hash)
         files = {path: [failed[path], digest] for path, digest in former.items()
                  if failed.get(path, digest) != digest}

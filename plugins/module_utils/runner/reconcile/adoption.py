@@ -121,8 +121,10 @@ class Adoption:
                             instance=local.instance, spec_hash=local.spec_hash, image=local.image,
                             locked_by=locked_by, locked_for=locked_for, locked_until=locked_until,
                             desired_state=RUNNING if should_run else STOPPED, priority=local.priority, exclusive=local.exclusive)
+        if row:
+            after = replace(after, revision=row.revision, good=row.good, watch=row.watch)
         # Nobody knows what has happened to the data while it had no owner.
-        made = self._swap(row, record.revised(replace(after, revision=row.revision if row else 0), True))
+        made = self._swap(row, record.revised(after, True))
         if made is not None:
             self._events.send(ADOPTED, local.name)
         return made

@@ -69,5 +69,5 @@ class Renames:
             return before
         epoch = (before.epoch if before else 0) + 1
         self._store.put_placement(Placement(self._host, name, row.instance, epoch))
-        return self._store.swap(before, replace(row, name=name, epoch=epoch, spec_hash='', previous='', change='',
-                                                revision=before.revision if before else 0))
+        return self._store.swap(before, replace(row, name=name, epoch=epoch, spec_hash='', previous='', change='', good={}, watch={},
+                                                revision=before.revision if before else 0, data_since=before.data_since if before else 0))

@@ -10,7 +10,7 @@ from collections.abc import Collection
 from dataclasses import replace
 
 from ...cluster.spec_store import Spec
-from ...data.history.probation import LENGTH_S
+from ...data.history.timeline import PROBATION_S
 from ...engine import labels
 from ...engine.create_request import labels_of, name_of
 from ...engine.health import STARTING, UNHEALTHY, health_of
@@ -66,7 +66,7 @@ class FirstStart:
             is_healthy, now = self._watch.of_new(instance, plan).healthy, self._clock.monotonic()
             ran = [each for each in self._workloads.inspect(instance) if name_of(each) not in idle]
             is_up = any(each['State']['Status'] == 'running' for each in ran)
-            if is_healthy and outcome.step is Step.GO and now >= restarted_at + LENGTH_S:
+            if is_healthy and outcome.step is Step.GO and now >= restarted_at + PROBATION_S:
                 if is_up:
                     return
                 # After a clean reboot, all containers look like jobs that have done their work.

@@ -196,7 +196,7 @@ class StatusApi:
         for row in rows:
             lock = lock_of(row, self._clock.wall())
             shown = replace(row, locked_by=lock.by, locked_for=lock.reason, locked_until=lock.until) if lock else released(row)
-            data = {key: value for key, value in shown.to_dict().items() if key not in ('nonce', 'holders', 'deployer')}
+            data = {key: value for key, value in shown.to_dict().items() if key not in ('nonce', 'holders', 'deployer', 'good', 'watch')}
             status = view.statuses.get(row.name, '')
             if row.owner not in reasons:
                 reasons[row.owner] = self._lookups.all_reasons(row.owner, reports[row.owner].values())

@@ -67,6 +67,8 @@ def test_versions_that_crash_after_a_while_are_passed_over(fleet):
     update(fleet, 1, "good")
     for build in (2, 3):
         update(fleet, build, "half migrated", **{LABEL_LIFE: "8"})
+    # A step that is not healthy is stored only after the deployment has settled.
+    fleet.run(15)
     assert [each[1] for each in versions(fleet)] == ["healthy", "never healthy", "never healthy"]
     assert rollback(fleet).count("which never became healthy") == 1
     assert "has its last healthy version already" in rollback(fleet, code=2)

@@ -10,9 +10,6 @@ from unittest.mock import Mock
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.data.history import timelines
-from ansible_collections.ringfleet.core.plugins.module_utils.data.history.recorder import (
-    VersionRecorder,
-)
 from ansible_collections.ringfleet.core.plugins.module_utils.deploy.supervision import standings
 from ansible_collections.ringfleet.core.plugins.module_utils.deploy.supervision.failure import (
     ComposeEnd,
@@ -28,6 +25,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.errors import (
     StoreUnavailable,
 )
 from ansible_collections.ringfleet.core.plugins.module_utils.runner.restore.present import Present
+from ansible_collections.ringfleet.core.plugins.module_utils.runner.restore.restorer import Restorer
 from simulator.fixtures.history import CONTAINER, begin, fleet_with_history, restore, running
 from simulator.fixtures.supervision import BACK, Shop
 
@@ -55,7 +53,7 @@ def fail(monkeypatch, owner, method, times):
     ("broken:2", {"failure_action": "pause"}, "failed")])
 def test_a_deployment_records_its_version_or_says_why_not(monkeypatch, image, config, outcome,
                                                           times):
-    shop, calls, real = Shop(config), [], VersionRecorder.reject
+    shop, calls, real = Shop(config), [], Restorer.take_back
 
     def arm(*arguments):
         nonlocal calls
@@ -64,7 +62,7 @@ def test_a_deployment_records_its_version_or_says_why_not(monkeypatch, image, co
 
     if (image, config) == ("broken:2", BACK):
         # The bad version is recorded first.
-        monkeypatch.setattr(VersionRecorder, "reject", arm)
+        monkeypatch.setattr(Restorer, "take_back", arm)
     else:
         calls = fail(monkeypatch, WayBack, "_record", times)
     ended = shop.deploy(image, ComposeEnd.SUCCEEDED)

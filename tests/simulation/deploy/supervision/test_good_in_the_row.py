@@ -1,0 +1,57 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The row has the last good version for as long as the present one has not passed."""
+
+from __future__ import annotations
+
+import pytest
+from simulator.fixtures.deploying import Command
+from simulator.fixtures.exclusive import power_off
+from simulator.fixtures.supervision import BACK, WEB, Shop
+
+
+def fail_over(shop):
+    power_off(shop.host)
+    shop.fleet.run_until(lambda: shop.fleet.row("shop").owner != "h1" and not shop.fleet.row("shop").move, 400)
+    shop.host = shop.fleet[shop.fleet.row("shop").owner]
+    shop.engine = shop.host.engine
+
+
+@pytest.mark.parametrize("history_percent", [0, 20])
+@pytest.mark.parametrize("image, is_kept", [("web:2", False), ("broken:2", True), ("crashing:2", True)])
+def test_the_row_has_the_former_version_until_the_new_one_passes(image, is_kept, history_percent):
+    shop = Shop({"failure_action": "pause", "monitor": "20s"}, history_percent=history_percent)
+    former = shop.fleet.row("shop")
+    assert (former.good, former.watch) == ({}, {})
+    shop.up(image)
+    shop.fleet.run(8)
+    assert shop.fleet.row("shop").good["spec_hash"] == former.spec_hash
+    shop.fleet.run(120)
+    assert shop.fleet.row("shop").good.get("spec_hash") == (former.spec_hash if is_kept else None)
+
+
+def test_the_next_host_watches_a_version_whose_host_dies_as_soon_as_the_row_names_it():
+    shop = Shop()
+    former, command = shop.fleet.row("shop").spec_hash, Command(shop, "broken:2")
+    assert command.wait_for_compose()
+    # The periodic task, which also writes the watch, is late.
+    shop.host.watcher.supervisions._last_pass = type("NoPass", (), {"last_run_at": None})
+    shop.up("broken:2")
+    command.call("follow", ident=command.begun["id"], report="succeeded")
+    shop.fleet.run_until(lambda: shop.fleet.row("shop").spec_hash != former)
+    shop.fleet.run(15)
+    fail_over(shop)
+    shop.fleet.run_until(lambda: "web:1" in [box["Config"]["Image"] for box in shop.engine.boxes.values()], 300)
+
+
+def test_the_next_host_goes_back_past_a_version_that_was_never_healthy():
+    shop = Shop(None)
+    shop.up("broken:2")
+    shop.fleet.run(30)
+    fail_over(shop)
+    shop.fleet.run(30)
+    shop.update_config = dict(BACK)
+    shop.up("broken:3")
+    assert "web:1 runs again" in shop.result().message
+    assert shop.engine.inspect(WEB)["Config"]["Image"] == "web:1"
