@@ -41,6 +41,7 @@ from ..workloads.workloads import Workloads
 from . import progress
 from .coordinator import Coordinator
 from .local.agent import Agent
+from .patience import Patience
 from .placement import Hosts, coordinator
 from .replica_set import HEALTHY, PLANNED, STARTING, ReplicaSet
 from .rollout import first_to_deploy
@@ -49,10 +50,6 @@ from .sets import Sets
 _BUSY_S, _IDLE_S, _CALM_S = 0.2, 1.0, 5.0
 # Most problems of a set end by themselves within this time.
 _GRACE_S = 15.0
-# New replicas get this time for their start, before rows follow their containers.
-_START_S = 4.0
-# A set that cannot be read keeps a new watcher from routing other applications for this long.
-_FIRST_READ_S = 20.0
 
 
 @dataclass
@@ -78,7 +75,8 @@ class Replicas:
                  new_coordinator: Callable[[str], Coordinator], new_lock: Callable[[], Lock],
                  new_pool: Callable[[str, int], Workers], sets: Sets, settings: Settings,
                  shared_networks: SharedNetworks, stands_by: Callable[[], bool],
-                 workloads: Workloads) -> None:
+                 patience: Patience, workloads: Workloads) -> None:
+        self._patience = patience
         self._stands_by = stands_by
         self._clock = clock
         self._detector = detector
@@ -104,21 +102,6 @@ class Replicas:
         self._view: Any = None
         self._in_view: set[str] = set()
         self._busy_until = 0.0
-        self._planned_at = self._starting_until = -math.inf
-        # The applications whose sets ``_route`` has used, and until when ``are_routed`` waits.
-        self._routed: frozenset[str] = frozenset()
-        self._awaited_until = math.inf
-
-    def are_routed(self) -> bool:
-        """Whether a new watcher may replace the routes of the former one. Without the sets, they
-        would lead to one replica, healthy or not. Ask only after the workloads' rows were read."""
-        now = self._clock.monotonic()
-        self._awaited_until = min(self._awaited_until, now + _FIRST_READ_S)
-        if now < self._awaited_until and self._routed.issuperset(
-                application_of(name) for name, row in self._last_pass.view.rows.items()
-                if is_replica(name) and row.owner):
-            self._awaited_until = -math.inf
-        return bool(now >= self._awaited_until)
 
     def period_s(self) -> float:
         """Seconds until the next run."""
@@ -130,17 +113,8 @@ class Replicas:
         They never wait during a move or a failure, after an event of another workload, or for more
         than half of the time.
         """
-        return self._clock.monotonic() < self._starting_until and not (
+        return self._clock.monotonic() < self._patience.starting_until and not (
             self._migrations.open or self.hosts().silent)
-
-    def note_plans(self) -> None:
-        """Begin the time of ``are_starting`` if a known set has planned replicas."""
-        now = self._clock.monotonic()
-        if self._last_pass.last_run_at is None or now - self._planned_at < 2 * _START_S:
-            return
-        if any(one.state == PLANNED for found in self.sets.known.values()
-               for one in found.replicas.values()):
-            self._planned_at, self._starting_until = now, now + _START_S
 
     def event(self, event: Any) -> None:
         """Note an event of the engine."""
@@ -149,7 +123,7 @@ class Replicas:
             found.seen = None
             self._hurry('replicas')
         elif LABEL_HELPER not in event.labels:
-            self._starting_until = -math.inf
+            self._patience.starting_until = -math.inf
 
     def _wake(self, name: str) -> None:
         if (found := self._applications.get(name)) is not None:
@@ -175,7 +149,7 @@ class Replicas:
         """Start the jobs that are due. Asks neither the ring nor Docker itself."""
         now = self._clock.monotonic()
         revisions = self._revisions()
-        self.note_plans()
+        self._patience.note_plans()
         self._applications = {name: self._applications.get(name) or _Application(
             self._new_agent(name, self._preparations, self._route,
                             partial(self._wake, name)),
@@ -191,10 +165,11 @@ class Replicas:
                 each.well_at = now
             if now >= each.due or each.seen != (found.revision, hosts, self._view):
                 self._jobs.start('replica ' + name, partial(self._try, each, self._step, name))
-        if self._starting_until > -math.inf and (now >= self._starting_until or not any(
+        until = self._patience.starting_until
+        if until > -math.inf and (now >= until or not any(
                 one.state in (PLANNED, STARTING) for found in self.sets.known.values()
                 for one in found.replicas.values())):
-            self._starting_until = -math.inf
+            self._patience.starting_until = -math.inf
             self._hurry('workloads')
 
     def _revisions(self) -> dict[str, int]:
@@ -270,7 +245,7 @@ class Replicas:
                         if name in before or not _is_scaled_from_one(self.sets.known[name])}
                 self._shared_networks.spread(
                     traffic, bool(kept != before or hosts.silent or self._migrations.open))
-            self._routed = known
+            self._patience.routed = known
 
     def _as_seen_here(self, name: str, found: ReplicaSet) -> ReplicaSet:
         own, each = found.replicas.get(self._host), self._applications.get(name)

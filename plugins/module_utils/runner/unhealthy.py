@@ -56,7 +56,8 @@ class Unhealthy:
 
     def __init__(self, view: Callable[[], Any], health: Callable[[str], Health | None], jobs: Any,
                  *, clock: Clock, config: ClusterConfig, host: str, log: Logger, records: HostFiles,
-                 starter: Starter, stops: Stops, store: Store, workloads: Workloads) -> None:
+                 starter: Starter, stops: Stops, store: Store, workloads: Workloads,
+                 restarted: Notes) -> None:
         self._clock = clock
         self._config = config
         self._host = host
@@ -74,7 +75,7 @@ class Unhealthy:
         # Ids of running containers for which an event has reported the same. Samples can miss that.
         self._became_healthy: set[str] = set()
         # {id of a container: (number of its restarts, when the last one was)}
-        self._restarted = Notes()
+        self._restarted = restarted
         # {id of a container: when it may be looked at again}
         self._due = Notes()
         # {id of an unhealthy container: why it is not restarted}
@@ -104,10 +105,6 @@ class Unhealthy:
                     found.append(
                         Problem(kinds.RESTARTED_OFTEN, text, remedy, workload.name, each.name))
         return found
-
-    def restarted(self, ident: str) -> bool:
-        """Whether a container was restarted lately. If it is unhealthy again, that did not help."""
-        return self._restarted.get(ident) is not None
 
     def run(self) -> None:
         """Note which checks have passed, and restart the containers whose checks fail since."""

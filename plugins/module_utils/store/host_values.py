@@ -43,10 +43,13 @@ class HostValues:
         self._hosts = hosts
         self._number_of = number_of
         self._known: dict[str, Any] = {}
+        # The own heartbeat follows a write only later.
+        self._written: dict[str, int] = {}
 
     def write(self, host: str, value: Numbered) -> None:
         """Publish the value of a host. Only that host may call it. :raises Conflict: try again."""
         put_value(self._store, self._key % host, value)
+        self._written[host] = value.number
 
     def read(self, host: str) -> Any:
         """The last value of a host."""
@@ -62,7 +65,8 @@ class HostValues:
     def all(self) -> dict[str, Any]:
         """{host: its value}, the same object as before if nothing has changed. Reads only the rows
         that have changed."""
-        numbers = {host: number for host in self._hosts() if (number := self._number_of(host))}
+        numbers = {host: number for host in self._hosts()
+                   if (number := self._written.get(host) or self._number_of(host))}
         found = {host: self._known[host] for host in numbers if host in self._known}
         found.update(self._read([host for host, number in numbers.items()
                                  if host not in found or found[host].number != number]))

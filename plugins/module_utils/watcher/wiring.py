@@ -193,6 +193,7 @@ from ..network.address.eligibility import Eligibility
 from ..network.mesh.api import PortApi
 from ..network.mesh.claims import Claims
 from ..network.mesh.controller import Mesh
+from ..network.mesh.port_table import PortTable
 from ..network.removed_hosts import RemovedHosts
 from ..network.shared.bookkeeper import BOOK_KEY, Bookkeeper, SealedBook
 from ..network.shared.controller import SharedNetworks
@@ -211,6 +212,7 @@ from ..replicas.coordinator import Coordinator
 from ..replicas.local.agent import Agent
 from ..replicas.local.containers import Containers
 from ..replicas.local.conversion import Conversion
+from ..replicas.patience import Patience
 from ..replicas.relocation import Relocation
 from ..replicas.rollback import Rollback
 from ..replicas.sets import Sets
@@ -297,37 +299,15 @@ class Watcher:
     """
 
     # The parts to which lambdas refer before they are built.
-    applications: Applications
     failover: FailoverController
-    mesh: Mesh
     migrations: MigrationController
-    missing: MissingWorkloads
-    reconciler: Reconciler
-    rehearsal: Rehearsal
-    relocation: Relocation
-    replacements: Replacements
-    replicas: Replicas
-    ring: Monitor
     runner: Runner
-    sets: Sets
-    shared_networks: SharedNetworks
-    stops: Stops
-    unhealthy: Unhealthy
-    duplicates: Duplicates
-    inspector: Inspector
-    engine_watch: EngineWatch
-    detector: FailureDetector
     standby: StandbyCopier
-    images: ImagePrefetcher
-    holds: Holds
     keeper: Keeper
     offsite: OffsiteCopier
-    rollback: Rollback
     shelf: Shelf
-    space: Space
     trials: Trials
     restorer: Restorer
-    supervisor: Supervisor
     fetcher: Fetcher
 
     def __init__(self, outside: Outside, wake: Callable[[], None]) -> None:
@@ -344,11 +324,12 @@ class Watcher:
         self._build_starts()
         self._build_moves(outside)
         self._build_runner()
-        self._build_failover(outside)
         self._build_replicas()
+        self._build_failover(outside)
         self._build_restores()
         self._build_supervision()
         self._build_deployments()
+        self._build_passes()
         self._build_commands()
         self._build_jobs()
         self._build_notifications(outside)
@@ -415,10 +396,10 @@ class Watcher:
         self.heartbeats = Heartbeats(
             self.store, self.api, self.clock, self.settings, self.me.boot_id, self.version,
             self._observations, self.hints)
+        apart = ring_monitor.Apart()
         self.detector = FailureDetector(
             self.heartbeats, self.routes, self.members, self.clock, self.settings, token_of,
-            LastOutage(self.records, self.clock, self.log),
-            lambda address: self.ring.is_apart(address))
+            LastOutage(self.records, self.clock, self.log), apart.has)
         self.rounds = HeartbeatRounds(
             self._probes, clock=self.clock, detector=self.detector, heartbeats=self.heartbeats,
             hints=self.hints, host=self.host, hurry=self.hurry, members=self.members,
@@ -433,21 +414,19 @@ class Watcher:
                 probe=outside.probe, detector=self.detector, for_each=self.for_each,
                 heartbeats=self.heartbeats, host=self.host, key=self.key, members=self.members,
                 routes=self.routes, settings=self.settings),
-            self._publish_ring, self.clock.monotonic, self.log)
-        sampler = Sampler(self.engine, outside.cgroups, self.clock, self.host)
+            self._publish_ring, self.clock.monotonic, self.log, apart)
+        self.sampler = Sampler(self.engine, outside.cgroups, self.clock, self.host)
         self.load = LoadMonitor(
-            HostSampler(outside.cgroups), sampler, self._view, self.clock,
-            Inhibition(self.clock, self._work, self.store),
-            lambda ident: self.unhealthy.restarted(ident))
+            HostSampler(outside.cgroups), self.sampler, self._view, self.clock,
+            Inhibition(self.clock, self._work, self.store))
         self.engine_watch = EngineWatch(
             lambda: self._view().rows.values(), self.store, self.clock, self.host)
-        self.applications = Applications(
-            self._view, lambda: self.reconciler.missing(), sampler.health, self.clock,
-            is_docker_silent=lambda: bool(self.engine_watch.silent_s()),
-            explained=lambda: {*self._more_problems(), *self.runner.explained(),
-                               *self.operations.subjects((DEPLOYMENT,))},
-            missing_reasons=lambda: self.missing.reasons(), ran=lambda ident: self.stops.ran(ident),
-            hint=lambda name: self.replacements.hint(name))
+        self.sets = Sets(
+            self.store, self.clock, self.new_lock(), self.heartbeats.announce,
+            lambda name: self._view().statuses.get(name) == OURS)
+        self.patience = Patience(self.clock, self.last_pass, self.sets)
+        self.rollback = Rollback(
+            clock=self.clock, hurry=self.hurry, key=self.key, sets=self.sets, store=self.store)
         self.lookups = Lookups(
             has_replicas=lambda name: name in self.sets.known, engine_watch=self.engine_watch,
             heartbeats=self.heartbeats, host=self.host, last_pass=self.last_pass,
@@ -482,36 +461,32 @@ class Watcher:
             self.routes, self.notice, jobs, self.failsafe_time.add)
 
     def _build_network(self, outside: Outside) -> None:
-        def are_routed() -> bool:
-            return self.replicas.are_routed()
-
+        are_routed, ports = self.patience.are_routed, PortTable(self.last_pass, self.settings)
         self.surroundings = Surroundings(
-            outside.local_host, passed_on=lambda: self.mesh.passed_on(),
-            not_passed_on=lambda: self.mesh.not_passed_on(), clock=self.clock, hints=self.hints,
+            outside.local_host, passed_on=ports.passed_on,
+            not_passed_on=ports.not_passed_on, clock=self.clock, hints=self.hints,
             host=self.host, last_pass=self.last_pass, me=self.me,
             members=self.members, records=self.records, settings=self.settings, store=self.store,
             workloads=self.workloads)
         self.claims = Claims(
             self.store, self.last_pass, self.workloads, self.clock, self.surroundings.is_recorded,
             partial(self.hints.broadcast, WORKLOADS))
-        self.mesh = Mesh(
-            self.netfilter, are_replicas_routed=are_routed, clock=self.clock, engine=self.engine,
-            host=self.host, last_pass=self.last_pass, me=self.me, members=self.members,
-            records=self.records, settings=self.settings, surroundings=self.surroundings,
-            unreached=lambda: self.tunnel.closed(), workloads=self.workloads)
         known = KnownFleet(
             detector=self.detector, heartbeats=self.heartbeats, host=self.host,
             last_pass=self.last_pass, members=self.members, settings=self.settings,
             surroundings=self.surroundings)
-        self.tunnel: Tunnel = Tunnel(
+        self.tunnel = Tunnel(
             self.me, self.settings, known, self.clock, outside.tunnel_device)
+        self.mesh = Mesh(
+            self.netfilter, are_replicas_routed=are_routed, clock=self.clock, engine=self.engine,
+            host=self.host, last_pass=self.last_pass, me=self.me, members=self.members,
+            records=self.records, settings=self.settings, surroundings=self.surroundings,
+            unreached=self.tunnel.closed, table=ports, workloads=self.workloads)
         self.eligibility = Eligibility(
             outside.keepalived, clock=self.clock, fleet=known, tunnel=self.tunnel)
         self.removed_hosts = RemovedHosts(self.netfilter.end_sessions, known)
         books = HostValues(
-            self.store, BOOK_KEY, SealedBook, self._hosts,
-            lambda host: self.shared_networks.number if host == self.host
-            else self._load_of(host).shared)
+            self.store, BOOK_KEY, SealedBook, self._hosts, lambda host: self._load_of(host).shared)
         self.shared_networks = SharedNetworks(
             bookkeeper=Bookkeeper(
                 books, engine=self.engine, heartbeats=self.heartbeats, host=self.host, key=self.key,
@@ -534,8 +509,13 @@ class Watcher:
             new_lock=self.new_lock, shared_networks=self.shared_networks)
 
     def _build_streams(self, outside: Outside) -> None:
+        self.access = Access(self.key, self.settings.ring, outside.offsite, self.engine,
+                             outside.lineage)
+        self.space = Space(
+            access=self.access, engine=self.engine, free_disk=self.free_disk, host=self.host,
+            records=self.records, settings=self.settings)
         self.stored_logs = StoredLogs(
-            owner_of=self._owner_of, spare=lambda: self.space.spare(), clock=self.clock,
+            owner_of=self._owner_of, spare=self.space.spare, clock=self.clock,
             disk=outside.disk, engine=self.engine, host=self.host, lock=self.new_lock(),
             records=self.records)
         self.wal_logs = FleetLogs(
@@ -554,9 +534,6 @@ class Watcher:
         self.ledger = Ledger(
             self.host, self.store, Observer(self.records, self.workloads.data, self.clock),
             self.members, self.new_id, self.new_lock)
-        self.upkeep = Upkeep(self.host, self.ledger, self.workloads.data, self.last_pass,
-                             lambda name, at: self.standby.flushed_before(name, at),
-                             self.streamer.shipped)
         self.sender = Sender(self.transfer, self.workloads.data, self.store, self.clock)
         self.operations = OperationRunner(
             lock=self.new_lock(), transfers=self.sender.transfers.all, clock=self.clock,
@@ -584,7 +561,7 @@ class Watcher:
             standings=self.standings)
         self.recorder = VersionRecorder(
             judge=self.judge,
-            replicated=lambda name: self.rollback.deployed(self.host, name), lock=self.new_lock(),
+            replicated=partial(self.rollback.deployed, self.host), lock=self.new_lock(),
             reader=self.version_reader, clock=self.clock, engine=self.engine, host=self.host,
             key=self.key, last_pass=self.last_pass, settings=self.settings, store=self.store,
             timelines=self.timelines)
@@ -601,11 +578,8 @@ class Watcher:
             last_pass=self.last_pass, ledger=self.ledger, log=self.log, members=self.members,
             pausing=self.pausing, records=self.records, sender=self.sender, settings=self.settings,
             store=self.store, workloads=self.workloads)
-        self.moved_data = MovedData(
-            open_moves=lambda: self.migrations.open, host=self.host,
-            hurry=self.hurry, last_pass=self.last_pass,
-            ledger=self.ledger, log=self.log, members=self.members, settings=self.settings,
-            store=self.store, workloads=self.workloads)
+        self.upkeep = Upkeep(self.host, self.ledger, self.workloads.data, self.last_pass,
+                             self.standby.flushed_before, self.streamer.shipped)
         self.deletion = ProvenDeletion(
             plan_of_move=lambda ident: readable_plan(self.store.move(ident)), clock=self.clock,
             engine=self.engine, host=self.host,
@@ -615,15 +589,10 @@ class Watcher:
         self.disks = FullDisks(self.records.room, self._watched_paths, self.settings.disk_reserve)
 
     def _build_history(self, outside: Outside) -> None:
-        self.access = Access(self.key, self.settings.ring, outside.offsite, self.engine,
-                             outside.lineage)
         self.catalogue = Catalogue(
             lambda name: self.shelf.listing(name), for_each=self.for_each, host=self.host,
             recall=lambda *asked: self.offsite.recall(*asked),
             members=self.members, transfer=self.transfer)
-        self.space = Space(
-            access=self.access, engine=self.engine, free_disk=self.free_disk, host=self.host,
-            records=self.records, settings=self.settings)
         self.log_retention = LogRetention(
             self.stored_logs, lacking=lambda: self.settings.disk_reserve - self.free_disk(),
             is_served=self._is_served, clock=self.clock, host=self.host, log=self.log,
@@ -658,11 +627,6 @@ class Watcher:
             access=self.access, engine=self.engine, free_disk=self.free_disk, host=self.host,
             members=self.members, new_id=self.new_id, records=self.records, sender=self.sender,
             settings=self.settings, transfer=self.transfer, clock=self.clock)
-        self.replenisher = Replenisher(
-            self.keeper.writer, catalogue=self.catalogue, clock=self.clock, fetcher=self.fetcher,
-            host=self.host, last_pass=self.last_pass,
-            is_moving=self._is_moving, log=self.log, timelines=self.timelines,
-            transfer=self.transfer)
         self.journal = Journal(self.records)
 
     def _build_starts(self) -> None:
@@ -751,12 +715,25 @@ class Watcher:
             restoring=self.fetcher.path_for,
             store=store, host=self.host, key=self.key, projects=self.projects,
             received=self.received, workloads=self.workloads)
+        self.relocation = Relocation(
+            store=self.recent, ended=self._move_ended, clock=self.clock, host=self.host,
+            sets=self.sets, source_record=self.source_record)
         self.migrations = MigrationController(
             self.new_pool('moves', 32), self.log, partial(self.hurry, 'moves'),
             lambda: self.detector.alerted, store=store, source=source, target=target,
-            relocate=lambda move, plan: self.relocation.advance(move, plan), clock=self.clock,
+            relocate=self.relocation.advance, clock=self.clock,
             destinations=self.destinations, host=self.host, members=self.members,
             received=self.received, stops=self.stops)
+        self.moved_data = MovedData(
+            open_moves=lambda: self.migrations.open, host=self.host,
+            hurry=self.hurry, last_pass=self.last_pass,
+            ledger=self.ledger, log=self.log, members=self.members, settings=self.settings,
+            store=self.store, workloads=self.workloads)
+        self.replenisher = Replenisher(
+            self.keeper.writer, catalogue=self.catalogue, clock=self.clock, fetcher=self.fetcher,
+            host=self.host, last_pass=self.last_pass,
+            is_moving=self._is_moving, log=self.log, timelines=self.timelines,
+            transfer=self.transfer)
         self.peer_requests = PeerRequests(
             self.store, self.clock, self.peer_api, self.host, self.new_pool('requests', 4),
             self.log)
@@ -774,18 +751,6 @@ class Watcher:
                 settings=self.settings, transfer=self.transfer),
             clock=self.clock, detector=self.detector, last_pass=self.last_pass, log=self.log,
             members=self.members, settings=self.settings)
-        self.replacements = Replacements(
-            self.new_pool('replacements', 2), rival=lambda row: self.inspector.rival(row),
-            clock=self.clock, host=self.host, key=self.key,
-            last_pass=self.last_pass, log=self.log, members=self.members, new_id=self.new_id,
-            records=self.records, start_gate=self.start_gate, store=self.store,
-            workloads=self.workloads)
-        self.drain = DrainController(
-            replica_blocker=lambda name: self.replicas.blocker(name), clock=self.clock,
-            config=self.config, decisions=self.decisions, drains=self.drains, events=self.events,
-            hurry=self.hurry, last_pass=self.last_pass, load=self.load, members=self.members,
-            migrations=self.migrations, new_id=self.new_id, scheduler=self.scheduler,
-            settings=self.settings, store=self.store)
         self.balance = Balancer(
             clock=self.clock, config=self.config, decisions=self.decisions, hurry=self.hurry,
             load=self.load, migrations=self.migrations, new_id=self.new_id,
@@ -814,6 +779,12 @@ class Watcher:
             self.store, self.workloads, self.clock, self.key, self.new_pool('inspections', 2),
             look_again, self.surroundings, self.ledger, self.recorder, self.host,
             MissingServices(self.records), self.records)
+        self.replacements = Replacements(
+            self.new_pool('replacements', 2), rival=self.inspector.rival,
+            clock=self.clock, host=self.host, key=self.key,
+            last_pass=self.last_pass, log=self.log, members=self.members, new_id=self.new_id,
+            records=self.records, start_gate=self.start_gate, store=self.store,
+            workloads=self.workloads)
         self.takeovers = Takeovers(
             self.store, self.workloads, self.clock, adoption, self.inspector, self.start_gate,
             self.stops, self.new_pool('takeovers', 4), self.host, look_again, self.log)
@@ -854,35 +825,74 @@ class Watcher:
         self.unhealthy = Unhealthy(
             self._view, self.load.health, self.new_pool('restarts', 2), clock=self.clock,
             config=self.config, host=self.host, log=self.log, records=self.records,
-            starter=self.starter, stops=self.stops, store=self.store, workloads=self.workloads)
+            starter=self.starter, stops=self.stops, store=self.store, workloads=self.workloads,
+            restarted=self.load.restarted)
+        self.applications = Applications(
+            self._view, self.reconciler.missing, self.sampler.health, self.clock,
+            is_docker_silent=lambda: bool(self.engine_watch.silent_s()),
+            explained=lambda: {*self._more_problems(), *self.runner.explained(),
+                               *self.operations.subjects((DEPLOYMENT,))},
+            missing_reasons=self.missing.reasons, ran=self.stops.ran, hint=self.replacements.hint)
         self.empty_starts = EmptyStarts(
             inspector=self.inspector, ledger=self.ledger, log=self.log, records=self.records,
             stops=self.stops, workloads=self.workloads)
         self.waiting_starts = WaitingStarts(
             self.workloads.list, self.engine.inspect, self.stops.was_running)
-        listeners = (
-            self.leases.event, self.unhealthy.event, self.load.event, self.ledger.observer.event,
-            lambda event: self.replicas.event(event), self.migrations.event, self.standby.event,
-            self.duplicates.event, self.recorder.event, self.applications.event,
-            lambda event: self.deployments.event(event))
-        self.passes = Passes(
-            self.waiting_starts, listeners, are_replicas_starting=self._are_replicas_starting,
-            clock=self.clock, config=self.config, engine_events=self.engine_events,
-            engine_watch=self.engine_watch, hurry=self.hurry, last_pass=self.last_pass,
-            migrations=self.migrations, reconciler=self.reconciler, settings=self.settings,
-            shared_networks=self.shared_networks, stops=self.stops, store=self.store,
-            unhealthy=self.unhealthy, workloads=self.workloads)
+
+    def _build_replicas(self) -> None:
+        self.version_store = VersionStore(
+            engine=self.engine, for_each=self.for_each, key=self.key, last_pass=self.last_pass,
+            store=self.store, surroundings=self.surroundings, workloads=self.workloads)
+        self.conversion = Conversion(
+            note_plans=self.patience.note_plans, clock=self.clock, engine=self.engine,
+            host=self.host, key=self.key,
+            last_pass=self.last_pass, sets=self.sets, store=self.store,
+            version_store=self.version_store, workloads=self.workloads)
+        self.replicas = Replicas(
+            clock=self.clock, detector=self.detector, engine_watch=self.engine_watch,
+            heartbeats=self.heartbeats, host=self.host, hurry=self.hurry, last_pass=self.last_pass,
+            lookups=self.lookups, members=self.members, mesh=self.mesh, migrations=self.migrations,
+            new_agent=self.new_agent, new_coordinator=self.new_coordinator, new_lock=self.new_lock,
+            new_pool=self.new_pool, sets=self.sets, settings=self.settings,
+            shared_networks=self.shared_networks, stands_by=self.protocol.stands_by,
+            patience=self.patience, workloads=self.workloads)
+        self.drain = DrainController(
+            replica_blocker=self.replicas.blocker, clock=self.clock,
+            config=self.config, decisions=self.decisions, drains=self.drains, events=self.events,
+            hurry=self.hurry, last_pass=self.last_pass, load=self.load, members=self.members,
+            migrations=self.migrations, new_id=self.new_id, scheduler=self.scheduler,
+            settings=self.settings, store=self.store)
+
+    def new_agent(self, name: str, jobs: Workers, route: Callable[[], None],
+                  wake: Callable[[], None]) -> Agent:
+        """What tends the replica of an application on this host."""
+        return Agent(
+            self.sets, name, jobs, route, wake,
+            new_containers=lambda name: Containers(
+                name, clock=self.clock, engine=self.engine, host=self.host, key=self.key,
+                last_pass=self.last_pass, log=self.log, mesh=self.mesh,
+                new_admission=self.new_admission, peer_pull=self.peer_pull,
+                shared_networks=self.shared_networks, starter=self.starter, store=self.store,
+                workloads=self.workloads),
+            clock=self.clock, conversion=self.conversion, engine=self.engine, host=self.host,
+            last_pass=self.last_pass, mesh=self.mesh, settings=self.settings, store=self.store,
+            version_store=self.version_store, workloads=self.workloads)
+
+    def new_coordinator(self, name: str) -> Coordinator:
+        """What places the replicas of an application."""
+        return Coordinator(
+            self.sets, name, clock=self.clock, config=self.config, host=self.host, key=self.key,
+            last_pass=self.last_pass, load=self.load, scheduler=self.scheduler, store=self.store)
 
     def _build_failover(self, outside: Outside) -> None:
         self.refusals = FleetRefusals(
             HostValues(
                 self.store, REFUSALS_KEY, Refusals, self._hosts,
-                lambda host: self.rehearsal.number if host == self.host
-                else self._load_of(host).rehearsed))
+                lambda host: self._load_of(host).rehearsed))
         self.rehearsal = Rehearsal(
             load_of=self._load_of,
             creations=self.creations,
-            are_replicas_starting=self._are_replicas_starting,
+            are_replicas_starting=self.replicas.are_starting,
             new_check=lambda specs, creations: Check(
                 specs, creations, clock=self.clock, detector=self.detector, host=self.host,
                 key=self.key, members=self.members, migrations=self.migrations,
@@ -983,51 +993,6 @@ class Watcher:
             detector=self.detector, members=self.members, refusals=self.refusals,
             scheduler=self.scheduler, settings=self.settings, store=self.store)
 
-    def _build_replicas(self) -> None:
-        self.sets = Sets(
-            self.store, self.clock, self.new_lock(), self.heartbeats.announce,
-            lambda name: self._view().statuses.get(name) == OURS)
-        self.version_store = VersionStore(
-            engine=self.engine, for_each=self.for_each, key=self.key, last_pass=self.last_pass,
-            store=self.store, surroundings=self.surroundings, workloads=self.workloads)
-        self.conversion = Conversion(
-            note_plans=lambda: self.replicas.note_plans(), clock=self.clock, engine=self.engine,
-            host=self.host, key=self.key,
-            last_pass=self.last_pass, sets=self.sets, store=self.store,
-            version_store=self.version_store, workloads=self.workloads)
-        self.relocation = Relocation(
-            store=self.recent, ended=self._move_ended, clock=self.clock, host=self.host,
-            sets=self.sets, source_record=self.source_record)
-        self.replicas = Replicas(
-            clock=self.clock, detector=self.detector, engine_watch=self.engine_watch,
-            heartbeats=self.heartbeats, host=self.host, hurry=self.hurry, last_pass=self.last_pass,
-            lookups=self.lookups, members=self.members, mesh=self.mesh, migrations=self.migrations,
-            new_agent=self.new_agent, new_coordinator=self.new_coordinator, new_lock=self.new_lock,
-            new_pool=self.new_pool, sets=self.sets, settings=self.settings,
-            shared_networks=self.shared_networks, stands_by=self.protocol.stands_by,
-            workloads=self.workloads)
-
-    def new_agent(self, name: str, jobs: Workers, route: Callable[[], None],
-                  wake: Callable[[], None]) -> Agent:
-        """What tends the replica of an application on this host."""
-        return Agent(
-            self.sets, name, jobs, route, wake,
-            new_containers=lambda name: Containers(
-                name, clock=self.clock, engine=self.engine, host=self.host, key=self.key,
-                last_pass=self.last_pass, log=self.log, mesh=self.mesh,
-                new_admission=self.new_admission, peer_pull=self.peer_pull,
-                shared_networks=self.shared_networks, starter=self.starter, store=self.store,
-                workloads=self.workloads),
-            clock=self.clock, conversion=self.conversion, engine=self.engine, host=self.host,
-            last_pass=self.last_pass, mesh=self.mesh, settings=self.settings, store=self.store,
-            version_store=self.version_store, workloads=self.workloads)
-
-    def new_coordinator(self, name: str) -> Coordinator:
-        """What places the replicas of an application."""
-        return Coordinator(
-            self.sets, name, clock=self.clock, config=self.config, host=self.host, key=self.key,
-            last_pass=self.last_pass, load=self.load, scheduler=self.scheduler, store=self.store)
-
     def _build_restores(self) -> None:
         first_start = self.first_start = FirstStart(
             watch=Watch(
@@ -1041,8 +1006,6 @@ class Watcher:
         sandbox = Sandbox(
             first_start=first_start, places=places, engine=self.engine, records=self.records,
             workloads=self.workloads)
-        rollback = self.rollback = Rollback(
-            clock=self.clock, hurry=self.hurry, key=self.key, sets=self.sets, store=self.store)
         self.former_data = FormerData(
             is_wanted=self.keeper.is_wanted, spare=self.space.spare, access=self.access,
             holds=self.holds, host=self.host, key=self.key, log=self.log, records=self.records,
@@ -1058,7 +1021,7 @@ class Watcher:
                 stops=self.stops, store=self.store, workloads=self.workloads,
                 operations=self.operations),
             former_files=FormerFiles(self.version_reader, self.records), timelines=self.timelines,
-            replicas=rollback, sandbox=sandbox, catalogue=self.catalogue,
+            replicas=self.rollback, sandbox=sandbox, catalogue=self.catalogue,
             reader=self.version_reader,
             engine=self.engine, fetcher=self.fetcher, host=self.host, journal=self.journal,
             key=self.key, operations=self.operations, records=self.records, store=self.store)
@@ -1079,9 +1042,9 @@ class Watcher:
             inspect=self._inspect_now, reader=self.version_reader, clock=self.clock,
             journal=self.journal, key=self.key, ledger=self.ledger, recorder=self.recorder,
             last_pass=self.last_pass, store=self.store, timelines=self.timelines,
-            of_replica=partial(rollback.version_on, self.host), workloads=self.workloads)
+            of_replica=partial(self.rollback.version_on, self.host), workloads=self.workloads)
         self.history = HistoryApi(
-            self.new_pool('history of the page', 1), of_replicas=rollback.present,
+            self.new_pool('history of the page', 1), of_replicas=self.rollback.present,
             best_host=self.arrivals.best_host, wal_logs=self.wal_logs,
             backups=Backups(
                 catalogue=self.catalogue, clock=self.clock, host=self.host, hurry=self.hurry,
@@ -1134,6 +1097,19 @@ class Watcher:
             clock=self.clock, engine=self.engine, for_each=self.for_each, hurry=self.hurry,
             new_id=self.new_id, new_lock=self.new_lock, operations=self.operations,
             supervisor=self.supervisor, switch=self.traffic_switch)
+
+    def _build_passes(self) -> None:
+        listeners = (
+            self.leases.event, self.unhealthy.event, self.load.event, self.ledger.observer.event,
+            self.replicas.event, self.migrations.event, self.standby.event, self.duplicates.event,
+            self.recorder.event, self.applications.event, self.deployments.event)
+        self.passes = Passes(
+            self.waiting_starts, listeners, are_replicas_starting=self.replicas.are_starting,
+            clock=self.clock, config=self.config, engine_events=self.engine_events,
+            engine_watch=self.engine_watch, hurry=self.hurry, last_pass=self.last_pass,
+            migrations=self.migrations, reconciler=self.reconciler, settings=self.settings,
+            shared_networks=self.shared_networks, stops=self.stops, store=self.store,
+            unhealthy=self.unhealthy, workloads=self.workloads)
 
     def _build_commands(self) -> None:
         self.project_files = ProjectFiles(
@@ -1676,9 +1652,6 @@ class Watcher:
 
     def _is_moving(self) -> bool:
         return bool(self.migrations.active)
-
-    def _are_replicas_starting(self) -> bool:
-        return self.replicas.are_starting()
 
     def _connects_hosts(self) -> bool:
         return bool(self.settings.tunnel_port)

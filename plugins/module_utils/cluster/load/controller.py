@@ -8,6 +8,7 @@ from collections import deque
 from dataclasses import replace
 
 from ...engine.labels import standby_s
+from ...lib.notes import Notes
 from ...model import STOPPED, HostLoad, LoadReport
 from ...names import is_replica
 from ..scheduler.cooldown import ANOMALY
@@ -33,7 +34,7 @@ class LoadMonitor:
     :param quiet: cluster.load.inhibition.Inhibition.
     """
 
-    def __init__(self, host_sampler, sampler, view, clock, quiet, restarted=lambda ident: False):
+    def __init__(self, host_sampler, sampler, view, clock, quiet):
         self._host_sampler = host_sampler
         self._sampler = sampler
         self._view = view
@@ -48,8 +49,8 @@ class LoadMonitor:
         self._records = {}
         self._verdicts = {}
         self._round_due = 0.0
-        # Whether the container with an id was restarted because it was unhealthy.
-        self._restarted = restarted
+        # The keys are the containers that were restarted lately because they were unhealthy. If one is unhealthy again, that did not help.
+        self.restarted = Notes()
         # Events arrive on the loop's thread, but only the sampling thread may use the sampler.
         self._events = deque()
 
@@ -93,7 +94,7 @@ class LoadMonitor:
                          if report.status not in GONE or not self._may_be_gone(report, workload, row)}
         # The hosts that containers left because of an anomaly.
         tried = {report.name: row.previous for report, _workload, row in found if row is not None and row.moved_for == ANOMALY}
-        self._verdicts = {name: judge(record, self._trend.overloaded, tried.get(name, ''), self._restarted(record.last.instance))
+        self._verdicts = {name: judge(record, self._trend.overloaded, tried.get(name, ''), bool(self.restarted.get(record.last.instance)))
                           for name, record in self._records.items()}
 
     @staticmethod

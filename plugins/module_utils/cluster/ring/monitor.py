@@ -62,6 +62,17 @@ class Ports:
     native: int
 
 
+@dataclass
+class Apart:
+    """The nodes on which no quorum can count, as the Monitor has found them by splits.apart."""
+
+    addresses: frozenset[str] = frozenset()
+
+    def has(self, address: str) -> bool:
+        """Whether the node at an address is one of them."""
+        return bool(self.addresses) and canonical(address) in self.addresses
+
+
 class Monitor:
     """One host's part.
 
@@ -70,11 +81,11 @@ class Monitor:
 
     def __init__(self, ports: Ports, node: Node, peers: Peers,
                  publish: Callable[[Report | None], None], monotonic: Callable[[], float],
-                 log: logging.Logger) -> None:
+                 log: logging.Logger, apart: Apart) -> None:
         self._ports, self._node, self._peers = ports, node, peers
         self._publish, self._monotonic, self._log = publish, monotonic, log
         self._own = OwnView(node, monotonic)
-        self._apart: frozenset[str] = frozenset()
+        self._apart = apart
         self._report = Report()
         self._others: frozenset[str] = frozenset()
         # {address: (the turn of its last report, when that changed)}
@@ -100,7 +111,7 @@ class Monitor:
         others = self._current(answers)
         own = self._own_report(view, answers, others)
         reports = {**others, me: own}
-        self._apart = splits.apart(reports)
+        self._apart.addresses = splits.apart(reports)
         is_chosen = view is not None and splits.to_restart(view, reports) == me and not any(
             each.claims for each in others.values())
         if is_chosen and before.claims and not self._unpublished and self._still_serve(others):
@@ -115,10 +126,6 @@ class Monitor:
             self._unpublished = ''
         except OSError as exc:
             self._unpublished = exc.strerror or str(exc)
-
-    def is_apart(self, address: str) -> bool:
-        """Whether no quorum can count on the node at this address, see splits.apart."""
-        return bool(self._apart) and canonical(address) in self._apart
 
     def problems(self) -> Iterator[Problem]:
         """What is wrong between the node of this host and the others."""

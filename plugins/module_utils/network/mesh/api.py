@@ -30,4 +30,4 @@ class PortApi:
         return {'observer': self._host, 'complete': self._mesh.is_started(), 'ports': [
             {'port': port, 'name': row.name, 'host': row.owner, 'problem': problem, 'connections': connections.get(port, 0),
              'private': (application_of(row.name), port) in self._mesh.private}
-            for port, row, problem in self._mesh.ports()]}
+            for port, row, problem in self._mesh.table.ports()]}

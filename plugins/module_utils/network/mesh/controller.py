@@ -29,8 +29,9 @@ from ...settings import Settings
 from ...workloads.host_files import HostFiles
 from ...workloads.workloads import Workloads
 from ..surroundings.controller import Surroundings
+from .port_table import PROGRAM, PortTable
 from .port_users import LOOPBACK, Use, key_of, next_uses
-from .routes import USER, claims, other_user, routes
+from .routes import USER, claims, routes
 from .ruleset import ruleset
 
 # The table is written again even if it should be there, because another program may have flushed it. Also renews held connections (ruleset.HOLD_S).
@@ -42,7 +43,6 @@ _REPORT_S = 15.0
 _FAILOVER_S = 60.0
 # A container that had ended so long before the fleet first saw it has no clients any more.
 _FORGOTTEN_MS = 7 * 86400 * 1000
-_PROGRAM = 'another program'
 
 
 @dataclass(frozen=True)
@@ -64,7 +64,8 @@ class Mesh:
 
     def __init__(self, netfilter, *, are_replicas_routed: Callable[[], bool], clock: Clock, engine: Engine, host: str, last_pass: LastPass, me: HostRow,
                  members: Membership, records: HostFiles, settings: Settings, surroundings: Surroundings, unreached: Callable[[], set],
-                 workloads: Workloads):
+                 table: PortTable, workloads: Workloads):
+        self.table = table
         self._are_replicas_routed = are_replicas_routed
         self._clock = clock
         self._engine = engine
@@ -80,16 +81,14 @@ class Mesh:
         self._lock = threading.Lock()
         # {name of a workload: its last _Report}, and when it was last repeated
         self._reports, self._repeated = {}, Notes()
-        # {port in use on this host: its user, such as "workload shop"}
-        self._taken = {}
         # The Use of each port by containers, whose users survive the watcher. {id of a stopped container: as from _bindings_of}, and {port: users}.
         self._last_users = Record(records, 'port-users')
         self._uses = {port: Use(user) for port, user in self._last_users.entries().get('users', {}).items()}
         self._bindings, self._stopped = {}, {}
         # Ports that belong to containers at the loopback addresses.
         self._kept = frozenset()
-        # {(application, port) that firewall rules keep this host from passing on: why}, and all that were published at that time.
-        self._protected, self._judged = {}, None
+        # All (application, port) that were published when the table got the protected ones.
+        self._judged = None
         # (application, port) that are passed on only for members and private addresses.
         self.private = frozenset()
         self._configured = (me.address, *me.more_addresses, *([settings.virtual_ip] if settings.virtual_ip else []))
@@ -202,33 +201,11 @@ class Mesh:
 
     def programs(self):
         """Ports that other programs than Docker use on this host."""
-        return sorted(port for port, user in self._taken.items() if user == _PROGRAM)
+        return sorted(port for port, user in self.table.taken.items() if user == PROGRAM)
 
     def has_address(self, address):
         """Whether a port can be published on an address of this host. The virtual address of the fleet comes when its host fails."""
         return address == self._settings.virtual_ip.partition('/')[0] or self._netfilter.has_address(address)
-
-    def ports(self):
-        """[(port, its WorkloadRow, why this host does not answer it or '')], sorted by number."""
-        taken, found = self._taken, []
-        rows = [row for _name, row in sorted(self._last_pass.view.rows.items()) if row.owner]
-        owners = claims(rows)
-        for port, row in ((port, row) for row in rows for port in row.ports if same_application(owners[port].name, row.name)):
-            user = other_user(port, row, taken)
-            if user == _PROGRAM and row.owner == self._host:
-                # Docker listens before it lists a container as running. If the port really is taken, the start fails with that cause.
-                user = ''
-            protected = self._protected.get((application_of(row.name), port), '') if row.owner != self._host else ''
-            found.append((port, row, '%s uses it on %s' % (user, self._host) if user else protected))
-        return sorted(found, key=lambda each: (int(each[0].partition('/')[0]), each[0]))
-
-    def passed_on(self):
-        """The published ports that lead to their application from this host."""
-        return {port for port, _row, problem in self.ports() if not problem and self._settings.mesh_sources}
-
-    def not_passed_on(self):
-        """The other published ports."""
-        return {port for port, _row, _problem in self.ports()} - self.passed_on()
 
     def kept_from(self, name):
         """{``address:port/protocol``: its user} of the ports that belong to stopped containers of other applications than that of this workload."""
@@ -237,7 +214,7 @@ class Mesh:
 
     def conflicts(self):
         """A sentence about each port that this host does not pass on, because something else uses it here."""
-        return ['port %s of %s on %s does not answer here: %s' % (port, row.name, row.owner, problem) for port, row, problem in self.ports() if problem]
+        return ['port %s of %s on %s does not answer here: %s' % (port, row.name, row.owner, problem) for port, row, problem in self.table.ports() if problem]
 
     def _report(self, row, stops):
         if row is None or not row.ports:
@@ -274,7 +251,7 @@ class Mesh:
                 # Routes stay while the ring is out of reach. New ports wait.
                 return
             with self._lock:
-                self._protected, self.private, self._judged = protected, self._surroundings.private_ports(), pairs
+                self.table.protected, self.private, self._judged = protected, self._surroundings.private_ports(), pairs
         else:
             # A deployment may put a database behind a port that is already passed on. This reads nothing from the ring.
             self.private = self._surroundings.private_ports()
@@ -329,8 +306,8 @@ class Mesh:
         # Docker listens on a port some seconds before it lists the container as running. That must not end a route.
         certain = [port for port, since in self._programs.items()
                    if now - since >= _AGAIN_S or not self._applied or port not in _targets(self._applied[0])]
-        self._taken = {**{port: use.user for port, use in self._uses.items()}, **dict.fromkeys(certain, _PROGRAM),
-                       **{'%d/tcp' % port: _PROGRAM for port in own}}
+        self.table.taken = {**{port: use.user for port, use in self._uses.items()}, **dict.fromkeys(certain, PROGRAM),
+                            **{'%d/tcp' % port: PROGRAM for port in own}}
 
     def _closed(self, row, starts=True):
         """Ports of a workload of this host that do not accept connections. :param starts: whether running containers may not listen yet."""
@@ -361,8 +338,8 @@ class Mesh:
         rows = {**self._view.rows, **{name: each.row for name, each in self._reports.items()}}
         shown = [row for row in rows.values() if row.ports] if self._settings.mesh_sources else []
         others = {each.host: (each.address, *each.more_addresses) for each in hosts if each.host != self._host}
-        found = routes(shown, self._host, self._taken, {port for each in self._reports.values() for port in each.held}, self._lost(hosts), self._traffic,
-                       {*self._protected, *_pairs(shown) - self._judged}, self.private, self._unreached())
+        found = routes(shown, self._host, self.table.taken, {port for each in self._reports.values() for port in each.held}, self._lost(hosts), self._traffic,
+                       {*self.table.protected, *_pairs(shown) - self._judged}, self.private, self._unreached())
         down = {address for each in hosts if each.state == DOWN for address in others.get(each.host, ())}
         before, wanted = self._applied, (found, down, others, self._addresses, self._own | self._kept)
         if wanted == before and not again:

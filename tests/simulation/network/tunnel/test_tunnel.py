@@ -112,7 +112,7 @@ def test_a_rule_for_a_bridge_that_the_user_has_named_protects_its_ports(fleet: F
     run(host, "admin", "8081")
     host.engine._box("admin")["NetworkSettings"] = {"Networks": {"admin_default": {"IPAddress": "172.18.0.2", "NetworkID": "0123456789ab" * 4}}}
     fleet.run(100)
-    assert "8081/tcp" not in fleet["h2"].watcher.mesh.passed_on()
+    assert "8081/tcp" not in fleet["h2"].watcher.mesh.table.passed_on()
     assert host.tunnel.loaded.guarded == ({"8081/tcp"} if "eth0" in rule else set())
 
 
