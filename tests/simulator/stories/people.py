@@ -13,6 +13,7 @@ from simulator.fixtures.deploying import Command
 from simulator.fixtures.project import states
 from simulator.fixtures.replicas import PORTS
 from simulator.fixtures.supervision import CONFIG, DB, WEB
+from simulator.stories.site import JOB
 
 _NEW = f"{'a' * 12}_{WEB}"
 
@@ -27,7 +28,7 @@ def compose_up(site, beat=bool):
         old, db = engine.inspect(WEB)["Id"], engine.inspect(DB)["Id"]
         if _NEW in states(site.host):
             engine.remove(_NEW)
-        new = site._create(_NEW, "web", version.image, {"com.docker.compose.replace": "web-1"}, PortBindings=PORTS, Binds=[f"{CONFIG}:/web.conf:ro"])
+        new = _create_web(site, _NEW, {"com.docker.compose.replace": "web-1"})
         for calls in ([lambda: engine.stop(old, 1), lambda: engine.remove(old), lambda: engine.rename(new, WEB)],
                       [lambda: states(site.host).get(DB) == "running" or engine.start(db), lambda: engine.start(new)]):
             yield beat()
@@ -37,6 +38,35 @@ def compose_up(site, beat=bool):
                 call()
         return True
     return False
+
+
+def watchtower(site):
+    """Removes the container of web before it creates the next one, which keeps the labels of the fleet."""
+    engine, boot = site.engine, site.host.boot_id
+    with contextlib.suppress(EngineError):
+        kept = {key: value for key, value in engine.inspect(WEB)["Config"]["Labels"].items() if key.startswith("ringfleet.")}
+        engine.remove_running(WEB)
+        yield
+        if site.host.alive and site.host.boot_id == boot:
+            engine.start(_create_web(site, WEB, kept))
+    return "done"
+
+
+def down_and_up(site, build_s):
+    """A pipeline that builds between ``docker compose down`` and ``up -d``. It ends with its host."""
+    boot = site.host.boot_id
+    yield from stop(site, True)
+    yield from range(build_s)
+    if site.host.alive and site.host.boot_id == boot and not states(site.host).keys() & {DB, WEB}:
+        site.edit(site.version.image)
+        with contextlib.suppress(EngineError):
+            for ident in (site.create_db(), _create_web(site, WEB, {})):
+                site.engine.start(ident)
+    return "done"
+
+
+def _create_web(site, name, labels):
+    return site._create(name, "web", site.version.image, labels, PortBindings=PORTS, Binds=[f"{CONFIG}:/web.conf:ro"])
 
 
 class _Command(Command):
@@ -85,7 +115,7 @@ def _follow(command, lives):
 
 def stop(site, removes):
     """``docker compose stop`` or ``down``."""
-    for name in (WEB, DB):
+    for name in (WEB, JOB, DB):
         with contextlib.suppress(EngineError):
             site.engine.stop(name, 1)
             if removes:

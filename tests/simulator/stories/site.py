@@ -10,6 +10,7 @@ import json
 from dataclasses import dataclass
 
 from simulator import fake_replay
+from simulator.fake_guard import exit_process
 from simulator.fake_postgres import FakePostgres
 from simulator.fixtures.history import COMPOSE
 from simulator.fixtures.project import states
@@ -17,6 +18,7 @@ from simulator.fixtures.streaming import PGDATA
 from simulator.fixtures.supervision import DB, WEB, Shop
 
 VOLUME, MIGRATED = "/var/lib/docker/volumes/shop_db/_data", "migrated to "
+JOB = "shop-import-1"
 _HASH = "com.docker.compose.config-hash"
 
 
@@ -52,10 +54,13 @@ def schema_of(rows):
 
 
 class Site(Shop):
-    """``starts``: (host, inspection) of the containers of web and its twins that have started since the caller has cleared it."""
+    """``starts``: (host, inspection) of the containers of web and its twins that have started since the caller has cleared it.
 
-    def __init__(self, update_config, labels):
-        self.starts, self.version = [], Version(1)
+    With ``has_job``, a container has loaded a dump and ended. Its starts are in ``starts`` too.
+    """
+
+    def __init__(self, update_config, labels, has_job):
+        self.starts, self.version, self.has_job, self._labels = [], Version(1), has_job, labels
         super().__init__(update_config, labels, prefetch_s=60, settle_s=5, standby_delay_s=20)
 
     def on(self, host, version):
@@ -65,6 +70,10 @@ class Site(Shop):
         return other
 
     def _create(self, name, service, image, labels, **options):
+        if service == "import":
+            ident = super()._create(name, service, image, labels)
+            self.engine.set_restart(ident, {"Name": "no", "MaximumRetryCount": 0})
+            return ident
         if service != "db":
             options["PortBindings"] = options.get("PortBindings", {}) if self.version.is_open else {}
             return super()._create(name, service, image, {**labels, _HASH: str(self.version)}, **options)
@@ -74,18 +83,29 @@ class Site(Shop):
         self.engine.boxes[ident]["Config"]["Env"].append("PGDATA=" + PGDATA)
         return ident
 
+    def up(self, image, steps=5):
+        super().up(image, steps)
+        if self.has_job:
+            self.engine.start(job := self._create(JOB, "import", "tools:1", {}))
+            self.fleet.run(3)
+            exit_process(self.engine, job, 0)
+
+    def create_db(self):
+        return self._create(DB, "db", "db:1", {"ringfleet.managed": "true", **self._labels})
+
     def _started(self, host, box):
         service = box["Config"]["Labels"].get("com.docker.compose.service")
         if box["Name"] == "/" + DB:
             database(host).start()
-        elif service in ("web", "twin"):
+        elif service in ("web", "twin", "import"):
             self.starts.append((host, box))
         else:
             fake_replay.run(host, box)
 
     def edit(self, image):
         deploy = {"update_config": self.update_config} if self.update_config else {}
-        self.host.host_files.edit(COMPOSE, json.dumps({"services": {"db": {}, "web": {"image": str(self.version), "deploy": deploy}}}))
+        services = {"db": {}, "web": {"image": str(self.version), "deploy": deploy}, **({"import": {"restart": "no"}} if self.has_job else {})}
+        self.host.host_files.edit(COMPOSE, json.dumps({"services": services}))
 
     def serving(self):
         """{host: the Version of web} of the living hosts on which the database runs."""

@@ -23,11 +23,11 @@ from simulator.fixtures.exclusive import cut_off, power_off, power_on, reconnect
 from simulator.fixtures.project import states
 from simulator.fixtures.supervision import BACK, DB, WEB
 from simulator.stories import people
-from simulator.stories.site import MIGRATED, Site, Version, database, schema_of, version_of
+from simulator.stories.site import JOB, MIGRATED, Site, Version, database, schema_of, version_of
 
 ACTIONS = ("deploy", "deploy", "deploy a bad version", "close the port", "plain up", "plain up of a bad version", "stop", "down",
-           "rollback", "rollback --with-data", "restore --to latest", "drain")
-FAULTS = ("", "", "dies", "dies", "dies", "is cut off", "reboots", "restarts its watcher")
+           "rollback", "rollback --with-data", "restore --to latest", "restore --to copy", "drain", "Watchtower", "down and up")
+FAULTS = ("", "", "dies", "dies", "dies", "is cut off", "reboots", "restarts its watcher", "loses a neighbour")
 _COMMANDS = ("rollback", "restore", "drain")
 # A host that dies so soon after plain Docker loses the change.
 _NOTICED_S = 3
@@ -38,20 +38,20 @@ class Violation(Exception):
 
 
 def plot_of(seed):
-    """(update_config, labels, scenes). A scene is (two actions, the seconds between them, the fault of the host, the seconds before it)."""
+    """(update_config, labels, scenes, whether it has a job). A scene is (two actions, the seconds between them, the fault of the host, the seconds before it)."""
     chance = random.Random(seed)
     labels = {"ringfleet.standby": "15m", "ringfleet.standby.failover": chance.choice(("fast", "wait")),
               **chance.choice(({}, {"ringfleet.standby.wal": "true"})), **chance.choice(({}, {"ringfleet.auto_rollback": "true"}))}
     scenes = [((chance.choice(ACTIONS), chance.choice(("", *ACTIONS)[:chance.choice((1, 99))])), chance.choice((0, 1, 3, 8, 15, 25)),
                chance.choice(FAULTS), chance.choice((1, 2, 3, 4, 5, 7, 10, 15, 25, 40))) for _scene in range(2)]
-    return chance.choice((None, BACK, START_FIRST)), labels, scenes
+    return chance.choice((None, BACK, START_FIRST)), labels, scenes, chance.random() < 0.4
 
 
 class Story:
     """One seed. ``told``: its trace."""
 
     def __init__(self, seed):
-        self._update_config, self._labels, self.steps = plot_of(seed)
+        self._update_config, self._labels, self.steps, self._has_job = plot_of(seed)
         self.told, self.seconds = [f"{self._update_config} {self._labels}"], 0
         self._background, self._drained, self._number, self._actions = [], [], 1, 0
         # The number of people at work, when the last one has used plain Docker, and the ids of the containers that have started.
@@ -64,7 +64,7 @@ class Story:
     def problem(self):
         """Run it. Returns the first rule that it breaks, or ''."""
         try:
-            self._site = Site(self._update_config, self._labels)
+            self._site = Site(self._update_config, self._labels, self._has_job)
             self._fleet = self._site.fleet
             self._site.starts.clear()
             self._pass(70)
@@ -120,6 +120,8 @@ class Story:
         return self._fleet.row("shop").owner == host.name and states(host)[WEB] == "running"
 
     def _started(self, host, box):
+        if box["Name"] == "/" + JOB:
+            raise Violation(f"the finished job has run again on {host.name}")
         version, schema = version_of(box["Config"]), schema_of(database(host).rows())
         move = self._fleet.tables.moves.get(box["Config"]["Labels"].get("ringfleet.move"))
         if move is not None and box["Id"] not in self._seen:
@@ -151,7 +153,9 @@ class Story:
         if fault == "restarts its watcher":
             host.boot()
             return
-        if self.seconds - self._plain_at <= _NOTICED_S:
+        if fault == "loses a neighbour":
+            host = next(each for each in reversed(self._fleet.hosts.values()) if each is not host)
+        elif self.seconds - self._plain_at <= _NOTICED_S:
             self._promised, self._down_since, self._may_lose = None, None, True
         if fault == "is cut off":
             cut_off(host)
@@ -187,6 +191,10 @@ class Story:
         site, is_plain = self._site.on(host, version), not action.startswith(("deploy", "close"))
         if action in ("stop", "down"):
             steps = people.stop(site, action == "down")
+        elif action == "Watchtower":
+            steps = people.watchtower(site)
+        elif action == "down and up":
+            steps = people.down_and_up(site, (2, 20, 50)[self.seconds % 3])
         else:
             steps = people.compose_up(site) if is_plain else people.deploy(site, f"person {turn}")
         self._plain_at = self.seconds + 2 if is_plain else self._plain_at
@@ -194,6 +202,7 @@ class Story:
         self._may_lose |= is_plain and host.alone
         outcome = yield from steps
         self._acting -= 1
+        self._plain_at = self.seconds if action == "down and up" else self._plain_at
         self._tell(f"{action}: {outcome}")
         if turn != self._actions or not is_alone or not host.alive or host.alone and is_plain:
             return
