@@ -21,4 +21,4 @@ def test_no_story_breaks_a_rule(seed):
 def test_every_action_and_fault_occurs():
     scenes = [scene for seed in SEEDS for scene in plot_of(seed)[2]]
     assert {each for actions, *_rest in scenes for each in actions} >= set(ACTIONS)
-    assert {fault for _actions, _gap_s, fault, _after_s in scenes} == set(FAULTS)
+    assert {fault for _actions, _gap_s, fault, *_when in scenes} == set(FAULTS)

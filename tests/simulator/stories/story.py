@@ -38,13 +38,32 @@ class Violation(Exception):
 
 
 def plot_of(seed):
-    """(update_config, labels, scenes, whether it has a job). A scene is (two actions, the seconds between them, the fault of the host, the seconds before it)."""
+    """(update_config, labels, scenes, whether it has a job).
+
+    A scene is (two actions, the seconds between them, the fault of the host, the seconds or writes before it, the side of that write or '').
+    """
     chance = random.Random(seed)
     labels = {"ringfleet.standby": "15m", "ringfleet.standby.failover": chance.choice(("fast", "wait")),
               **chance.choice(({}, {"ringfleet.standby.wal": "true"})), **chance.choice(({}, {"ringfleet.auto_rollback": "true"}))}
     scenes = [((chance.choice(ACTIONS), chance.choice(("", *ACTIONS)[:chance.choice((1, 99))])), chance.choice((0, 1, 3, 8, 15, 25)),
-               chance.choice(FAULTS), chance.choice((1, 2, 3, 4, 5, 7, 10, 15, 25, 40))) for _scene in range(2)]
+               chance.choice(FAULTS), chance.randint(1, chance.choice((8, 40))), chance.choice(("", "before", "after"))) for _scene in range(2)]
     return chance.choice((None, BACK, START_FIRST)), labels, scenes, chance.random() < 0.4
+
+
+def _until_write(host, writes, side):
+    """Kills the watcher at one of the next writes of its loop, and leaves it down. Gives up after a minute."""
+    crashes, last = host.crashes, len(host.fuse.calls) + writes - 1
+
+    def cycle(rests=False):
+        host.fuse.at = max(last, len(host.fuse.calls)), side
+        type(host).cycle(host, rests)
+        host.fuse.at, host.up = None, host.crashes == crashes
+
+    host.cycle = cycle
+    for _second in range(60):
+        if host.up:
+            yield
+    del host.cycle
 
 
 class Story:
@@ -136,10 +155,10 @@ class Story:
 
     # -- scenes -------------------------------------------------------------------------------------------------------
 
-    def _play(self, actions, gap_s, fault, after_s):
+    def _play(self, actions, gap_s, fault, delay, side):
         owner = self._fleet[self._fleet.row("shop").owner or self._fleet.row("shop").previous]
         if fault:
-            self._background.append(self._fault(owner, fault, after_s))
+            self._background.append(self._fault(owner, fault, delay, side))
         for action in filter(None, actions):
             self._begin(action)
             self._pass(gap_s)
@@ -147,10 +166,14 @@ class Story:
         self._pass(45)
         self._heal()
 
-    def _fault(self, host, fault, after_s):
-        yield from range(after_s)
+    def _fault(self, host, fault, delay, side):
+        if side and fault in ("dies", "reboots", "restarts its watcher"):
+            yield from _until_write(host, delay, side)
+        else:
+            yield from range(delay)
         self._tell(f"{host.name} {fault}")
         if fault == "restarts its watcher":
+            host.up = True
             host.boot()
             return
         if fault == "loses a neighbour":
