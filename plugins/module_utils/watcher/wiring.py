@@ -1079,7 +1079,7 @@ class Watcher:
             last_pass=self.last_pass, lock=self.new_lock(), lookout=lookout, new_id=self.new_id,
             operations=self.operations, policies=PolicyReader(self.records, self._outside.compose),
             rollback=self.rollback, sets=self.sets, standings=self.standings,
-            judge=self.judge, shared=shared, supervisor=self.supervisor)
+            judge=self.judge, shared=shared, supervisor=self.supervisor, way_back=way_back)
         self.supervision_api = SupervisionApi(
             host=self.host, members=self.members, reader=self.version_reader,
             rollback=self.rollback, sets=self.sets, standings=self.standings,

@@ -35,6 +35,8 @@ from .condition import (
 _OURS = 'ours'
 # Heartbeats must stay small.
 _MOST_STATES = 100
+# For Compose to replace containers, and for their inspection.
+_CHANGE_S = 600.0
 
 
 class Applications:
@@ -140,7 +142,15 @@ class Applications:
             if each.application not in explained and each.subject not in explained:
                 hint = self._hint(each.application)
                 found.append(replace(each, remedy='%s. %s' % (each.remedy, hint)) if hint else each)
-        return found + list(self._unsettled())
+        return [*found, *self._unsettled(), *self._changing(explained)]
+
+    def _changing(self, explained: set[str]) -> Iterator[Problem]:
+        """The applications that the reconciler leaves alone, and that are not restarted."""
+        view = self._view()
+        for name in sorted(view.rows.keys() & set(view.arriving) - explained):
+            if view.rows[name].change:
+                yield Problem(kinds.VERSION_NOT_RECORDED, 'the containers of %s are being replaced'
+                              % name, 'Deploy it again', application=name, grace_s=_CHANGE_S)
 
     def _unsettled(self) -> Iterator[Problem]:
         """The applications that neither run well nor are a problem yet."""

@@ -35,6 +35,7 @@ from .shared import SharedStandings
 from .standings import Standings
 from .supervisor import Deployed, Supervisor
 from .verdict import READY_S
+from .way_back import WayBack
 
 _STARTED = (STARTING, HEALTHY, UNHEALTHY)
 # Between two looks at a version that has not been good so far.
@@ -48,7 +49,8 @@ class Supervisions:
                  lock: Lock, lookout: Lookout, new_id: Callable[[], str],
                  operations: OperationRunner, policies: PolicyReader, rollback: Rollback,
                  sets: Sets, shared: SharedStandings, standings: Standings,
-                 supervisor: Supervisor) -> None:
+                 supervisor: Supervisor, way_back: WayBack) -> None:
+        self._way_back = way_back
         self._clock = clock
         self._host = host
         self._judge = judge
@@ -95,10 +97,13 @@ class Supervisions:
             name = application_of(workload.name)
             is_busy = name in deploying or self._is_supervised(name) or (
                 self._supervisor.is_restoring(name))
-            if view.statuses.get(workload.name) == OURS and LABEL_PROJECT in workload.labels and (
-                    not is_busy and not view.rows[workload.name].move):
-                # The reconciler reports what Docker refuses.
-                with self._lock, contextlib.suppress(EngineError):
+            # The reconciler reports what Docker refuses, and containers that stay as they are.
+            with self._lock, contextlib.suppress(EngineError):
+                if workload.is_changing and name not in deploying:
+                    self._way_back.tidy_if_abandoned(name)
+                elif view.statuses.get(workload.name) == OURS and (
+                        LABEL_PROJECT in workload.labels and not is_busy) and (
+                            not view.rows[workload.name].move):
                     self._look(name, workload, view.rows[workload.name])
         names = {application_of(row.name) for row in view.rows.values() if row.owner == self._host}
         names.update(deploying, map(application_of, view.arriving),

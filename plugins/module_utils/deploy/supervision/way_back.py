@@ -17,10 +17,11 @@ from ...data.history.recorder import VersionRecorder
 from ...data.history.version_reader import VersionReader
 from ...engine.create_request import labels_of, name_of, shared_with
 from ...engine.interface import Engine, Inspected
+from ...engine.layer import ns_of
 from ...errors import HistoryError, NoSuchImage
 from ...lib.clock import Clock
 from ...model import WorkloadRow
-from ...names import UP, is_compose_successor
+from ...names import UP, is_compose_predecessor, is_compose_successor
 from ...operations.steps import Ending, Progress, Steps
 from ...operations.waiting import Waiting
 from ...replicas.rollback import Rollback
@@ -44,6 +45,8 @@ _ADOPTION_S = 60.0
 _DEPENDENCIES_S = 600.0
 # For Docker to begin the last request of a Compose that has ended.
 _LAST_REQUEST_S = 1.0
+# Apart from stops, Compose replaces a container within seconds.
+_ABANDONED_MS = 300_000
 
 
 class WayBack:
@@ -75,21 +78,30 @@ class WayBack:
     def tidy(self, name: str) -> Steps[None]:
         """Leave one container for each name, if Compose has ended while it replaced one."""
         yield from self._let_docker_finish(name)
-        containers = {name_of(each): each for each in self._lookout.containers(name)}
-        for temporary, each in containers.items():
-            if is_compose_successor(temporary, labels_of(each), each['State']['Status']):
-                final = temporary.partition('_')[2]
-                if final in containers:
-                    self._engine.remove(each['Id'])
-                else:
-                    self._engine.rename(each['Id'], final)
+        self._tidy(self._lookout.containers(name))
+
+    def tidy_if_abandoned(self, name: str) -> None:
+        """The same for plain Compose, whose end nobody reports."""
+        containers = self._lookout.containers(name)
+        since = max(self._stops.booted_at(), self._clock.wall() - _ABANDONED_MS) * 10 ** 6
+        if not any(self._is_leaving(each) or _has_temporary_name(each) and since <= max(
+                ns_of(each['Created']), ns_of(each['State']['FinishedAt'])) for each in containers):
+            self._tidy(containers)
+
+    def _tidy(self, containers: Sequence[Inspected]) -> None:
+        for each in filter(_has_temporary_name, containers):
+            final = name_of(each).partition('_')[2]
+            if final in map(name_of, containers):
+                self._engine.remove(each['Id'])
+            else:
+                self._engine.rename(each['Id'], final)
+
+    def _is_leaving(self, container: Inspected) -> bool:
+        return container['State']['Status'] == 'removing' or self._stops.may_be_stopping(
+            container['Id'], _grace_s(container))
 
     def _let_docker_finish(self, name: str) -> Steps[None]:
         """Docker completes a stop or a removal although its client is gone."""
-        def is_leaving(container: Inspected) -> bool:
-            return container['State']['Status'] == 'removing' or self._stops.may_be_stopping(
-                container['Id'], _grace_s(container))
-
         # Only an event shows a stop that is under way, and events are read before each pass.
         yield from self._waiting.pause(_LAST_REQUEST_S)
         began = self._clock.monotonic()
@@ -97,7 +109,8 @@ class WayBack:
         yield from self._waiting.until(lambda: (self._last_pass.last_run_at or 0.0) >= began, bool,
                                        _ADOPTION_S, 'Docker')
         yield from self._waiting.until(
-            partial(self._lookout.containers, name), lambda found: not any(map(is_leaving, found)),
+            partial(self._lookout.containers, name),
+            lambda found: not any(map(self._is_leaving, found)),
             _ADOPTION_S + max(map(_grace_s, self._lookout.containers(name)), default=0.0),
             'containers to stop')
 
@@ -268,6 +281,12 @@ class WayBack:
         if spec is None or not spec.request['files']:
             return {}
         return self._files.packed_digests(base64.b64decode(spec.request['files']))
+
+
+def _has_temporary_name(container: Inspected) -> bool:
+    name, state = name_of(container), container['State']['Status']
+    return bool(is_compose_successor(name, labels_of(container), state) or (
+        is_compose_predecessor(name, container['Id'], state)))
 
 
 def _grace_s(container: Inspected) -> float:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from simulator.fixtures.deploying import Command
 from simulator.fixtures.exclusive import power_off
-from simulator.fixtures.supervision import BACK, WEB, Shop
+from simulator.fixtures.supervision import BACK, COPIES, WEB, Shop
 
 
 def fail_over(shop):
@@ -55,3 +55,13 @@ def test_the_next_host_goes_back_past_a_version_that_was_never_healthy():
     shop.up("broken:3")
     assert "web:1 runs again" in shop.result().message
     assert shop.engine.inspect(WEB)["Config"]["Image"] == "web:1"
+
+
+def test_a_version_whose_service_has_crashed_and_stays_down_is_not_good():
+    shop = Shop(None, COPIES, has_check=False)
+    shop.engine.remove_running(WEB)
+    ident = shop._create(WEB, "web", "crashing:2", {"ringfleet.restart": "no"})
+    shop.engine.start(ident)
+    shop.fleet.run(150)
+    assert shop.fleet.row("shop").failed == (WEB,)
+    assert shop.host.watcher.timelines.known["shop"].point.health == "never healthy"
