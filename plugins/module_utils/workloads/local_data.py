@@ -195,8 +195,9 @@ class LocalData:
         """Create the empty folders and files into which Data will be copied. Docker creates the volumes."""
         for each in data:
             if each.kind != VOLUME:
-                self.placeholders.remove_file(each.path)
-                self._files.create_empty(each.path, each.kind)
+                path = self._files.real(each.path)
+                self.placeholders.remove_file(path)
+                self._files.create_empty(path, each.kind)
 
     def size(self, data, containers):
         """Bytes that the Data of inspected containers occupies on the disks of this host."""
@@ -221,7 +222,8 @@ class LocalData:
         """Record which data will be put aside, before the containers of a copy are removed."""
         names = {mount['Source']: mount['Name'] for each in containers for mount in each.get('Mounts') or () if mount.get('Type') == 'volume'}
         stays = self._that_stays(data, containers)
-        paths = [each.on_host(containers) for each in data if each.path not in stays]
+        # A symbolic link stays, so that the data returns to the disk that its user chose.
+        paths = [each.on_host(containers) if each.kind == VOLUME else self._files.real(each.path) for each in data if each.path not in stays]
         self.aside.plan(name, ident, {path: self._engine.volume(names[path]) if path in names else None
                                       for path in paths if not self.placeholders.is_at(path, names.get(path, ''))})
         if stays:
