@@ -11,7 +11,7 @@ import zlib
 
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.archive import Content
-from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.databases import SQLITE
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.databases import DISPOSABLE, SERVER_FILES, SQLITE
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.disk import Room
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.source_digest import IGNORED
 from ansible_collections.ringfleet.core.plugins.module_utils.names import ASIDE
@@ -71,6 +71,10 @@ class FakeHostFiles:
 
     def has_database(self, path):
         return any(self.content[each].startswith(SQLITE.decode()) for each in self._below(path))
+
+    def database_in(self, folder):
+        return next((each for each in self._below(folder) if DISPOSABLE.isdisjoint(each[len(folder):].split('/'))
+                     if each.endswith(SERVER_FILES) or self.has_database(each)), '')
 
     def edit(self, path, text):
         """A user writes a file."""

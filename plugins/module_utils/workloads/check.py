@@ -39,7 +39,7 @@ def _examine(workloads, workload, pins, notes):
     mounts, reasons = workloads.mounts(containers), [*workloads.blocking_reasons(workload, containers), *pins]
     try:
         parse(workload.labels)
-        failover = _failover(mounts, choose(workload.labels, ', '.join(mounts.shared)))
+        failover = _failover(mounts, choose(workload.labels, ', '.join(mounts.shared)), workloads.layer_databases(containers))
     except LabelError as exc:
         failover = ''
         reasons.append(str(exc))
@@ -49,8 +49,10 @@ def _examine(workloads, workload, pins, notes):
             'text': '. Note: '.join(['%s: %s' % (workload.name, text), *notes])}
 
 
-def _failover(mounts, choice):
+def _failover(mounts, choice, databases):
     """What happens to a movable workload if its host fails."""
+    if databases and not mounts.data:
+        return 'it waits for that host, because %s' % '; '.join(databases)
     if mounts.data and not choice.mode:
         return 'it waits for that host, which alone has %s. With the label ringfleet.standby=15m, it starts elsewhere with a copy of its data' % (
             ', '.join(str(each) for each in mounts.data))

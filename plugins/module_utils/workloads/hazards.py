@@ -1,22 +1,22 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds the reason why an application must not run twice, even if its label allows that.
-
-Redis and SQLite do not count: they are also what caches and reverse proxies use.
-"""
+"""Finds databases that must not run twice, and those that another host would start empty."""
 
 from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 from ..engine.create_request import labels_of, name_of
 from ..engine.interface import Inspected
-from ..names import LABEL_IMAGE_NAME
+from ..lib.files.databases import SERVER_FILES
+from ..names import LABEL_IMAGE_NAME, LABEL_VOLUMES
+from ..notation import word
+from .data import layer_of
 from .host_files import FOLDER, MISSING, HostFiles
-from .mounts import Mounts
+from .mounts import EMPTY, Mounts
 
 _IMAGES = re.compile(
     r'(^|/)(postgres(ql)?|postgis|pgvector|pgvecto-rs|timescaledb(-ha)?|mariadb|mysql(-server)?'
@@ -24,16 +24,18 @@ _IMAGES = re.compile(
     r'|etcd|influxdb|neo4j)(:[^/]*|@.*)?$')
 # Images that are built from the official ones inherit these. Clients do not set them.
 _VARIABLES = frozenset(('PGDATA', 'MYSQL_MAJOR', 'MONGO_MAJOR'))
-_FILES = ('PG_VERSION', 'ibdata1', 'WiredTiger')
 _MOST_FOLDERS = 50
+_IN_NO_VOLUME = ('container %s has %s in no volume: move it into one, or set the label '
+                 'ringfleet.volumes=empty if it may start empty')
 
 
 def hazard_of(containers: Sequence[Inspected], mounts: Mounts, files: HostFiles) -> str:
-    """The reason, or ''."""
+    """Why an application must not run twice, even if its label allows that, or ''.
+
+    Redis and SQLite do not count: they are also what caches and reverse proxies use.
+    """
     for each in containers:
-        image = labels_of(each).get(LABEL_IMAGE_NAME, each['Config']['Image'])
-        variables = {one.partition('=')[0] for one in each['Config'].get('Env') or ()}
-        if _IMAGES.search(image) or variables & _VARIABLES:
+        if _is_server(each):
             return 'its container %s is a database' % name_of(each)
     for data in mounts.data:
         try:
@@ -44,7 +46,43 @@ def hazard_of(containers: Sequence[Inspected], mounts: Mounts, files: HostFiles)
     return 'it writes to %s' % ', '.join(mounts.shared) if mounts.shared else ''
 
 
+def kept_layers(containers: Iterable[Inspected]) -> dict[str, str]:
+    """{container: the folder of its writable layer} of those that must not start empty."""
+    return {name_of(each): layer_of(each) for each in containers
+            if layer_of(each) and not _may_start_empty(each)}
+
+
+def databases_in(layers: dict[str, str], files: HostFiles) -> tuple[str, ...]:
+    """A reason for each of these ``kept_layers`` that has a database."""
+    found = []
+    for name, layer in layers.items():
+        try:
+            if path := files.database_in(layer):
+                found.append(_IN_NO_VOLUME % (name, 'the database %s' % path[len(layer):]))
+        except OSError as exc:
+            found.append('container %s cannot be checked for a database: %s' % (name, exc))
+    return tuple(found)
+
+
+def unmounted_servers(containers: Iterable[Inspected]) -> tuple[str, ...]:
+    """A reason for each database server that can write only to its own layer."""
+    return tuple(_IN_NO_VOLUME % (name_of(each), 'its database') for each in containers
+                 if _is_server(each) and not _may_start_empty(each)
+                 if not each['HostConfig'].get('Tmpfs')
+                 if not any(mount.get('RW') for mount in each.get('Mounts') or ()))
+
+
+def _may_start_empty(container: Inspected) -> bool:
+    return bool(word(labels_of(container).get(LABEL_VOLUMES, '')) == EMPTY)
+
+
+def _is_server(container: Inspected) -> bool:
+    image = labels_of(container).get(LABEL_IMAGE_NAME, container['Config']['Image'])
+    variables = {one.partition('=')[0] for one in container['Config'].get('Env') or ()}
+    return bool(_IMAGES.search(image) or variables & _VARIABLES)
+
+
 def _has_database(path: str, files: HostFiles) -> bool:
     folders = [path, *files.children(path)[:_MOST_FOLDERS]] if files.kind(path) == FOLDER else []
     return any(files.kind(posixpath.join(folder, name)) != MISSING
-               for folder in folders if files.kind(folder) == FOLDER for name in _FILES)
+               for folder in folders if files.kind(folder) == FOLDER for name in SERVER_FILES)

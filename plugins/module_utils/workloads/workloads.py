@@ -24,7 +24,7 @@ from ..errors import EngineError, NoSuchContainer
 from ..lib.files.record import NameRecord
 from ..lib.notes import Notes
 from ..names import ALIAS, LABEL_IMAGE, LABEL_MOVE, LABEL_PROJECT, UP, is_one_off, is_replica, leftover_name
-from . import layers, networks, pinned, restarts, start_order, unmounted
+from . import hazards, layers, networks, pinned, restarts, start_order, unmounted
 from .configuration import Configuration
 from .data import data_in, loses_layer, mode_of
 from .host_files import MISSING
@@ -128,6 +128,8 @@ class Workloads:
                 reasons.append('its writable layer has %d MiB, which a move would lose' % (size >> 20))
             found.extend('%s: %s' % (name_of(each), reason) if len(containers) > 1 else reason for reason in reasons)
         found.extend('container %s uses its namespaces' % each.name for each in others if each.network_mode.partition(':')[2] in mine)
+        if not is_replica(workload.name):
+            found.extend(self.layer_databases([each for each in containers if loses_layer(each, mode)]))
         found.extend(mounts.reasons)
         found.extend(self.data.blocking_reasons(mounts.data, containers, others))
         project = workload.labels.get(LABEL_PROJECT, '')
@@ -135,6 +137,10 @@ class Workloads:
                      if with_one_offs and project and each.labels.get(LABEL_PROJECT) == project and is_one_off(each.labels) and each.state in UP)
         outsiders = {name: [each.name for each in others if name in each.networks and not is_one_off(each.labels)] for name in networks.names_of(containers)}
         return tuple(found + networks.blocking_reasons(self._networks(containers), project, outsiders, self._host, self.connects_hosts()))
+
+    def layer_databases(self, containers):
+        """A reason for each inspected container with a database that is lost with its writable layer."""
+        return hazards.databases_in(hazards.kept_layers(containers), self._host_files) or hazards.unmounted_servers(containers)
 
     def left_behind(self, containers):
         """Why a move of inspected containers would leave volumes of their project behind."""

@@ -5,10 +5,39 @@
 
 from __future__ import annotations
 
+import os
+from collections import deque
 from collections.abc import Iterable
+from contextlib import suppress
 
 # The first bytes of each database of SQLite (the page "Database File Format" of SQLite).
 SQLITE = b'SQLite format 3\0'
+# PostgreSQL, MySQL or MariaDB, and MongoDB have these in their folders.
+SERVER_FILES = ('PG_VERSION', 'ibdata1', 'WiredTiger')
+# Package managers, browsers and caches keep databases in these folders, and make them again.
+DISPOSABLE = frozenset(('.cache', '.pki', 'cache', 'dnf', 'node_modules', 'rpm', 'tmp', 'yum'))
+_SMALLEST_PAGE = 512
+# Each container is searched every minute.
+_MOST_ENTRIES = 10_000
+
+
+def database_in(folder: str) -> str:
+    """The path of a database file in a writable layer, or ''. Searches the top folders first.
+
+    Follows no links, because their targets are paths inside the container.
+    """
+    folders, left = deque([folder]), _MOST_ENTRIES
+    while folders and left > 0:
+        # The container deletes files meanwhile.
+        with suppress(FileNotFoundError, NotADirectoryError), os.scandir(folders.popleft()) as found:
+            for each in sorted(found, key=lambda entry: entry.name):
+                left -= 1
+                if each.is_dir(follow_symlinks=False) and each.name not in DISPOSABLE:
+                    folders.append(each.path)
+                elif each.is_file(follow_symlinks=False) and (each.name in SERVER_FILES or (
+                        each.stat().st_size % _SMALLEST_PAGE == 0 and has_database([each.path]))):
+                    return each.path
+    return ''
 
 
 def has_database(paths: Iterable[str]) -> bool:

@@ -12,7 +12,7 @@ import stat
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.files import archive
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.data_files import DataFiles
-from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.databases import SQLITE, has_database
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.databases import SQLITE, database_in, has_database
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.moved_note import LONGEST, digest, note
 
 
@@ -79,3 +79,13 @@ def test_a_layer_is_kept_afresh_after_a_crash_and_then_stays_as_it_is(tmp_path):
     (layer / 'rows').unlink()
     assert DataFiles.keep_layer(str(layer), str(kept))
     assert sorted(os.listdir(kept)) == ['link', 'rows']
+
+
+@pytest.mark.parametrize(('path', 'is_found'), [
+    ('app/db', True), ('srv/pg/PG_VERSION', True), ('root/.cache/db', False), ('../db', False)])
+def test_a_database_in_a_writable_layer(tmp_path, path, is_found):
+    layer = tmp_path / 'layer'
+    (layer / path).parent.mkdir(parents=True, exist_ok=True)
+    (layer / path).write_bytes(b'18' if 'PG_' in path else SQLITE.ljust(4096))
+    (layer / 'link').symlink_to(tmp_path)
+    assert database_in(str(layer)) == str(layer / path) * is_found
