@@ -168,7 +168,7 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
         return ident
 
     def _emit(self, action, box, health=''):
-        labels = dict(box['Config']['Labels'], name=box['Name'].lstrip('/'))
+        labels = dict(box['Config']['Labels'], name=box['Name'].lstrip('/'), image=box['Config']['Image'])
         labels.update({'exitCode': str(box['State']['ExitCode'])} if action == 'die' else {})
         box['State'].update({'FinishedAt': time_of(self.clock)} if action == 'die' else {})
         self.queue.append(Event(action, box['Id'], labels['name'], labels, self.clock.wall(), health))

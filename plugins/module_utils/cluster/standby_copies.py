@@ -66,6 +66,8 @@ class StandbyCopy(FromDict):
     may_lack_log: bool = False
     # As WorkloadRow.failed.
     failed: tuple = ()
+    # {Point.ran_with: Point.ran_at} of the one-off containers before which it was the last copy.
+    runs: dict = field(default_factory=dict)
 
     @classmethod
     def from_dict(cls, data):
@@ -181,9 +183,15 @@ class StandbyCopies(FromDict):
 
     def kept(self, why):
         """The same copies, of which the newest become a restore point. :param why: Point.why."""
+        return self._with_newest(lambda each: replace(each, kept_for=each.kept_for or why))
+
+    def kept_for_run(self, marks, at, since):
+        """The same for a one-off container. :param since: earlier runs are forgotten, because a copy of unchanged data is never replaced."""
+        return self._with_newest(lambda each: replace(each, runs={**{one: ran for one, ran in each.runs.items() if ran >= since}, marks: at}))
+
+    def _with_newest(self, change):
         last = max((each.generation for each in self.hosts.values()), default=0)
-        return replace(self, hosts={host: replace(each, kept_for=each.kept_for or why) if each.generation == last else each
-                                    for host, each in self.hosts.items()})
+        return replace(self, hosts={host: change(each) if each.generation == last else each for host, each in self.hosts.items()})
 
     def superseded(self):
         """The same copies after a person has accepted other data."""

@@ -48,6 +48,8 @@ _OF_THE_HOST = re.compile(r'/(s?bin|boot|etc|lib(64)?|usr|var)/(?!www/)|/(root|h
 _VARIABLES = re.compile(r'.*\.env|\.env\..*')
 _FOR_COMPOSE = re.compile(r'.*(\.|/)(env|ya?ml)|.*/\.env\..*')
 _MOST_LINKS = 8
+# Stands for the variables of a container that was removed before it could be inspected.
+ANY_VARIABLE = 'any'
 
 
 @dataclass(frozen=True, order=True)
@@ -108,8 +110,7 @@ def version_of(spec: Spec, packed: Mapping[str, Content], foreign: Collection[st
                 keys.add(path)
             else:
                 parts[Part(FILE, path)] = value
-    services = {each['name']: (each['config'].get('Labels') or {}).get(LABEL_SERVICE, '')
-                for each in spec.request['containers']}
+    services = {each['name']: _service(each['config']) for each in spec.request['containers']}
     return Version(parts, tuple(sorted(mounted)), data, services, declarations, frozenset(keys),
                    frozenset(filter(_STAY_DELETED.search, packed)))
 
@@ -134,6 +135,36 @@ def differences(old: Version, new: Version) -> list[Part]:
     data = (*old.data, *new.data)
     return sorted(part for part in found if part.container not in whole
                   if part.kind not in (FILE, COMPOSE_FILE) or not is_below(part.name, data))
+
+
+def new_inputs(old: Spec, service: str, layers: Iterable[str],
+               variables: Iterable[str]) -> set[str]:
+    """The image and the variables of a container that its service lacks in a version. A service
+    without a container is compared with all others. The result may have secrets.
+    """
+    own = [each for each in old.configs if _service(each) == service] or old.configs
+    return {_image(layers), *variables}.difference(*(
+        (_image(old.images[each['Image']].layers), *(each.get('Env') or ())) for each in own))
+
+
+def marks_of(key: bytes, inputs: Iterable[str]) -> set[str]:
+    """What a point may store of ``new_inputs``. :param key: the fleet's sealing key."""
+    return {each if each == ANY_VARIABLE else str(spec_hash(key, each))[:8] for each in inputs}
+
+
+def brought_by(key: bytes, old: Spec, new: Spec) -> set[str]:
+    """The marks of the images and variables that a deployment has brought."""
+    found = {one for each in new.configs for one in new_inputs(
+        old, _service(each), new.images[each['Image']].layers, each.get('Env') or ())}
+    return marks_of(key, {*found, *(ANY_VARIABLE for each in found if '=' in each)})
+
+
+def _image(layers: Iterable[str]) -> str:
+    return ' '.join(('image', *layers))
+
+
+def _service(config: Mapping[str, Any]) -> str:
+    return str((config.get('Labels') or {}).get(LABEL_SERVICE, ''))
 
 
 def mounted_by(spec: Spec) -> set[str]:

@@ -49,7 +49,7 @@ class DeploymentApi:
 
     @method('compose.before_run')
     def before_run(self, host: str, name: str) -> object:
-        """Begin to keep the present data as a point. Returns the ``id`` of that operation."""
+        """Begin to copy the present data. Returns the ``id`` of that operation."""
         return self._on(host, 'compose.before_run', lambda: self._deployments.before_run(name),
                         name=name)
 

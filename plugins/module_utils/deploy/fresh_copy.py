@@ -6,9 +6,9 @@
 from __future__ import annotations
 
 from ..cluster.last_pass import LastPass
-from ..cluster.standby_copies import copies_of, keep_newest
+from ..cluster.standby_copies import copies_of
 from ..data.history.holds import point_id
-from ..data.history.points import BEFORE_DEPLOYMENT, BEFORE_RUN, RUN_MS
+from ..data.history.points import BEFORE_DEPLOYMENT, RUN_MS
 from ..data.standby.controller import StandbyCopier
 from ..data.standby.pause_gate import PauseGate
 from ..engine.history_label import policy_in_force
@@ -70,7 +70,9 @@ class FreshCopy:
         return note
 
     def before_run(self, name: str) -> Steps[str]:
-        """Keep the data from before the first "compose run" with the next version."""
+        """Copy the data before the first "compose run" with the next version. The copier keeps
+        that copy when it sees the container, as after a plain "docker compose run".
+        """
         row = yield from self._waiting.result(lambda: self._store.read(WorkloadRow, name))
         revision, at = self._runs.get(name, (-1, 0))
         if row is None or revision == row.revision and self._clock.wall() < at + RUN_MS:
@@ -80,10 +82,9 @@ class FreshCopy:
             return ''
         yield Progress('copying its data to the backup hosts')
         obstacle = yield from self._copy(row, False)
-        yield from self._waiting.result(lambda: keep_newest(self._store, name, BEFORE_RUN))
         self._runs[name] = row.revision, self._clock.wall()
         return '%s gets no fresh copy: %s.' % (name, obstacle.rstrip('.')) if obstacle else (
-            'The present data of %s is kept for a rollback, as this may migrate it.' % name)
+            'The present data of %s is copied, as this may migrate it.' % name)
 
     def _take(self, row: WorkloadRow, is_forced: bool, has_history: bool) -> Steps[str]:
         obstacle = yield from self._copy(row, is_forced)

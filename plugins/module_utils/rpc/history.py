@@ -40,7 +40,7 @@ _NOTICED_S, _STORED_S = 30.0, 3600.0
 # The value of "to" for the newest standby copy.
 COPY = 'copy'
 _WHY = {'hourly': 'automatic', 'manual': 'asked for', 'deployment': 'before a deployment',
-        'run': 'before "compose run" with the next version',
+        'run': 'before "compose run" with another image or variables',
         'other-data': 'before its data was replaced', 'restore': 'before a restore',
         'version': 'deployed', 'removal': 'removed', 'last-copy': 'last copy'}
 
@@ -198,9 +198,11 @@ def alternatives(found: Answer) -> list[str]:
                      '%s --to TIME --exact" does that.' % (found['log_end_text'], found['name']))
     if found.get('copy_at'):
         lines.append('A standby copy is newer (%s). "--to copy" takes it.' % ago(found['copy_at']))
-    if found.get('other'):
-        lines.append('Point %s (%s) has other data, which this point never had.' % (
-            found['other']['id'], ago(found['other']['taken_at'])))
+    if other := found.get('other'):
+        is_earlier = other['why'] == 'run' and other['taken_at'] < found['point']['taken_at']
+        lines.append('Point %s (%s) %s' % (other['id'], ago(other['taken_at']), (
+            'is from before a "compose run". If that has migrated the data, choose it with --to.'
+            if is_earlier else 'has other data, which this point never had.')))
     return lines + ['The points on %s are unknown: %s.' % each
                     for each in sorted(found['silent'].items())]
 

@@ -30,7 +30,7 @@ from ...workloads.host_files import FOLDER, MISSING, HostFiles
 from ..standby.received import folder_of
 from ..transfer.ssh import SshTransfer
 from .manifest import described
-from .points import MANUAL, PERIODIC, Point, new_id, streams_text
+from .points import BEFORE_RUN, MANUAL, PERIODIC, Point, new_id, streams_text
 
 _RECORD = 'history-holds'
 # While no point can be stored, each deployment would otherwise keep one more copy.
@@ -106,7 +106,7 @@ class Holds:
 
     def notice(self, name: str, copies: StandbyCopies) -> None:
         """Hold the copy on this host if a person has asked for it, or if it is the last one of its
-        version or its data.
+        version, of its data, or before a one-off container.
         """
         copy = copies.hosts.get(self._host)
         if copy is None:
@@ -115,17 +115,25 @@ class Holds:
             self.take(name, copy, MANUAL)
         if copy.kept_for:
             self.take(name, copy, copy.kept_for)
+        for marks, at in copy.runs.items():
+            point = point_of(name, copy, BEFORE_RUN)
+            self._take(replace(point, id=new_id(point.id, marks, at), ran_with=marks, ran_at=at),
+                       copy)
 
     def take(self, name: str, copy: StandbyCopy, why: str,
              is_due: Callable[[Point], bool] = bool) -> None:
         """Hold a standby copy on this host, unless its point exists or is not wanted."""
-        ident = point_id(name, copy, why)
+        self._take(point_of(name, copy, why), copy, is_due)
+
+    def _take(self, point: Point, copy: StandbyCopy,
+              is_due: Callable[[Point], bool] = bool) -> None:
+        name, ident = point.name, point.id
         if ident in self._skipped or ident in self._record.entries() or not self._is_wanted(ident):
             return
         if copy.is_changed or self.is_off(name, copy):
             return
         folder = folder_of(self._engine, name, copy.slot)
-        point = described(point_of(name, copy, why), self._key, self._spec(name, copy))
+        point = described(point, self._key, self._spec(name, copy))
         if is_due(point):
             row = self._store.read(WorkloadRow, name) or WorkloadRow(name)
             self._add_if_complete(

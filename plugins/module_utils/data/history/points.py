@@ -19,9 +19,9 @@ PERIODIC, MANUAL = 'hourly', 'manual'
 BEFORE_DEPLOYMENT, BEFORE_OTHER_DATA, BEFORE_RESTORE = 'deployment', 'other-data', 'restore'
 # No copy follows it, for example because the data is gone. Or a person has chosen this copy.
 LAST_COPY = 'last-copy'
-# Before "ringfleet compose run" with a version that is not deployed yet.
+# Before "compose run" with an image or variables that are not deployed.
 BEFORE_RUN = 'run'
-# Such a run is the first step of a deployment that follows so soon.
+# Such a run is a step of a deployment that brings them so soon.
 RUN_MS = 3600_000
 # These have none. They record a deployment, and that a person has removed the application.
 VERSION, REMOVAL = 'version', 'removal'
@@ -69,6 +69,9 @@ class Point(FromDict):
     log_keep_s: int = 0
     # The containers that were down after a failure, separated by "+".
     failed: str = ''
+    # Only with BEFORE_RUN: when the run began, and its data.version.marks_of, separated by "+".
+    ran_at: int = 0
+    ran_with: str = ''
 
     # The other fields are from the timeline (timeline.py). Points before 1.12 have none of them.
 

@@ -348,6 +348,9 @@ class HistoryApi:
             found = choice.for_restore(name, points, head, to, now, zone)
         elif head is not None:
             found = choice.for_rollback(points, head, with_data, to, now, zone)
+            if found.runs and found.undone:
+                found = choice.before_first_step(
+                    found, self._present.brought(found.point, found.undone))
         else:
             raise HistoryError('The present version of application %s is unknown' % name,
                                'Choose a point for "ringfleet restore %s --to".' % name)

@@ -8,7 +8,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 from datetime import tzinfo
 
@@ -51,6 +51,10 @@ class Choice:
     passed_over: tuple[Point, ...] = ()
     # The newest point with data that ``point`` does not descend from.
     other: Point | None = None
+    # For a rollback with data: the last step of the deployment that it undoes, and the Choices from
+    # before the one-off containers in the hour before that, oldest first.
+    undone: Point | None = None
+    runs: tuple[Choice, ...] = ()
 
 
 def is_latest(to: str) -> bool:
@@ -197,9 +201,28 @@ def for_rollback(points: Sequence[Point], head: Point, with_data: bool, to: str,
     found = Choice(version, version, end.taken_at if end else 0, run[-1].health, passed_over)
     if not (with_data and run[-1].needs_data):
         return found
-    point, later = _last_data(past, run, end)
-    has_all = point.digest and (point.digest, point.release) == (version.digest, version.release)
-    return replace(found, point=point, version=point if has_all else version, other=later)
+
+    def with_point(point: Point) -> Choice:
+        is_own = point.digest and (point.digest, point.release) == (version.digest, version.release)
+        return replace(found, point=point, version=point if is_own else version)
+
+    data = _data_of(past, run, end)
+    return replace(with_point(data[-1]), undone=following[-1] if following else None, runs=tuple(
+        with_point(each) for each in data if each.why == BEFORE_RUN and end
+        if each.data_since == data[-1].data_since and end.taken_at - each.ran_at < RUN_MS))
+
+
+def before_first_step(found: Choice, brought: Collection[str] | None) -> Choice:
+    """The Choice of a rollback if a pipeline has migrated with "compose run" before it deployed.
+    Another run is only named, because most are jobs.
+
+    :param brought: as data.version.brought_by for the undone deployment; None if that is unknown.
+    """
+    earlier = [each for each in found.runs if each.point.generation != found.point.generation]
+    for each in earlier:
+        if brought is None or any(mark in brought for mark in each.point.ran_with.split('+')):
+            return replace(each, other=found.point)
+    return replace(found, other=earlier[0].point) if earlier else found
 
 
 def _named_run(name: str, runs: Sequence[list[Point]], to: str, now: int,
@@ -236,9 +259,8 @@ def _last_healthy(name: str, runs: Sequence[list[Point]],
     raise HistoryError('No former version of application %s is known' % name, _SEE % name)
 
 
-def _last_data(past: Sequence[Point], run: Sequence[Point],
-               end: Point | None) -> tuple[Point, Point | None]:
-    """The last point with the data of a deployment, and Choice.other.
+def _data_of(past: Sequence[Point], run: Sequence[Point], end: Point | None) -> list[Point]:
+    """The points with the data of a deployment, oldest first.
 
     :param end: the first step of the next one.
     """
@@ -267,8 +289,4 @@ def _last_data(past: Sequence[Point], run: Sequence[Point],
             'Roll back without its data, or go further back: ringfleet restore %s --to %s' % (
                 last.name, earlier[-1].id) if earlier else
             'Roll back without its data. The label ringfleet.standby keeps it.')
-    # A pipeline migrates with "compose run" before it deploys.
-    ran = [each for each in found if each.why == BEFORE_RUN and end
-           if each.data_since == found[-1].data_since and end.taken_at - each.taken_at < RUN_MS]
-    is_later = bool(ran) and ran[0].generation != found[-1].generation
-    return (ran[0], found[-1]) if is_later else (found[-1], None)
+    return found

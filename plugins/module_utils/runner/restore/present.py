@@ -21,6 +21,7 @@ from ...data.history.timelines import Timelines
 from ...data.history.version_reader import VersionReader, changes
 from ...data.ledger import Ledger
 from ...data.verdict import Kind
+from ...data.version import brought_by
 from ...engine.history_label import policy_in_force
 from ...errors import NoSuchContainer
 from ...lib.clock import Clock
@@ -163,6 +164,12 @@ class Present:
         if spec is None or not policy_in_force(spec.labels):
             return None
         return described(point_of(name, copy, why), self._key, spec)
+
+    def brought(self, former: Point, point: Point) -> set[str] | None:
+        """As data.version.brought_by; None if the ring has lost a specification."""
+        old, new = (kept_if_any(self._store, self._key, point.name, each.spec_hash)
+                    for each in (former, point))
+        return brought_by(self._key, old, new) if old and new else None
 
     def changes_to(self, point: Point, head: Point | None) -> str:
         """What differs between the present version and that of a point, as far as it is known."""
