@@ -72,11 +72,11 @@ def is_here(engine, name, image_id, layers):
     return bool(ref)
 
 
-def for_creation(engine, name, image, application, arriving=(), keeps_tag=False):
+def for_creation(engine, name, image, application, arriving=(), keeps_tag=False, needs_tag=False):
     """The name under which to create the containers of an application: ``name``, or an alias if that must keep its meaning on this host.
 
     :param image: ImageIdentity. :param arriving: applications whose containers are about to be created with this name.
-    :param keeps_tag: the name stays with the image that has it.
+    :param keeps_tag: the name stays with the image that has it. :param needs_tag: an unused image gives up the name even if it is newer.
     :raises NoSuchImage: the engine does not have it.
     """
     ref = ref_of(engine, name, image.id, image.layers)
@@ -85,7 +85,7 @@ def for_creation(engine, name, image, application, arriving=(), keeps_tag=False)
     if ref == name:
         return name
     alias = alias_of(name, image.layers)
-    chosen = name if _is_tag(name) and not keeps_tag and _may_take(engine, name, ref, application, arriving) else alias
+    chosen = name if _is_tag(name) and not keeps_tag and _may_take(engine, name, ref, application, arriving, needs_tag) else alias
     if chosen != ref:
         engine.tag(ref, chosen)
     if ref == alias != chosen:
@@ -93,20 +93,31 @@ def for_creation(engine, name, image, application, arriving=(), keeps_tag=False)
     return chosen
 
 
-def _may_take(engine, name, ref, application, arriving):
+def _may_take(engine, name, ref, application, arriving, needs_tag):
     """Whether an application may give a name to the image ``ref``: no other one uses the name, and an unused image is not replaced by an older one."""
     if is_free(engine, name):
         return True
-    users = set(arriving) - {application}
+    users = set(arriving) - {application} | users_of(engine, name)
+    if users:
+        return users == {application_of(application)}
+    return needs_tag or (engine.image(name).get('Created') or '') <= (engine.image(ref).get('Created') or '')
+
+
+def users_of(engine, name):
+    """The applications whose containers were created from an image of this name."""
+    users = set()
     for each in engine.containers():
         # Docker lists the id if the name has been given to another image since.
         if full_name(each.image) == full_name(name) or each.image.startswith(('sha256:', ALIAS + ':')):
             with contextlib.suppress(NoSuchContainer):
                 if full_name(image_name(engine.inspect(each.id))) == full_name(name):
                     users.add(workload_of(container_of(each.name, each.id), each.labels))
-    if users:
-        return users == {application_of(application)}
-    return (engine.image(name).get('Created') or '') <= (engine.image(ref).get('Created') or '')
+    return users
+
+
+def names_no_version(name):
+    """Whether a name may mean any version of a program, as "postgres" and "postgres:alpine" do."""
+    return _is_tag(name) and not re.match(r'(v|pg)?\d', savable(name, name).rpartition(':')[2])
 
 
 def full_name(name):

@@ -16,22 +16,23 @@ from ..engine.compose_label import manifest_digest, uses_manifest
 from ..engine.create_request import differences, labels_of, name_of, request_of, shared_with, unsupported_options, with_ids, with_image
 from ..engine.devices.names import in_words
 from ..engine.devices.shared import missing, needed
-from ..engine.images import for_creation, full_name, identity_of, is_free
+from ..engine.images import for_creation, full_name, identity_of, is_free, names_no_version, users_of
 from ..engine.interface import architecture_of
 from ..engine.layer import copied_in, paths_of
 from ..engine.used_images import UsedImages
 from ..errors import EngineError, NoSuchContainer
 from ..lib.files.record import NameRecord
 from ..lib.notes import Notes
-from ..names import ALIAS, LABEL_IMAGE, LABEL_MOVE, LABEL_PROJECT, UP, is_one_off, is_replica, leftover_name
+from ..names import ALIAS, LABEL_IMAGE, LABEL_MOVE, LABEL_PROJECT, UP, application_of, is_one_off, is_replica, leftover_name
 from . import hazards, layers, networks, pinned, restarts, start_order, unmounted
 from .configuration import Configuration
 from .data import data_in, loses_layer, mode_of
+from .file_versions import is_below
 from .host_files import MISSING
 from .host_names import with_host_name
 from .listing import Listing
 from .local_data import LocalData
-from .mounts import ANONYMOUS, other_volumes
+from .mounts import ANONYMOUS, mount_sources, other_volumes
 
 _ONE_OFF = 'one-off container %s is running: wait for its end'
 NO_RESTART = {'Name': 'no', 'MaximumRetryCount': 0}
@@ -52,6 +53,14 @@ def stop_timeout_s(inspected):
 def _restarts(policy):
     """Whether Docker restarts containers with this policy."""
     return policy.get('Name') not in ('', 'no', None)
+
+
+def _needed_tags(request):
+    """The names of images that must keep their meaning on a new host. Otherwise Compose could start any other version on the data."""
+    data = [each for each in data_in(request) if not each.read_only]
+    places = [each.volume or each.path for each in data if each.volume or not each.container]
+    return {each['config']['Image'] for each in request['containers'] if names_no_version(each['config']['Image'])
+            if any(one.container == each['name'] for one in data) or any(is_below(source, places) for source in mount_sources([each['config']]))}
 
 
 class Workloads:
@@ -228,6 +237,13 @@ class Workloads:
         return found + ['%s on %s has other content: %d file%s%s' % (path, self._host, count, ' differs' if count == 1 else 's differ', renewed.get(path, ''))
                         for path, count in sorted(differ.items())]
 
+    def taken_tags(self, request, images):
+        """Why the data of a workload could get another version here. :param images: {name: ImageIdentity as a dictionary}."""
+        for name in sorted(_needed_tags(request).intersection(images)):
+            is_other = not is_free(self._engine, name) and identity_of(self._engine.image(name)).layers != tuple(images[name]['layers'])
+            if is_other and (users := users_of(self._engine, name) - {application_of(request['name'])}):
+                yield '%s is another image on %s, where %s uses it: use a tag with a version' % (name, self._host, ', '.join(sorted(users)))
+
     # -- changes ----------------------------------------------------------------------------------------------------
 
     def create(self, request, move, images=None, host_names=None, staying=None):
@@ -243,7 +259,7 @@ class Workloads:
             with self._image_lock if images else contextlib.nullcontext():
                 others = self._arriving.all()
                 refs = {name: for_creation(self._engine, name, image, request['name'], [each[1] for each, names in others.items() if full_name(name) in names],
-                                           KEEPS_TAGS in request)
+                                           KEEPS_TAGS in request, name in _needed_tags(request))
                         for name, image in images.items()}
                 self._arriving.put(key, set(map(full_name, images)))
             return self._create(request, move, images, refs, host_names or {}, staying or {})

@@ -101,7 +101,8 @@ class Admission:
         found.extend('port %s on %s belongs to %s, which is stopped: publish another port' % (port, self._host, user)
                      for port, user in sorted(_clashes(plan.ports, self._mesh.kept_from(plan.name))))
         # In a failover, the application is down and has nothing to lose.
-        found.extend(self._shared_networks.cut_off(plan.name, plan.source) if plan.mode != FAILOVER else ())
+        if plan.mode != FAILOVER:
+            found.extend((*self._shared_networks.cut_off(plan.name, plan.source), *self.workloads.taken_tags(request, plan.images)))
         found.extend('%s has no address %s, on which a port is published: publish it on all addresses' % (self._host, address)
                      for address in sorted({port.rpartition(':')[0] for port in plan.ports}) if not self._mesh.has_address(address))
         missing = self.missing_images(plan) if missing is None else missing

@@ -99,3 +99,35 @@ def test_a_name_that_was_taken_during_the_transfer_stays():
     fleet["h1"].transfer.send = lambda *arguments: (there.add_image(NEW), send(*arguments))[1]
     command(fleet["h1"], "move", "app", "h2")
     assert_unchanged(fleet, OLD, NEW)
+
+
+def fleet_with_database(name, is_used):
+    """The newer image has the name on the other hosts."""
+    fleet, labels = Fleet(), {"ringfleet.managed": "true"}
+    for host in fleet.hosts.values():
+        host.settings = {"prefetch_s": 60}
+        host.boot()
+        host.engine.add_image(dict(OLD if host is fleet["h1"] else NEW, RepoTags=[name]))
+    fleet["h1"].host_files.write("/var/lib/docker/volumes/rows/_data/rows", "row 1")
+    fleet["h1"].engine.run("app", name, labels, Binds=["rows:/data"])
+    if is_used:
+        fleet["h2"].engine.run("other", name, labels)
+    fleet.run(15)
+    return fleet
+
+
+def test_data_does_not_move_to_a_host_where_its_tag_must_mean_another_version():
+    fleet = fleet_with_database(NAME, is_used=True)
+    assert f"{NAME} is another image on h2, where other uses it" in command(fleet["h1"], "move", "app", "h2")[1]
+    assert (fleet.row("app").owner, fleet["h2"].engine.image(NAME)["Id"]) == ("h1", NEW["Id"])
+
+
+def test_data_takes_its_tag_from_a_newer_image_that_nothing_uses():
+    fleet = fleet_with_database(NAME, is_used=False)
+    assert command(fleet["h1"], "move", "app", "h2")[0] == 0
+    assert fleet["h2"].engine.image(NAME)["Id"] == OLD["Id"]
+
+
+def test_data_moves_beside_another_build_of_its_version():
+    fleet = fleet_with_database("notes:16-alpine", is_used=True)
+    assert command(fleet["h1"], "move", "app", "h2")[0] == 0
