@@ -22,6 +22,12 @@ class KnownStops(Protocol):
     def is_stopping(self, name: str) -> bool:
         """Whether a person may have stopped a container, and no row has that."""
 
+    def is_being_stopped(self, ident: str) -> bool:
+        """Whether somebody else than the fleet has told a container to end, and it still runs."""
+
+    def is_announced(self, ident: str) -> bool:
+        """Whether the fleet has begun to stop a container since its last start."""
+
     def has_just_ended(self, container: Inspected) -> bool:
         """Whether Docker's events may still tell who ended a container."""
 

@@ -20,6 +20,7 @@ from ..data.ledger import Ledger
 from ..engine.create_request import name_of
 from ..engine.interface import Engine, Inspected
 from ..engine.layer import NEVER
+from ..engine.restart_policy import in_docker
 from ..errors import EngineError, EngineUnavailable, NoSuchContainer
 from ..lib.outcome import GO, Outcome, Step, refuse, wait_for
 from ..lib.workers import ForEach
@@ -107,9 +108,16 @@ class Starter:
         """Give the containers of a new copy their restart policies, by name. Docker restarts only
         those that end after that, so start the others.
         """
+        # Docker has decided about their ends, of which the events may not have arrived yet.
+        decided = {each['Id'] for each in self._workloads.inspect(instance)
+                   if in_docker(each['HostConfig']) and self._stops.has_just_ended(each)}
+
         def has_ended(container: Inspected) -> bool:
             policy, state = policies.get(name_of(container)), container['State']
             if policy is None or state['Status'] != 'exited':
+                return False
+            if container['Id'] in decided or self._stops.is_signalled(container['Id']):
+                # Docker would not restart it after "docker stop" either.
                 return False
             return bool(state['ExitCode'] or policy['Name'] != 'on-failure')
 

@@ -31,6 +31,8 @@ _RECORD = 'runs'
 SETTLED_S = 10.0
 # A signal may begin a stop, which takes up to this long. The event "stop" follows "die" at once.
 _STOP_FOLLOWS_S = {'kill': 30.0, 'die': 1.0}
+# Databases may take this much longer.
+_SLOW_STOP_S = 90.0
 # If Docker goes away so soon after it stopped a container, it did that for its own shutdown.
 _DOCKERS_OWN_S = 60.0
 # A shutdown stops all containers within this time, and a deployment starts them.
@@ -302,6 +304,16 @@ class Stops:
         """
         run = self._runs.get(ident, _Run())
         return self._clock.boottime() < run.stopping_until + (grace_s if run.has_stop_signal else 0)
+
+    def is_being_stopped(self, ident: str) -> bool:
+        """Whether somebody else than the fleet has told a container to end, and it still runs."""
+        run = self._runs.get(ident, _Run())
+        is_told = run.is_signalled and run.has_stop_signal and run.ended_at is None
+        return is_told and self.may_be_stopping(ident, _SLOW_STOP_S)
+
+    def is_announced(self, ident: str) -> bool:
+        """Whether the fleet has begun to stop a container since its last start."""
+        return ident in self._own
 
     def started_at(self, ident: str) -> float | None:
         """When this watcher saw a container start, in seconds since the boot."""

@@ -105,8 +105,10 @@ class MigrationController:
         """Take note of an engine's event."""
         for ident in self._source.last_copies.note_start() if event.action == 'start' else ():
             self._checked.drop(ident)
-        for ident in self._open if event.action == 'stop' and self._stops.is_stopping(event.name) else ():
-            self._checked.drop(ident)
+        if event.action == 'start' or self._stops.is_stopping(event.name) or self._stops.is_being_stopped(event.id):
+            # The target must not commit before the source has seen what a person did.
+            for ident in (ident for ident, plan in self._plans.all().items() if event.id in plan.containers.values()):
+                self._checked.drop(ident)
         if event.action == 'start' and LABEL_MOVE not in event.labels and self._target.arriving.is_waiting():
             self._jobs.start('start of ' + event.id, lambda: self._target.arriving.started(event.labels))
 

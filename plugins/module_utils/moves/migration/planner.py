@@ -133,7 +133,8 @@ class Planner:
                                                           'Recreate it there under the same name.') from exc
         if workload.name != name:
             raise MoveRefused('Application %s is called %s now' % (name, workload.name), 'Request the move again.')
-        is_unsettled = any(self._stops.has_just_ended(each) or self._stops.is_stopping(name_of(each)) for each in containers)
+        is_unsettled = any(self._stops.has_just_ended(each) or self._stops.is_stopping(name_of(each)) or self._stops.is_being_stopped(each['Id'])
+                           for each in containers)
         if may_wait and (is_unsettled or unrecorded_ends(self._stops, self._workloads, row, containers)):
             # Only the owner can record a stop, and not during a move.
             raise NotAdopted('A container of %s has just been stopped' % name)

@@ -129,6 +129,7 @@ class Source:
         row = self._store.recent_workload(plan)
         self._mesh.update(row)
         copy = self._watch.copy(plan.instance, plan)
+        self.changes.resume(plan, move, plan.id in self.stops.moves)
         overdue = self._overdue(plan, move, copy)
         if not state_machine.claimed(plan, row) or state_machine.committed(plan, row):
             self.turns.end(move.id)
