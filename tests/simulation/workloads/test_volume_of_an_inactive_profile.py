@@ -43,3 +43,18 @@ def test_the_volume_goes_with_its_project(monkeypatch, has_container, words):
     assert code == 0 or not has_container, out.getvalue()
     invoices = place.host_files.content.get(INVOICES)
     assert invoices == "ten years of invoices", (code, out.getvalue())
+
+
+def test_status_is_not_well_while_a_failover_would_lack_the_volume():
+    fleet = ledger.fleet_with_shop()
+    host = fleet["h1"]
+    host.host_files.edit(f"{FOLDER}/compose.yaml", "services:\n  db: {}\n  archive: {profiles: [tools], volumes: [archive:/archive]}\n")
+    host.engine.create_volume({"Name": VOLUME, "Driver": "local", "DriverOpts": {}, "Labels": {f"{COMPOSE}project": "shop", f"{COMPOSE}volume": "archive"}})
+
+    def is_reported():
+        return any(VOLUME in each["text"] and each["severity"] == "warning" for each in fleet["h2"].call("fleet.status")["problem_details"])
+
+    host.host_files.write(INVOICES, "ten years of invoices")
+    fleet.run_until(is_reported, 330)
+    up(host, {"archive": ("db:1", "", {"Binds": BINDS})})
+    fleet.run_until(lambda: not is_reported(), 30)

@@ -8,7 +8,7 @@ Most of the data is copied while a workload runs. For the rest its containers ar
 from __future__ import annotations
 
 import math
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 from logging import Logger
 
@@ -23,7 +23,7 @@ from ...cluster.workload_status import OURS
 from ...engine.images import identity_of
 from ...engine.interface import Engine
 from ...engine.labels import STRETCHED_S, standby_max_age_s, standby_s
-from ...errors import EngineError, MoveRefused, NoSuchContainer, NoSuchImage, RingfleetError, StoreError, TransferTimeout
+from ...errors import EngineError, MoveRefused, NoSuchContainer, NoSuchImage, NoSuchVolume, RingfleetError, StoreError, TransferTimeout
 from ...lib.clock import STEP_MS, Clock, offset_ms
 from ...lib.files.record import Record
 from ...lib.notes import Notes
@@ -186,6 +186,8 @@ class StandbyCopier:
         self._refreshes, self.took_s = Notes(), Notes()
         # {workload: monotonic second since which no host can take its copies}
         self._alone = {}
+        # {(workload, the ids of its containers): why its failovers and points would lack volumes}
+        self._left_out = {}
         # {(workload, backup): monotonic second before which its stream gets no further copy}
         self._for_stream = Notes()
         # {id of a one-off container whose point is not decided yet: the Event of its creation}, and {the same: what ``_used_by`` has returned}
@@ -272,10 +274,12 @@ class StandbyCopier:
         return ''
 
     def unprotected(self):
-        """A Problem for each workload that has had no backup host for a while."""
+        """A Problem for each workload that has had no backup host for a while, or has a volume that no copy includes."""
         now = self._clock.monotonic()
-        return [Problem(kinds.NO_BACKUP_HOST, 'application %s gets no copies and no restore points: %s' % (name, _NO_BACKUP), application=name)
-                for name, since in self._alone.items() if now - since >= _ALONE_S]
+        found = [Problem(kinds.NO_BACKUP_HOST, 'application %s gets no copies and no restore points: %s' % (name, _NO_BACKUP), application=name)
+                 for name, since in self._alone.items() if now - since >= _ALONE_S]
+        return found + [Problem(kinds.VOLUME_LEFT_OUT, 'failovers and restore points of %s are incomplete: %s' % (each.name, why), application=each.name)
+                        for each in self._last_pass.view.managed if (why := self._left_out.get(_with_containers(each)))]
 
     def flushed_before(self, name, taken_at):
         """The wall-clock millisecond of the flush before a copy. A file with an older time has not changed since that copy."""
@@ -690,6 +694,22 @@ class StandbyCopier:
             if workload.name in known and view.statuses.get(workload.name) == OURS and is_clear and not standby_s(workload.labels):
                 change_copies(self._store, workload.name, lambda _copies: StandbyCopies())
         self.changed.check(known)
+        self._find_left_out(view)
+
+    def _find_left_out(self, view):
+        """A one-off container may fill a volume at any time, and leaves no trace in the specification."""
+        found = {}
+        for each in view.managed:
+            project = each.labels.get(LABEL_PROJECT)
+            if project == each.name and view.statuses.get(each.name) == OURS and self._engine.volume_names(LABEL_PROJECT, project):
+                # A person has removed it just now.
+                with suppress(NoSuchContainer, NoSuchVolume):
+                    found[_with_containers(each)] = '; '.join(self._workloads.left_behind(self._workloads.inspect(each.id)))
+        self._left_out = found
+
+
+def _with_containers(workload):
+    return workload.name, frozenset(each.id for each in workload.containers)
 
 
 def stretched_s(period_s, pause_ms):
