@@ -38,7 +38,7 @@ from .compose_project import COMPOSE, Project, missing, project_of
 from .compose_replicas import AllReplicas, concerns_all
 from .compose_words import Words, split
 from .data import confirm
-from .deploy import changes
+from .deploy import changes, images
 from .deploy.arguments import COPY_OPTIONS, parse
 from .deploy.command import DeployCommand, is_deployment
 from .deploy.docker import Docker
@@ -91,9 +91,11 @@ def _become(
     client: Client, arguments: Namespace, project: Project, place: dict[str, Any], lock: _Lock
 ) -> NoReturn:
     """Become Docker Compose for the project on a host. :param place: answer of compose.place."""
-    words, sent = split(arguments.words), {}
+    words, environment = split(arguments.words), _environment(_connect(client, place, lock))
+    contexts = images.contexts(Docker(words, project.folder, environment), project.config, words)
     if place['row'] is not None:
-        sent = _prepare(client, words, project, place, arguments.progress)
+        _check_end(words, project, place, arguments.progress)
+    sent = _send(client, words, project, place, contexts)
     if arguments.output == 'json':
         # For the module "compose". The standard output belongs to Compose.
         is_edited = place.get('replicas') and place['row'] is None and words.deploys and (
@@ -102,7 +104,6 @@ def _become(
         arguments.say(json.dumps({'name': project.name, 'host': place['host'], 'files': files}))
     else:
         _report(sent, place['host'], project.folder, words.is_dry_run, arguments.say)
-    environment = _environment(_connect(client, place, lock))
     if words.command in ('up', 'restart'):
         _deploy(client, arguments, project, place, environment, lock.by)
     if words.command == 'exec' and place.get('is_exclusive') and place.get('is_watched'):
@@ -255,16 +256,9 @@ def _place(
         time.sleep(_POLL_S)
 
 
-def _prepare(
-    client: Client,
-    words: Words,
-    project: Project,
-    place: dict[str, Any],
-    progress: ProgressDisplay,
-) -> dict[str, list[str]]:
-    """What Compose cannot do for a project on another host: prevent mistakes, and bring the
-    configuration files. Returns the answer of the method compose.send, or {}.
-    """
+def _check_end(words: Words, project: Project, place: dict[str, Any],
+               progress: ProgressDisplay) -> None:
+    """Prevent mistakes with commands that end a project on another host."""
     host = place['host']
     if words.ends and place['has_copy']:
         raise StateRefused(
@@ -276,19 +270,23 @@ def _prepare(
         progress.say('This deletes the volumes of %s on %s.' % (project.name, host))
         if sys.stdin.isatty():
             confirm('Go on?', progress)
-    if not words.deploys or not project.folder:
-        return {}
-    sent: dict[str, list[str]] = Client(client.path, _SEND_S).call(
-        'compose.send',
-        name=project.name,
-        host=host,
-        folder=project.folder,
-        named=list(project.files),
-        used=list(project.mounted),
-        check=words.is_dry_run,
-        overwrites=os.environ.get('RINGFLEET_OVERWRITE') == '1',
-    )
-    return sent
+
+
+def _send(client: Client, words: Words, project: Project, place: dict[str, Any],
+          contexts: list[str]) -> dict[str, list[str]]:
+    """Refuse older inputs, and bring the files to the project's host. Returns the answer of the
+    method compose.send, or {}. :param contexts: as images.contexts.
+    """
+    def call(method: str) -> dict[str, list[str]]:
+        return dict(Client(client.path, _SEND_S).call(
+            method, name=project.name, host=place['host'], folder=project.folder,
+            named=list(project.files), used=list(project.mounted), contexts=contexts,
+            check=words.is_dry_run, overwrites=os.environ.get('RINGFLEET_OVERWRITE') == '1'))
+
+    if contexts and project.folder:
+        call('compose.build')
+    is_sent = words.deploys and project.folder and place['row'] is not None
+    return call('compose.send') if is_sent else {}
 
 
 def _report(

@@ -30,8 +30,9 @@ from ..lib.files.record import Record
 from ..names import COMPOSE_FILES, LABEL_PROJECT, workload_of
 from ..store.encryption import canonical
 from .data import VOLUME, data_in
-from .file_versions import PERSONAL, hidden, is_below, is_settings, overlaps
+from .file_versions import PERSONAL, hidden, is_below, is_settings
 from .host_files import FILE, FOLDER, MISSING
+from .local_data import overlap
 from .mounts import (
     WIDE,
     Mounts,
@@ -159,7 +160,7 @@ class Configuration:
         kept = (*self._spared(request), *self._used_by_others(configs)) if found else ()
         # The archive may have a link where this host has a folder with data.
         return [path for path in found if self._files.kind(path) != FOLDER
-                if not any(overlaps(self._located(path), self._located(each)) for each in kept)]
+                if not any(overlap(self._located(path), self._located(each)) for each in kept)]
 
     def _located(self, path: str) -> str:
         """A path without links in the folders above it."""
@@ -267,7 +268,7 @@ class Configuration:
         files = self._files
         paths = [each.path for each in mounts.data if each.read_only and each.kind != VOLUME
                  if is_below(each.path, (folder,)) and not is_wide(folder)
-                 if not any(overlaps(each.path, other) for other in self._written.by_containers())]
+                 if not any(overlap(each.path, other) for other in self._written.by_containers())]
         for path in paths:
             at_ns, digest = self._digests.get(path, (0, ''))
             if not at_ns or digest and files.changed_since(files.real(path), at_ns):

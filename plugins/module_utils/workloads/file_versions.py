@@ -23,11 +23,6 @@ def is_below(path: str, folders: Iterable[str]) -> bool:
     return any((path + '/').startswith(folder + '/') for folder in folders)
 
 
-def overlaps(path: str, other: str) -> bool:
-    """Whether one of two paths has the other."""
-    return is_below(path, (other,)) or is_below(other, (path,))
-
-
 def is_settings(path: str) -> bool:
     """Whether a file has the variables of a project."""
     return posixpath.basename(path) == '.env'

@@ -5,10 +5,12 @@
 
 from __future__ import annotations
 
+import os
 import re
 import time
 from collections.abc import Collection
 
+from ..compose_words import Words
 from .arguments import Arguments
 from .docker import Config, Docker
 
@@ -58,6 +60,29 @@ def provide(docker: Docker, config: Config, arguments: Arguments) -> list[str]:
         return arguments.only('--pull')
     # "missing" still brings the images of hooks, but would overrule "never".
     return ['--no-build', '--pull=never' if _missing(docker, config, missing) else '--pull=missing']
+
+
+def contexts(docker: Docker, config: Config, words: Words) -> list[str]:
+    """The files and folders from which a project's images are built; [] if a command builds none.
+
+    They are those of all services, so that each build of a project describes the same source.
+    """
+    services = {name: each for name, each in config.get('services', {}).items() if 'build' in each}
+    options = {each.partition('=true')[0] for each in words.arguments}
+    if words.command not in ('build', 'create', 'run', 'up', 'watch') or '--no-build' in options:
+        return []
+    active = [name for name, each in services.items() if not each.get('profiles')]
+    is_asked = words.command in ('build', 'watch') or '--build' in options or any(
+        services[name].get('pull_policy') == 'build' for name in active)
+    if not (is_asked or _missing(docker, config, active)):
+        return []
+    # The others are addresses of repositories, or images. Compose writes a dollar sign twice.
+    found = {os.path.normpath(path.replace('$$', '$'))
+             for build in (each['build'] for each in services.values())
+             for path in (build['context'], *build.get('additional_contexts', {}).values(),
+                          os.path.join(build['context'], build.get('dockerfile', '')))
+             if os.path.isabs(path)}
+    return sorted(found)
 
 
 def _is_due(docker: Docker, image: str, policy: str) -> bool:

@@ -23,13 +23,17 @@ from ...replicas.controller import Replicas
 from ...rpc.registry import method
 from ...settings import Settings
 from ...store.interface import Store
+from ...store.retry import tried
+from ...store.values import change_value, value_at
 from ...workloads.host_files import HostFiles
 from ...workloads.workloads import Workloads
-from .files import ProjectFiles, check_open
+from .files import INSIST, ProjectFiles, check_open
 from .renewed import RenewedFiles
+from .sources import Sources
 
 _UNIX = 'unix://'
 _CONNECT_S = 10.0
+_SOURCES = 'sources of '
 
 
 class ComposeApi:
@@ -164,6 +168,7 @@ class ComposeApi:
         used: list,  # type: ignore[type-arg]
         check: bool = False,
         overwrites: bool = False,
+        contexts: list = (),  # type: ignore[type-arg,assignment]
     ) -> dict[str, Any]:
         """Bring the files of a project to its host. Arguments, result and errors as for
         ProjectFiles.send.
@@ -172,9 +177,37 @@ class ComposeApi:
         # People go back from an update that has stopped by deploying the former files.
         sent = self._files.send(self._lookups.hosts_of(host)[0], name, folder, named, used, check,
                                 may_undo=found.proven not in ('', found.version),
-                                has_replicas=bool(found.replicas), overwrites=overwrites)
+                                has_replicas=bool(found.replicas), overwrites=overwrites,
+                                contexts=contexts)
         renewed = self._renewed.send_to(self._store.read(WorkloadRow, name), check)
         return {**sent, 'write': (*sent['write'], *renewed)}
+
+    @method('compose.build')
+    def build(self, name: str, host: str, folder: str, named: list,  # type: ignore[type-arg]
+              used: list, contexts: list,  # type: ignore[type-arg]
+              check: bool = False, overwrites: bool = False) -> dict[str, Any]:
+        """Note that this host builds the images of a project. Arguments as for ``send``.
+
+        The files are not enough to go by, because a large folder is neither sent nor replaced.
+
+        :raises FilesError: the source on this host is older.
+        """
+        if host != self._host:
+            self.send(name, host, folder, named, used, True, overwrites, contexts)
+        here, there, is_left_over = self._files.sources(
+            self._lookups.hosts_of(host)[0], name, contexts)
+        known = value_at(self._store, _SOURCES + name, Sources)
+        is_checked = here and not overwrites and self._store.read(WorkloadRow, name) is not None
+        if is_checked and known.is_older(self._host, here, there, is_left_over):
+            raise FilesError(
+                'This host has an older source of %s than %s' % (
+                    name, known.host if here in known.digests else host),
+                'A build would undo the changes. Update %s here, or run the command there. %s' % (
+                    ', '.join(contexts), INSIST))
+        if here and not check:
+            tried(lambda: change_value(self._store, _SOURCES + name, Sources,
+                                       lambda found: found.built(self._host, here, there)))
+        return {}
 
     @method('compose.key')
     def key(self) -> str:

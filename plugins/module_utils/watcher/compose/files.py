@@ -14,25 +14,29 @@ from dataclasses import asdict, replace
 from fnmatch import fnmatchcase
 from typing import Any
 
+from ...data.sender import LARGEST_PROJECT
 from ...data.transfer.ssh import SshTransfer
 from ...errors import FilesError, NoSuchContainer, NotPermitted
 from ...lib.compose_file import parse
+from ...lib.files.source_digest import IGNORED
 from ...model import HostRow
 from ...names import application_of, check_workload_name
 from ...rpc.registry import method
 from ...settings import Settings
 from ...workloads.data import VOLUME
-from ...workloads.file_versions import is_below
+from ...workloads.file_versions import is_below, is_settings
 from ...workloads.host_files import FOLDER, LARGE, LIMIT, HostFiles
+from ...workloads.local_data import overlap
 from ...workloads.mounts import is_wide, project_files, without
 from ...workloads.workloads import Workloads
 from .merge import Merged, merge
+from .sources import is_ignored
 
 _FOLDER = 'com.docker.compose.project.working_dir'
 _FILES = 'com.docker.compose.project.config_files'
 # Largest size of a mounted folder, in bytes. All of it is read at each deployment.
 _LARGEST = 100 << 20
-_INSIST = 'With RINGFLEET_OVERWRITE=1, it deploys the files of this host all the same.'
+INSIST = 'With RINGFLEET_OVERWRITE=1, it deploys the files of this host all the same.'
 
 
 class ProjectFiles:
@@ -53,7 +57,7 @@ class ProjectFiles:
 
     def send(self, row: HostRow, name: str, folder: str, named: list[str], used: list[str],
              check: bool, *, may_undo: bool, has_replicas: bool,
-             overwrites: bool) -> dict[str, Any]:
+             overwrites: bool, contexts: Sequence[str]) -> dict[str, Any]:
         """Bring the files of a project to another host. Returns Merged as a dictionary, and what
         stays here with changes: ``large``, paths that are too large, and ``data``, paths to which
         containers write there.
@@ -62,6 +66,7 @@ class ProjectFiles:
         :param check: only compare. :param may_undo: the Compose files here may be the older ones.
         :param has_replicas: their hosts may keep their own variables.
         :param overwrites: put aside there what would cause a refusal.
+        :param contexts: the files and folders from which the command builds images.
         :raises FilesError: files that the project needs have changed on both hosts, or Compose
             files only there.
         """
@@ -89,15 +94,16 @@ class ProjectFiles:
             if (common.get(path), there['digests'].get(path)) == (bad, former):
                 common[path] = former
         variables = set() if has_replicas else self._variables(folder, named).difference(named)
+        variables |= self._built_from(contexts, here).difference(named, used)
         found = merge(
             {path: digest for path, digest in here.items() if path not in data},
             {path: digest for path, digest in common.items() if path not in data},
             there['digests'],
             [*named, *used],
-            () if may_undo else [*named, *variables],
+            () if may_undo else {*named, *variables},
         )
-        # A pipeline writes its tag into ".env" before each deployment, on whichever host. Without a
-        # common version, nobody knows whether the file is newer.
+        # A pipeline updates ".env" and the source before each deployment, on whichever host.
+        # Without a common version, nobody knows whether the file is newer.
         newer = [path for path in found.refuse if overwrites or (
             path in variables and here[path] != common.get(path, here[path]))]
         found = replace(found, write=(*found.write, *newer),
@@ -108,9 +114,9 @@ class ProjectFiles:
                 '%s has been changed on %s, and this host has an older version' % (
                     ', '.join(outdated), row.host),
                 'Compose would undo that change. Copy the file from %s to this host, or run the '
-                'command there. %s' % (row.host, _INSIST))
+                'command there. %s' % (row.host, INSIST))
         if found.refuse:
-            raise _refusal(name, row.host, found.refuse, ' ' + _INSIST)
+            raise _refusal(name, row.host, found.refuse, ' ' + INSIST)
         if not check and newer:
             self._write(row, name, folder, Merged(remove=tuple(newer)), there['digests'])
             there['digests'].update(dict.fromkeys(newer, ''))
@@ -130,6 +136,27 @@ class ProjectFiles:
                          for each in parse(text.encode()).inputs
                          for base in (folder, posixpath.dirname(path)))
         return found
+
+    def _built_from(self, contexts: Sequence[str], paths: Iterable[str]) -> set[str]:
+        """Those of the paths that a build reads."""
+        rules = {each: self._dockerignore(each) for each in contexts}
+        return {path for path in paths for each in contexts
+                if is_below(path, (each,)) and not is_settings(path)
+                if not is_ignored(path[len(each) + 1:], rules[each])}
+
+    def _dockerignore(self, context: str) -> str:
+        return ''.join(self._files.texts([context + '/.dockerignore']).values())
+
+    def sources(self, row: HostRow, name: str, contexts: list[str]) -> tuple[str, str, bool]:
+        """The last three arguments of Sources.is_older. :param row: the host of the project."""
+        here = there = self.source(name, contexts)
+        if row.host == self._host or not here:
+            return here, there, False
+        there = self._transfer.call(row, 'compose.source', name=name, contexts=contexts)
+        left = [each['at_ns'] for path, each in self._workloads.data.projects.entries().items()
+                if not each['move'] and any(overlap(path, one) for one in contexts)]
+        return here, there, bool(left and there) and not any(
+            self._files.changed_since(path, min(left)) for path in self._source(name, contexts))
 
     def send_mounted(self, row: HostRow, name: str, changed: dict[str, str],
                      common: dict[str, str], check: bool) -> Merged:
@@ -248,6 +275,25 @@ class ProjectFiles:
         return {}
 
     # -- both -------------------------------------------------------------------------------------
+
+    @method('compose.source')
+    def source(self, name: str, contexts: list) -> str:  # type: ignore[type-arg]
+        """The digest of the source of a project on this host; '' if it is missing or too large."""
+        paths = self._source(check_workload_name(name), contexts)
+        is_known = paths and sum(map(self._files.disk_usage, paths)) <= LARGEST_PROJECT
+        return str(self._files.source_digest(paths))[:16] if is_known else ''
+
+    def _source(self, name: str, contexts: Iterable[str]) -> list[str]:
+        files, data, found = self._files, set(self._data(name)), set[str]()
+        for context in (each for each in contexts if files.kind(each) and not is_wide(each)):
+            rules = self._dockerignore(context)
+            for path in files.children(context) or [context]:
+                base = posixpath.basename(path)
+                # An exception may bring back a part of an ignored folder.
+                is_read = base not in IGNORED and ('!' in rules or not is_ignored(base, rules))
+                if is_read and self._is_inside(path, context):
+                    found.update(without(path, data, files))
+        return sorted(found)
 
     def _data(self, name: str) -> list[str]:
         """Paths of this host with data of a project, or with placeholders for it."""
