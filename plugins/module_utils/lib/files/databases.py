@@ -29,8 +29,8 @@ def database_in(folder: str) -> str:
     folders, left = deque([folder]), _MOST_ENTRIES
     while folders and left > 0:
         # The container deletes files meanwhile.
-        with suppress(FileNotFoundError, NotADirectoryError), os.scandir(folders.popleft()) as found:
-            for each in sorted(found, key=lambda entry: entry.name):
+        with suppress(FileNotFoundError, NotADirectoryError):
+            for each in sorted(os.scandir(folders.popleft()), key=lambda entry: entry.name):
                 left -= 1
                 if each.is_dir(follow_symlinks=False) and each.name not in DISPOSABLE:
                     folders.append(each.path)

@@ -109,6 +109,7 @@ class MigrationController:
             # The target must not commit before the source has seen what a person did.
             for ident in (ident for ident, plan in self._plans.all().items() if event.id in plan.containers.values()):
                 self._checked.drop(ident)
+                self._hurry()
         if event.action == 'start' and LABEL_MOVE not in event.labels and self._target.arriving.is_waiting():
             self._jobs.start('start of ' + event.id, lambda: self._target.arriving.started(event.labels))
 

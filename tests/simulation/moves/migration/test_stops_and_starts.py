@@ -88,7 +88,9 @@ def test_a_start_lasts(step: str) -> None:
     fleet = fleet_with('stop-first', runs=False)
     move_until(fleet, step)
     fleet['h1'].engine.start('web')
-    for _turn in ('the event', 'the move'):
+    # The target is slow to commit.
+    for _turn in range(2):
+        fleet.time.now += 0.25
         fleet['h1'].cycle()
     assert result(fleet) == ('running', ['h1'])
     assert fleet['h1'].engine.inspect('web')['HostConfig']['RestartPolicy']['Name'] != 'no'

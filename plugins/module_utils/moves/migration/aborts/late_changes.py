@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Aborts a move that would undo what a person has done since it was planned.
 
-Minutes may pass until the source stops a workload: it sends data, or waits for its turn. A start counts
-until the commit, other changes only until that stop. Otherwise the move's own work could be taken
-for a person's, and the workload would stay down.
+Minutes may pass until the source stops a workload: it sends data, or waits for its turn. A start
+counts until the commit, other changes only until that stop. Otherwise the move's own work could be
+taken for a person's, and the workload would stay down.
 """
 
 from __future__ import annotations
@@ -79,8 +79,8 @@ class LateChanges:
         if not self.untouched.get(plan.id):
             return ''
         names = ', '.join(name for name, ident in sorted(plan.containers.items())
-                          if self._stops.is_being_stopped(ident)
-                          or not copy.complete and self._stops.is_stopping(name))
+                          if self._stops.is_being_stopped(ident) or
+                          not copy.complete and self._stops.is_stopping(name))
         return names and _REASON + '%s was stopped during the move' % names
 
     def must_stay(self, plan: MovePlan, move: MoveRow, copy: Copy) -> bool:
