@@ -3,6 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Stops workloads that Docker has started at boot although the disk with their data was missing.
 
+before_docker.py prevents most such starts, but not those on files below the mount point.
 Docker creates an empty folder for a missing one, and a database then looks healthy. The watcher
 starts the workload again when its data is back (runner/controller.py). What it has written
 stays in that folder. Works without the ring.

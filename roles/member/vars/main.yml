@@ -159,6 +159,8 @@ member_program_units:
     config: "{{ member_guard_code }}"
   - name: ringfleet-away.service
     content: "{{ lookup('ansible.builtin.template', 'ringfleet-away.service.j2') }}"
+  - name: ringfleet-disks.service
+    content: "{{ lookup('ansible.builtin.template', 'ringfleet-disks.service.j2') }}"
   - name: ringfleet-mesh.service
     content: "{{ lookup('ansible.builtin.template', 'ringfleet-mesh.service.j2') }}"
   - name: ringfleet-localhost.service

@@ -5,6 +5,7 @@
       - ringfleet-address.service
       - ringfleet-watcher.service
       - ringfleet-away.service
+      - ringfleet-disks.service
       - ringfleet-guard.service
       - ringfleet-localhost.service
       - ringfleet-mesh.service

@@ -41,3 +41,20 @@ def test_it_waits_for_its_storage(fleet, name, folder, exclusive):
     host.docker("restart", name)
     host.sh("mount", "--bind", f"{folder}-nas", folder)
     wait_for_problem(fleet, "uses a local folder instead of the network storage")
+
+
+def test_docker_does_not_start_it_at_boot_without_its_storage(fleet, name, folder):
+    host = fleet[1]
+    host.run(name, "-v", f"{folder}:/data", "--restart", "always", "--entrypoint", "/bin/sh", command=DATABASE)
+    fleet.wait_for_adoption(name)
+    fleet.until(lambda: host.inspect(name)["Id"] in host.sh("cat", "/var/lib/ringfleet/runs.json"), "the record of its run")
+    host.sh("systemctl", "stop", "ringfleet-watcher", "docker.socket", "docker")
+    try:
+        host.sh("umount", folder)
+        host.sh("systemctl", "restart", "ringfleet-disks")
+    finally:
+        host.sh("systemctl", "start", "docker", "ringfleet-watcher")
+    wait_for_problem(fleet, f"{folder} (ramfs, nas:/db) is not mounted")
+    assert host.sh("ls", folder) == ""
+    host.sh("mount", "--bind", f"{folder}-nas", folder)
+    fleet.until(lambda: host.sh("cat", f"{folder}/log").split() == ["started"] * 2, "its start on the storage")
