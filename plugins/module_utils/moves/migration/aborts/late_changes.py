@@ -78,9 +78,10 @@ class LateChanges:
         """A sentence about the containers that a person has stopped or is stopping, or ''."""
         if not self.untouched.get(plan.id):
             return ''
-        names = ', '.join(name for name, ident in sorted(plan.containers.items())
-                          if self._stops.is_being_stopped(ident) or
-                          not copy.complete and self._stops.is_stopping(name))
+        stops = self._stops
+        names = ', '.join(
+            name for name, ident in sorted(plan.containers.items())
+            if stops.is_being_stopped(ident) or not copy.complete and stops.is_stopping(name))
         return names and _REASON + '%s was stopped during the move' % names
 
     def must_stay(self, plan: MovePlan, move: MoveRow, copy: Copy) -> bool:
