@@ -109,3 +109,11 @@ def test_a_frequent_job_neither_floods_the_history_nor_hides_a_migration() -> No
     assert run_points(shop) == 3
     run(shop, AFTER, "web:1", "V=2")
     assert roll_back(shop, "web:1", "V=2") == ("report 5", LATER)
+
+
+def test_a_run_counts_before_the_first_pass_of_a_new_watcher() -> None:
+    shop = new_shop()
+    shop.host.boot()
+    run(shop, AFTER, "web:2", lasts_s=0)
+    shop.fleet.run(200)
+    assert roll_back(shop) == (BEFORE, LATER)

@@ -338,8 +338,7 @@ class StandbyCopier:
     def event(self, event):
         """Take note of an engine's event."""
         self._quiescer.event(event)
-        if event.action == 'create' and is_one_off(event.labels) and any(
-                each.name == event.labels.get(LABEL_PROJECT) and standby_s(each.labels) for each in self._last_pass.view.managed):
+        if event.action == 'create' and is_one_off(event.labels) and event.labels.get(LABEL_PROJECT):
             self._runs.put(event.id, event)
             # At once, because "--rm" may remove the container within a second.
             self._start_runs()
@@ -360,7 +359,7 @@ class StandbyCopier:
         self._used.put(event.id, used)
         name = event.labels[LABEL_PROJECT]
         row = self._store.read(WorkloadRow, name)
-        if row is not None and row.owner == self._host and row.spec_hash and self._runs.get(event.id):
+        if row is not None and row.owner == self._host and row.spec_hash and copies_of(self._store, name).hosts and self._runs.get(event.id):
             inputs = new_inputs(kept(self._store, self._key, name, row.spec_hash), event.labels.get(LABEL_SERVICE, ''), layers, variables)
             kind = name, row.revision, frozenset(each.partition('=')[0] for each in inputs)
             count, at = self._kept_runs.get(kind, (0, 0))
