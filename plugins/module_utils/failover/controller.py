@@ -122,6 +122,8 @@ class FailoverController:
     def run(self):
         """Claim failed hosts and advance the failovers that this host coordinates. Raises as the store does."""
         rows, me, self._began = {row.host: row for row in self._members.hosts()}, self._settings.host, self._clock.monotonic()
+        while self._lease_watch.marked:
+            self.take_over_moves(*self._lease_watch.marked.pop())
         self._marks.announce(rows.values())
         self._index_failovers(rows)
         losses = self._detector.losses()
@@ -164,13 +166,11 @@ class FailoverController:
             self._due = now
         self._publish(pending, mine)
 
-    def timed(self):
-        """The names of the workloads that wait, and will go on by themselves."""
-        return {name for name, wait in self._waits.items() if wait.is_timed or wait.kind == OTHERS}
-
     def _publish(self, waits, mine):
         """Keep the Waits, share their reasons with the other hosts, and record those that are decisions. ``mine``: HostRows coordinated here."""
         self._waits = waits
+        self._pending_workloads.own_reasons = self.reasons
+        self._pending_workloads.own_timed = {name for name, wait in waits.items() if wait.is_timed or wait.kind == OTHERS}
         reasons = {row.host: {name: wait.lasting_reason for name, wait in waits.items() if wait.host == row.host} for row in mine}
         # For many hosts, or at the end of a long pass, a worker thread writes them.
         is_late = len(reasons) > _FEW_HOSTS or self._clock.monotonic() - self._began >= _LONG_S

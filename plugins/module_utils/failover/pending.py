@@ -8,7 +8,6 @@ failed host.
 """
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 
 from ..cluster.arming import Arming
@@ -57,18 +56,15 @@ class Wait:
 class PendingWorkloads:
     """Shares the reasons of the failovers that this host coordinates, and reads those of the other coordinators.
 
-    :param own_reasons: returns {workload: reason} of the failovers that this host coordinates.
-    :param own_timed: returns the names of those that go on by themselves.
+    The failover sets ``own_reasons``: {workload: reason} of the former, and ``own_timed``: the names of those that go on by themselves.
     """
 
-    def __init__(self, *, arming: Arming, config: ClusterConfig, detector: FailureDetector, members: Membership, own_reasons: Callable[[], Mapping[str, str]],
-                 own_timed: Callable[[], set[str]], settings: Settings, store: Store):
+    def __init__(self, *, arming: Arming, config: ClusterConfig, detector: FailureDetector, members: Membership, settings: Settings, store: Store):
         self._arming = arming
         self._config = config
         self._detector = detector
         self._members = members
-        self._own_reasons = own_reasons
-        self._own_timed = own_timed
+        self.own_reasons, self.own_timed = {}, set()
         self._settings = settings
         self._store = store
         self._published = {}
@@ -81,7 +77,7 @@ class PendingWorkloads:
             progress and keeps the reason that was published before.
         """
         in_progress = {name for its in waits.values() for name, text in its.items() if not text}
-        self._timed = timed = self._own_timed() | self._timed & in_progress
+        self._timed = timed = self.own_timed | self._timed & in_progress
         for host in sorted(set(waits) | set(self._published)):
             before = self._published.get(host, {})
             reasons = {name: text or before.get(name, '') for name, text in waits.get(host, {}).items() if text or name in before}
@@ -119,13 +115,13 @@ class PendingWorkloads:
         """The names of the workloads whose failover goes on by itself. :param pending: as returned by ``known``."""
         timed = set()
         for host, coordinator in {(each['host'], each['coordinator']) for each in pending}:
-            timed.update(self._own_timed() if coordinator == self._settings.host else _timed_in(self._config.waits(host), coordinator))
+            timed.update(self.own_timed if coordinator == self._settings.host else _timed_in(self._config.waits(host), coordinator))
         return {each['name'] for each in pending if each['under_way'] or each['name'] in timed}
 
     def _reasons(self, row):
         """{workload: reason} of a failed host, from its coordinator. Workloads whose failover is in progress have '' or are missing."""
         if row.coordinator == self._settings.host:
-            return self._own_reasons()
+            return self.own_reasons
         waits = self._config.waits(row.host)
         # The reasons of a previous coordinator are outdated.
         return waits.reasons if waits.by == row.coordinator else {}

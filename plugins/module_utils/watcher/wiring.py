@@ -4,10 +4,9 @@
 """Builds all parts of a watcher, and registers their tasks, methods, problems and metrics.
 
 Parts are built from the lowest folder to the highest, and get what they need through their
-constructors. A lambda stands where a part needs an answer from one that is built later.
+constructors. None gets a part that is built later: state that two parts share belongs to the lower
+one. tests/gates/test_wiring.py lists the few methods of the Watcher that look ahead.
 """
-# A bound method would need its part at once.
-# pylint: disable=unnecessary-lambda
 
 from __future__ import annotations
 
@@ -83,6 +82,7 @@ from ..data.history.shelf import Shelf
 from ..data.history.space import Space
 from ..data.history.timelines import Timelines
 from ..data.history.version_reader import VersionReader
+from ..data.history.writer import Writer
 from ..data.ledger import Ledger
 from ..data.observer import Observer
 from ..data.old.moved_data import MovedData
@@ -150,6 +150,7 @@ from ..jobs.hosts import RunHosts
 from ..jobs.own_runs import OwnRuns
 from ..jobs.rows import JobRows
 from ..lib.fingerprint import without_figures
+from ..lib.notes import Notes
 from ..lib.observability.hooks import FAILOVER_DONE, HOST_RETURNED, Hooks
 from ..lib.observability.own_problems import OwnProblems
 from ..lib.observability.prometheus import Metrics
@@ -225,7 +226,7 @@ from ..runner.empty_starts import EmptyStarts
 from ..runner.exclusive import LeaseController
 from ..runner.passes import Passes
 from ..runner.reconcile.adopt_release import AdoptRelease
-from ..runner.reconcile.adoption import Adoption
+from ..runner.reconcile.adoption import Adoption, DesiredState
 from ..runner.reconcile.api import WorkloadApi
 from ..runner.reconcile.controller import Reconciler
 from ..runner.reconcile.duplicates import Duplicates
@@ -298,18 +299,6 @@ class Watcher:
     :param wake: starts the next cycle of the loop at once.
     """
 
-    # The parts to which lambdas refer before they are built.
-    failover: FailoverController
-    migrations: MigrationController
-    runner: Runner
-    standby: StandbyCopier
-    keeper: Keeper
-    offsite: OffsiteCopier
-    shelf: Shelf
-    trials: Trials
-    restorer: Restorer
-    fetcher: Fetcher
-
     def __init__(self, outside: Outside, wake: Callable[[], None]) -> None:
         self._outside, self._wake = outside, wake
         self._tolerance: list[int] = []
@@ -371,12 +360,13 @@ class Watcher:
         self._boot_wait_until = boot_wait_until(self.clock, self.settings)
         self.hints = Hints(self.host, self.key, outside.datagrams, self.clock)
         self.notice = Notice(self.key, self.host, outside.post.publish, self.new_lock())
+        self._unlisted = Notes()
         # These wrappers pass on all methods that they do not change.
         self.store = cast(
             Store,
             HintingStore(
                 InstrumentedStore(outside.store, self.clock, self.metrics), self.hints,
-                lambda ident: self.migrations.unlisted(ident)))
+                self._unlisted, partial(self.hurry, 'moves')))
         self.prepared = PreparedContainers(outside.engine, self.records, self.new_lock)
         self.engine = cast(Engine, WithoutPrepared(outside.engine, self.prepared))
         self.workloads = Workloads(
@@ -443,7 +433,6 @@ class Watcher:
             lambda: too_few(self.members.hosts()) if self.members.hosts() else None,
             self.last_pass.look_again, self.log, self._contact_terms)
         self.lease_watch = ExpiryWatch(
-            take_over_moves=lambda lost, former: self.failover.take_over_moves(lost, former),
             arming=self.arming, clock=self.clock, detector=self.detector, events=self.events,
             host=self.host, lease=self.lease, members=self.members, settings=self.settings,
             store=self.store)
@@ -527,7 +516,7 @@ class Watcher:
                 clock=self.clock, disk=outside.disk, engine=self.engine,
                 key=self.key, log=self.log, new_id=self.new_id,
                 records=self.records, store=self.store),
-            backups=lambda: self.standby.backups(), clock=self.clock, last_pass=self.last_pass,
+            backups=self.detector.own_backups, clock=self.clock, last_pass=self.last_pass,
             log=self.log, store=self.store, transfer=self.transfer)
 
     def _build_data(self, outside: Outside) -> None:
@@ -589,10 +578,10 @@ class Watcher:
         self.disks = FullDisks(self.records.room, self._watched_paths, self.settings.disk_reserve)
 
     def _build_history(self, outside: Outside) -> None:
-        self.catalogue = Catalogue(
-            lambda name: self.shelf.listing(name), for_each=self.for_each, host=self.host,
-            recall=lambda *asked: self.offsite.recall(*asked),
-            members=self.members, transfer=self.transfer)
+        self.catalogue = Catalogue(self.peer_api.call, for_each=self.for_each, host=self.host,
+                                   members=self.members, transfer=self.transfer)
+        writer = Writer(outside.restic, access=self.access, new_id=self.new_id,
+                        records=self.records, settings=self.settings, space=self.space)
         self.log_retention = LogRetention(
             self.stored_logs, lacking=lambda: self.settings.disk_reserve - self.free_disk(),
             is_served=self._is_served, clock=self.clock, host=self.host, log=self.log,
@@ -601,32 +590,29 @@ class Watcher:
             self.wal_logs, self.log_retention, clock=self.clock, host=self.host, log=self.log,
             members=self.members, owner_of=self._owner_of, store=self.store, transfer=self.transfer)
         self.holds = Holds(
-            is_wanted=lambda ident: self.keeper.is_wanted(ident), new_lock=self.new_lock,
+            is_wanted=writer.is_wanted, new_lock=self.new_lock,
             spare=self.space.spare, engine=self.engine, host=self.host, key=self.key, log=self.log,
             records=self.records, store=self.store, transfer=self.transfer)
+        self.offsite = OffsiteCopier(
+            outside.restic, writer, access=self.access, catalogue=self.catalogue,
+            clock=self.clock, host=self.host, log=self.log, new_pool=self.new_pool,
+            records=self.records)
+        self.fetcher = Fetcher(
+            writer.repository, self.offsite.repository, self.new_pool('points', 4),
+            access=self.access, engine=self.engine, free_disk=self.free_disk, host=self.host,
+            members=self.members, new_id=self.new_id, records=self.records, sender=self.sender,
+            settings=self.settings, transfer=self.transfer, clock=self.clock)
         self.keeper = Keeper(
-            outside.restic, history=self.catalogue.read, new_id_of=self.new_id, access=self.access,
+            outside.restic, history=self.catalogue.read, writer=writer, access=self.access,
             is_read=lambda: bool(self.operations.claims(READING_POINTS) or self.fetcher.sending()),
             last_pass=self.last_pass, new_pool=self.new_pool, spans=self.stored_logs.spans,
             clock=self.clock, engine=self.engine, holds=self.holds, host=self.host, key=self.key,
             log=self.log, received=self.received, records=self.records, settings=self.settings,
             timelines=self.timelines, space=self.space, store=self.store)
-        self.offsite = OffsiteCopier(
-            outside.restic, self.keeper.writer, access=self.access, catalogue=self.catalogue,
-            clock=self.clock, host=self.host, log=self.log, new_pool=self.new_pool,
-            records=self.records)
         self.auditor = Auditor(
             outside.restic, self.offsite, access=self.access, catalogue=self.catalogue,
             clock=self.clock, host=self.host, log=self.log,
             records=self.records, transfer=self.transfer)
-        self.shelf = Shelf(
-            trials=lambda: self.trials.results(), access=self.access, holds=self.holds,
-            auditor=self.auditor, keeper=self.keeper, offsite=self.offsite, settings=self.settings)
-        self.fetcher = Fetcher(
-            self.keeper.repository, self.offsite.repository, self.new_pool('points', 4),
-            access=self.access, engine=self.engine, free_disk=self.free_disk, host=self.host,
-            members=self.members, new_id=self.new_id, records=self.records, sender=self.sender,
-            settings=self.settings, transfer=self.transfer, clock=self.clock)
         self.journal = Journal(self.records)
 
     def _build_starts(self) -> None:
@@ -723,7 +709,7 @@ class Watcher:
             lambda: self.detector.alerted, store=store, source=source, target=target,
             relocate=self.relocation.advance, clock=self.clock,
             destinations=self.destinations, host=self.host, members=self.members,
-            received=self.received, stops=self.stops)
+            received=self.received, stops=self.stops, unlisted=self._unlisted)
         self.moved_data = MovedData(
             open_moves=lambda: self.migrations.open, host=self.host,
             hurry=self.hurry, last_pass=self.last_pass,
@@ -788,17 +774,23 @@ class Watcher:
         self.takeovers = Takeovers(
             self.store, self.workloads, self.clock, adoption, self.inspector, self.start_gate,
             self.stops, self.new_pool('takeovers', 4), self.host, look_again, self.log)
+        self.desired_state = DesiredState(self.store, adoption, self.host, self.last_pass)
+        self.runner = Runner(
+            self.host, self.last_pass, self.workloads, self.starter, self.stops,
+            self.desired_state.record_stop, lambda: self.members.registered, self.clock,
+            self.new_pool('starts', 8), self.log, partial(self.operations.subjects, (DEPLOYMENT,)),
+            self.journal.switching)
+        self.duplicates = Duplicates(
+            self.new_pool('duplicates', 4), before_stop=self.replacements.before_stop,
+            clock=self.clock, host=self.host, key=self.key, last_pass=self.last_pass,
+            ledger=self.ledger, log=self.log, replica_check=self.replica_check, stops=self.stops,
+            store=self.store, workloads=self.workloads)
         self.reconciler = Reconciler(
             self.store, self.workloads, self.clock, adoption, self.inspector, self.start_gate,
             self.takeovers, self.stops, self.ledger, self.host, self.settings.recreate_s,
-            self.last_pass, self._more_problems, lambda: self.runner.dependents(),
+            self.last_pass, self._more_problems, self.runner.dependents,
             FailoverModes(self.store), self.operations,
             self.journal.switching, self.protocol.stands_by)
-        self.runner = Runner(
-            self.host, self.last_pass, self.workloads, self.starter, self.stops,
-            self.reconciler.record_stop, lambda: self.members.registered, self.clock,
-            self.new_pool('starts', 8), self.log, partial(self.operations.subjects, (DEPLOYMENT,)),
-            self.journal.switching)
         self.leases = LeaseController(
             self.fencing, clock=self.clock, engine=self.engine, hooks=self.hooks, host=self.host,
             last_pass=self.last_pass, lease=self.lease, runner=self.runner,
@@ -811,11 +803,6 @@ class Watcher:
             self.new_pool('leftover copies', 4), clock=self.clock, host=self.host,
             last_pass=self.last_pass, ledger=self.ledger, log=self.log, migrations=self.migrations,
             reconciler=self.reconciler, replica_check=self.replica_check, settings=self.settings,
-            store=self.store, workloads=self.workloads)
-        self.duplicates = Duplicates(
-            self.new_pool('duplicates', 4), before_stop=self.replacements.before_stop,
-            clock=self.clock, host=self.host, key=self.key, last_pass=self.last_pass,
-            ledger=self.ledger, log=self.log, replica_check=self.replica_check, stops=self.stops,
             store=self.store, workloads=self.workloads)
         self.missing = MissingWorkloads(
             self.peer_pull.bring, self.new_pool('missing workloads', 4), clock=self.clock,
@@ -902,8 +889,7 @@ class Watcher:
             members=self.members, migrations=self.migrations, records=self.records,
             refusals=self.refusals, settings=self.settings, store=self.store)
         self.pending_workloads = PendingWorkloads(
-            own_timed=lambda: self.failover.timed(),
-            own_reasons=lambda: self.failover.reasons, arming=self.arming, config=self.config,
+            arming=self.arming, config=self.config,
             detector=self.detector, members=self.members, settings=self.settings, store=self.store)
         self.early_plans, self.room = EarlyPlans(
             clock=self.clock, detector=self.detector, members=self.members,
@@ -1007,14 +993,14 @@ class Watcher:
             first_start=first_start, places=places, engine=self.engine, records=self.records,
             workloads=self.workloads)
         self.former_data = FormerData(
-            is_wanted=self.keeper.is_wanted, spare=self.space.spare, access=self.access,
+            is_wanted=self.keeper.writer.is_wanted, spare=self.space.spare, access=self.access,
             holds=self.holds, host=self.host, key=self.key, log=self.log, records=self.records,
             store=self.store, transfer=self.transfer)
         self.restorer = Restorer(
             announce=self._announce_restore, replayer=self.replayer,
             switch=Switch(
                 is_starting=self.runner.is_starting,
-                accepted=self._restored, folder_of=lambda ident: self.restorer.point_folder(ident),
+                accepted=self._restored, folder_of=self.fetcher.point_folder,
                 first_start=first_start, places=places, clock=self.clock, engine=self.engine,
                 host=self.host, journal=self.journal, key=self.key, last_pass=self.last_pass,
                 ledger=self.ledger, log=self.log, records=self.records, starter=self.starter,
@@ -1031,6 +1017,9 @@ class Watcher:
             repository=self.keeper.repository, sandbox=sandbox, catalogue=self.catalogue,
             clock=self.clock, host=self.host, last_pass=self.last_pass, operations=self.operations,
             records=self.records, restorer=self.restorer, space=self.space, store=self.store)
+        self.shelf = Shelf(
+            trials=self.trials.results, access=self.access, holds=self.holds,
+            auditor=self.auditor, keeper=self.keeper, offsite=self.offsite, settings=self.settings)
         self.doubts = Doubts(self.catalogue, self.clock, self.timelines)
         self.arrivals = Arrivals(
             fetcher=self.fetcher, host=self.host,
@@ -1062,7 +1051,7 @@ class Watcher:
         lookout, shared = self.lookout, SharedStandings(
             host=self.host, last_pass=self.last_pass, standings=self.standings, store=self.store)
         way_back = WayBack(
-            clock=self.clock, last_pass=self.last_pass,
+            clock=self.clock, desired_state=self.desired_state, last_pass=self.last_pass,
             engine=self.engine, first_start=self.first_start, host=self.host, key=self.key,
             lookout=lookout, reader=self.version_reader, reconciler=self.reconciler,
             recorder=self.recorder, restorer=self.restorer, rollback=self.rollback,
@@ -1585,7 +1574,7 @@ class Watcher:
         self.operations.run()
 
     def _restored(self, entry: Restore) -> None:
-        # An older watcher may have begun the restore.
+        # Going back by itself restores no point.
         if entry.restored:
             self.timelines.restored(Point.from_dict(dict(entry.restored)), entry.id)
         if entry.with_data:

@@ -165,6 +165,11 @@ class FailureDetector:
         """Names of the members that this host suspected at the last ``update``, sorted."""
         return self._suspects
 
+    def own_backups(self):
+        """The HostRows of the backups of this host that can take its copies."""
+        rows = {row.host: row for row in self._membership.hosts() if row.state == NORMAL}
+        return [rows[name] for name in self.backups().get(self._me, ()) if name in rows]
+
     def backups(self):
         """{host: names of its backups} for all hosts that have not left. A host without a working Docker still observes others, but cannot take over."""
         now = self._clock.monotonic()

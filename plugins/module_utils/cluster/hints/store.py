@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
+from ...lib.notes import Notes
 from .exchange import Hints
 from .message import MOVES, subject_of
 
@@ -15,12 +16,12 @@ from .message import MOVES, subject_of
 class HintingStore:
     """Wraps a store.interface.Store, which describes the methods."""
 
-    def __init__(self, store: Any, hints: Hints,
-                 unlisted: Callable[[str], None] = lambda _ident: None) -> None:
+    def __init__(self, store: Any, hints: Hints, unlisted: Notes,
+                 hurry: Callable[[], None]) -> None:
         self._store = store
         self._hints = hints
-        # Called with the id of each move that this host has removed from its own list.
-        self._unlisted = unlisted
+        # Gets the id of each move that this host has removed from its own list.
+        self._unlisted, self._hurry = unlisted, hurry
 
     def __getattr__(self, name: str) -> Any:
         return getattr(self._store, name)
@@ -40,7 +41,8 @@ class HintingStore:
         """Remove an open move."""
         self._store.unindex_move(host, ident)
         if host == self._hints.host:
-            self._unlisted(ident)
+            self._unlisted.put(ident, True)
+            self._hurry()
 
     def notify(self, host: str) -> None:
         """Reach a host that gets no hints. This one gets its own."""

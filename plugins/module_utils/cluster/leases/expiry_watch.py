@@ -10,7 +10,6 @@ and fails if the lease was renewed.
 from __future__ import annotations
 
 import threading
-from collections.abc import Callable
 
 from ...lib.clock import Clock
 from ...lib.time_slice import TimeSlice
@@ -38,7 +37,7 @@ class ExpiryWatch:
     """Watches the leases of the other hosts."""
 
     def __init__(self, *, arming: Arming, clock: Clock, detector: FailureDetector, events: ClusterEvents, host: str, lease: Lease, members: Membership,
-                 settings: Settings, store: Store, take_over_moves: Callable[[str, str], None]):
+                 settings: Settings, store: Store):
         self._arming = arming
         self._clock = clock
         self._detector = detector
@@ -48,7 +47,8 @@ class ExpiryWatch:
         self._members = members
         self._settings = settings
         self._store = store
-        self._take_over_moves = take_over_moves
+        # (host, its former coordinator) for each lease that this host has marked. The failover takes them, and their open moves.
+        self.marked = []
         self._marks = HostMarks(store)
         self._seen = {}
         self._due = {}
@@ -142,7 +142,7 @@ class ExpiryWatch:
         # The write fails if the lease was renewed after all, or another host has marked it.
         if self._marks.write(row, lease_rules.expired(row, self._settings.host), announce):
             self._members.refresh()
-            self._take_over_moves(row.host, row.coordinator)
+            self.marked.append((row.host, row.coordinator))
 
     def _is_responsible(self, row, now):
         """Whether this host has to mark a lease.

@@ -9,6 +9,8 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
+from functools import partial
+from typing import Any
 from datetime import timezone, tzinfo
 
 from ...cluster.host_states import DOWN, LEFT
@@ -154,18 +156,14 @@ def merged(listings: Mapping[str, Listing]) -> History:
 
 
 class Catalogue:
-    """:param own: returns the Listing of this host for an application, or for all with ''.
-    :param recall: the method RECALL of this host.
-    """
+    """:param own: calls a method that this host offers to the others."""
 
-    def __init__(self, own: Callable[[str], Listing], *, for_each: ForEach, host: str,
-                 members: Membership, recall: Callable[[str, str, int], list[dict[str, object]]],
-                 transfer: SshTransfer) -> None:
+    def __init__(self, own: Callable[..., Any], *, for_each: ForEach, host: str,
+                 members: Membership, transfer: SshTransfer) -> None:
         self._own = own
         self._for_each = for_each
         self._host = host
         self._members = members
-        self._recall = recall
         self._transfer = transfer
 
     def keepers(self) -> list[HostRow]:
@@ -175,7 +173,7 @@ class Catalogue:
 
     def read(self, name: str = '') -> History:
         """The History of an application, or of all. Blocks while a host does not answer."""
-        listings = {self._host: self._own(name)}
+        listings = {self._host: Listing.from_dict(self._own(LIST, name=name))}
 
         def ask(row: HostRow) -> None:
             try:
@@ -197,10 +195,9 @@ class Catalogue:
         if not history.archivist or ident in history.places or not (ident or moment):
             return history
         try:
-            found = [Point.from_dict(each) for each in (
-                self._recall(name, ident, moment) if history.archivist == self._host else
-                self._transfer.call(self._members.row(history.archivist), RECALL, name=name,
-                                    ident=ident, moment=moment))]
+            call = self._own if history.archivist == self._host else partial(
+                self._transfer.call, self._members.row(history.archivist))
+            found = list(map(Point.from_dict, call(RECALL, name=name, ident=ident, moment=moment)))
         except RingfleetError as exc:
             return replace(history, silent={**history.silent, 'offsite': exc.message[:120]})
         return replace(history, points=tuple(in_order([*found, *history.points])), places={

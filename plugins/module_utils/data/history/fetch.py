@@ -66,6 +66,10 @@ class Fetcher:
         """The folder with what restores have fetched, or that of one."""
         return self._access.folder('restores', *below)
 
+    def point_folder(self, ident: str) -> str:
+        """Where the restore with an id has its point."""
+        return self.folder(ident, 'point')
+
     def sending(self) -> set[str]:
         """The names in ``folder`` that are being sent to other hosts."""
         return {ticket for ticket, state in self._sending.all().items() if state == _OPEN}

@@ -63,7 +63,7 @@ class Keeper:
     def __init__(self, restic: Restic, *, access: Access, clock: Clock, engine: Engine,
                  history: Callable[[], History], holds: Holds, host: str,
                  is_read: Callable[[], bool], key: bytes, last_pass: LastPass, log: Logger,
-                 new_id_of: Callable[[], str], new_pool: Callable[[str, int], Workers],
+                 writer: Writer, new_pool: Callable[[str, int], Workers],
                  received: ReceivedCopies, records: HostFiles, spans: Callable[[str], list[Span]],
                  settings: Settings, timelines: Timelines, space: Space, store: Store) -> None:
         self._restic = restic
@@ -84,7 +84,7 @@ class Keeper:
         self._space = space
         self._spans = spans
         self._store = store
-        self.writer = Writer(restic, access=access, new_id=new_id_of, records=records, space=space)
+        self.writer = writer
         self.repository = self.writer.repository
         self._requested, self._jobs = new_pool('requested points', 8), new_pool('storing', 2)
         # {application: the Hold that a job is storing}. Its points share the manifest's folder.
@@ -92,7 +92,7 @@ class Keeper:
         # The keys of the images that a job is storing.
         self._saving: tuple[str, ...] = ()
         self.room: int | None = None
-        self._problems, self._lacks = Notes(), ''
+        self._problems = Notes()
         self.keeps_none = False
         self._tries = Backoff(clock.monotonic, 30.0, 900.0)
         # {key of an image that a point lacks: its name and identity}
@@ -114,14 +114,9 @@ class Keeper:
         is_new = not (self.repository.is_listed or self.problem())
         return 2.0 if is_expected or is_new else 10.0
 
-    def is_wanted(self, ident: str) -> bool:
-        """Whether the point with this id can be stored here, and has not been."""
-        return bool(self._settings.history_percent) and not self._lacks and (
-            not self.repository.has(ident))
-
     def problem(self) -> str:
         """Why the repository cannot be listed, or ''."""
-        return '' if self.repository.is_listed else self._lacks or str(
+        return '' if self.repository.is_listed else self.writer.lacks or str(
             self._problems.get(_REPOSITORY, ''))
 
     def has_failed(self, name: str) -> bool:
@@ -135,7 +130,7 @@ class Keeper:
         if lost is not None and not any(each.name == name and each.taken_at > lost.taken_at
                                         for each in points):
             return 'it has no room for the point. %s' % MORE_ROOM
-        return self._lacks or str(self._problems.get(name, ''))
+        return self.writer.lacks or str(self._problems.get(name, ''))
 
     def stores_version(self, name: str) -> bool:
         """Whether a version of an application is about to be stored."""
@@ -145,9 +140,9 @@ class Keeper:
     def problems(self) -> list[Problem]:
         """What keeps this host from storing or keeping points."""
         found = list(self._problems.all().values())
-        if self._lacks and (self.newest.all() or self._timelines.waiting()):
+        if self.writer.lacks and (self.newest.all() or self._timelines.waiting()):
             found.append(Problem(kinds.REPOSITORY_FAILED,
-                                 'it keeps no restore points: %s' % self._lacks,
+                                 'it keeps no restore points: %s' % self.writer.lacks,
                                  'Run the playbook ringfleet.core.upgrade, or install restic'))
         if self._shrunk_at is not None and self._clock.monotonic() < self._shrunk_at + SHOWN_S:
             found.append(Problem(kinds.REPOSITORY_FULL,
@@ -161,12 +156,12 @@ class Keeper:
 
     def run(self) -> None:
         """Do all that is due. Raises as store and engine do."""
-        self._lacks = self._restic.problem()
-        self.keeps_none = bool(self._lacks) and not self.writer.exists()
-        if not self._lacks:
+        self.writer.lacks = self._restic.problem()
+        self.keeps_none = bool(self.writer.lacks) and not self.writer.exists()
+        if not self.writer.lacks:
             self._attempt(_REPOSITORY, _NOT_OPENED, self.writer.open)
         self._look_at_copies()
-        if self._lacks or not self.repository.is_listed:
+        if self.writer.lacks or not self.repository.is_listed:
             self.room = None
             return
         for hold in self._holds.all():

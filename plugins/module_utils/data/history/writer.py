@@ -13,6 +13,7 @@ from ...errors import HistoryError
 from ...lib.files.record import Record
 from ...lib.notes import Notes
 from ...lib.texts import size_text
+from ...settings import Settings
 from ...workloads.host_files import MISSING, HostFiles
 from .access import Access
 from .repository import Repository
@@ -24,7 +25,8 @@ class Writer:
     """Methods raise HistoryError. ``is_compact``: nothing was added since a full prune."""
 
     def __init__(self, restic: Restic, *, access: Access, new_id: Callable[[], str],
-                 records: HostFiles, space: Space) -> None:
+                 records: HostFiles, settings: Settings, space: Space) -> None:
+        self._settings = settings
         self._restic = restic
         self._access = access
         self._new_id = new_id
@@ -38,6 +40,13 @@ class Writer:
         self.repository = Repository(restic, access.local, access.fleet,
                                      lambda: self._unfinished.entries().values())
         self.is_compact = False
+        # Why restic cannot be used.
+        self.lacks = ''
+
+    def is_wanted(self, ident: str) -> bool:
+        """Whether the point with this id can be stored here, and has not been."""
+        return bool(self._settings.history_percent) and not self.lacks and (
+            not self.repository.has(ident))
 
     def exists(self) -> bool:
         """Whether the repository has been created."""

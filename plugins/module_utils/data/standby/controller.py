@@ -13,17 +13,15 @@ from dataclasses import dataclass, replace
 from logging import Logger
 
 from ...cluster.detector.detector import FailureDetector
-from ...cluster.host_states import NORMAL
 from ...cluster.last_pass import LastPass
 from ...cluster.membership import Membership
 from ...cluster.record import revised
 from ...cluster.spec_store import kept
 from ...cluster.standby_copies import StandbyCopies, StandbyCopy, all_copies, change_copies, copies_of, keep_newest
 from ...cluster.workload_status import OURS
-from ...engine.images import identity_of
 from ...engine.interface import Engine
 from ...engine.labels import STRETCHED_S, standby_max_age_s, standby_s
-from ...errors import EngineError, MoveRefused, NoSuchContainer, NoSuchImage, NoSuchVolume, RingfleetError, StoreError, TransferTimeout
+from ...errors import EngineError, MoveRefused, NoSuchContainer, NoSuchVolume, RingfleetError, StoreError, TransferTimeout
 from ...lib.clock import STEP_MS, Clock, offset_ms
 from ...lib.files.record import Record
 from ...lib.notes import Notes
@@ -31,7 +29,7 @@ from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
 from ...lib.workers import ForEach, Lock
 from ...model import RUNNING, WorkloadRow
-from ...names import LABEL_MOVE, LABEL_PROJECT, LABEL_SERVICE, LABEL_STANDBY_BEFORE, UP, is_one_off
+from ...names import LABEL_MOVE, LABEL_PROJECT, LABEL_STANDBY_BEFORE, UP
 from ...operations.steps import Meter
 from ...settings import Settings
 from ...store.interface import Store
@@ -43,13 +41,13 @@ from ...workloads.idle import idle_at_copy
 from ...workloads.pinned import against_copies
 from ...workloads.workloads import Workloads
 from .. import texts
-from ..history.points import BEFORE_DEPLOYMENT, BEFORE_OTHER_DATA, LAST_COPY, RUN_MS
+from ..history.points import BEFORE_DEPLOYMENT, BEFORE_OTHER_DATA, LAST_COPY
 from ..ledger import Ledger
 from ..sender import FOR_A_COPY, LARGEST_PROJECT, Sender
 from ..verdict import Kind
-from ..version import ANY_VARIABLE, marks_of, new_inputs
 from ..wal.streamer import Streamer
 from .changed_copies import ChangedCopies
+from .one_offs import OneOffs
 from .pause_gate import PauseGate
 from .quiesce import Quiescer
 from .received import copied_data, folder_of, next_slot, project_data
@@ -70,8 +68,6 @@ _NO_DATA = ('it has no volume or data folder, so a failover would lose what it w
 _COMPARED = ' compared'
 # Every file has changed since this nanosecond.
 _EVER_NS = 1
-# So many one-off containers of one kind get a point each. Then it is a regular job, which gets one an hour.
-_MOST_RUNS = 3
 
 
 class _Interrupted(MoveRefused):
@@ -190,10 +186,7 @@ class StandbyCopier:
         self._left_out = {}
         # {(workload, backup): monotonic second before which its stream gets no further copy}
         self._for_stream = Notes()
-        # {id of a one-off container whose point is not decided yet: the Event of its creation}, and {the same: what ``_used_by`` has returned}
-        self._runs, self._used = Notes(), Notes()
-        # {(workload, revision, its new image and the names of its new variables): (the number of such runs with a point, the time of the last one)}
-        self._kept_runs = Notes()
+        self._one_offs = OneOffs(jobs, engine=engine, host=host, key=key, log=log, store=store)
         self.period_s = 5.0
         self.changed = changed_copies
         self._quiescer = quiescer
@@ -258,12 +251,7 @@ class StandbyCopier:
         request = kept(self._store, self._key, row.name, row.spec_hash).request
         if not data_in(request):
             return 'it has no volume or data folder of its own'
-        return '; '.join(against_copies(request)) or self._why_not_yet(workload, row) or ('' if self.backups() else _NO_BACKUP)
-
-    def backups(self):
-        """The HostRows of the hosts that get the copies."""
-        rows = {row.host: row for row in self._members.hosts() if row.state == NORMAL}
-        return [rows[name] for name in self._detector.backups().get(self._host, ()) if name in rows]
+        return '; '.join(against_copies(request)) or self._why_not_yet(workload, row) or ('' if self._detector.own_backups() else _NO_BACKUP)
 
     def _why_not_yet(self, workload, row):
         """Why a stopped Workload gets no copies, or ''."""
@@ -299,10 +287,10 @@ class StandbyCopier:
     def run(self):
         """Start a job for each workload of which a copy is due."""
         self.end_pauses()
-        self._start_runs()
+        self._one_offs.run()
         if self._quiescer.must_tidy:
             return
-        view, backups, now = self._last_pass.view, self.backups(), self._clock.monotonic()
+        view, backups, now = self._last_pass.view, self._detector.own_backups(), self._clock.monotonic()
         wanted, keys = [], set()
         for workload in view.managed:
             row = view.rows.get(workload.name)
@@ -338,52 +326,7 @@ class StandbyCopier:
     def event(self, event):
         """Take note of an engine's event."""
         self._quiescer.event(event)
-        if event.action == 'create' and is_one_off(event.labels) and event.labels.get(LABEL_PROJECT):
-            self._runs.put(event.id, event)
-            # At once, because "--rm" may remove the container within a second.
-            self._start_runs()
-
-    def _start_runs(self):
-        for event in self._runs.all().values():
-            self._jobs.start('run ' + event.id, lambda event=event: self._try_run(event))
-
-    def _try_run(self, event):
-        try:
-            self._keep_before_run(event)
-        except RingfleetError as exc:
-            self._log.warning('container %s: the last copy before it is not kept yet: %s', event.name, exc)
-
-    def _keep_before_run(self, event):
-        """Let the last copy become a point if a one-off container has an image or variables that are not deployed. It may migrate the data."""
-        layers, variables = used = self._used.get(event.id) or self._used_by(event)
-        self._used.put(event.id, used)
-        name = event.labels[LABEL_PROJECT]
-        row = self._store.read(WorkloadRow, name)
-        if row is not None and row.owner == self._host and row.spec_hash and copies_of(self._store, name).hosts and self._runs.get(event.id):
-            inputs = new_inputs(kept(self._store, self._key, name, row.spec_hash), event.labels.get(LABEL_SERVICE, ''), layers, variables)
-            kind = name, row.revision, frozenset(each.partition('=')[0] for each in inputs)
-            count, at = self._kept_runs.get(kind, (0, 0))
-            if inputs and (count < _MOST_RUNS or event.at_ms >= at + RUN_MS):
-                marks = '+'.join(sorted(marks_of(self._key, inputs)))
-                change_copies(self._store, name, lambda copies: copies.kept_for_run(marks, event.at_ms, event.at_ms - RUN_MS))
-                self._kept_runs.retain({each for each in self._kept_runs.all() if each[0] != name or each[1] == row.revision})
-                self._kept_runs.put(kind, (count + 1, event.at_ms))
-        self._runs.drop(event.id)
-        self._used.drop(event.id)
-
-    def _used_by(self, event):
-        """(the layers of the image of a container, the variables that it does not have from that image)."""
-        try:
-            container = self._engine.inspect(event.id)
-            ref, variables = container['Image'], container['Config'].get('Env') or ()
-        except NoSuchContainer:
-            ref, variables = event.labels['image'], [ANY_VARIABLE]
-        try:
-            image = self._engine.image(ref)
-        except NoSuchImage:
-            # It was removed or built again since. In doubt, it is not the deployed one.
-            return (), variables
-        return identity_of(image).layers, set(variables).difference((image.get('Config') or {}).get('Env') or ())
+        self._one_offs.event(event)
 
     def _copy_to(self, due, backups, workload, row):
         """Copy the data of a workload to the backups that are due, unless their last copies are new enough."""
@@ -659,9 +602,7 @@ class StandbyCopier:
             return replace(copies, hosts={**copies.hosts, host: replace(copy, number=number)}, max_age_s=standby_max_age_s(workload.labels), forced_at=0)
 
         # This copy may have what a one-off container has written.
-        for event in self._runs.all().values():
-            if event.labels[LABEL_PROJECT] == row.name:
-                self._keep_before_run(event)
+        self._one_offs.decide(row.name)
         change_copies(self._store, row.name, change)
         self.taken.put((row.name, host), copy.taken_at)
         self._streamer.note_copy(row.name, host, copy)

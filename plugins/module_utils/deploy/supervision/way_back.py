@@ -25,6 +25,7 @@ from ...names import UP, is_compose_predecessor, is_compose_successor
 from ...operations.steps import Ending, Progress, Steps
 from ...operations.waiting import Waiting
 from ...replicas.rollback import Rollback
+from ...runner.reconcile.adoption import DesiredState
 from ...runner.reconcile.controller import Reconciler
 from ...runner.restore.first_start import FirstStart
 from ...runner.restore.journal import Restore
@@ -56,7 +57,8 @@ class WayBack:
                  reader: VersionReader, reconciler: Reconciler, recorder: VersionRecorder,
                  restorer: Restorer, rollback: Rollback, first_start: FirstStart, stops: Stops,
                  store: Store, waiting: Waiting, workloads: Workloads, files: HostFiles,
-                 clock: Clock, last_pass: LastPass) -> None:
+                 clock: Clock, last_pass: LastPass, desired_state: DesiredState) -> None:
+        self._desired_state = desired_state
         self._clock = clock
         self._last_pass = last_pass
         self._files = files
@@ -199,7 +201,8 @@ class WayBack:
         if unstarted:
             row = yield from self._adopted(name)
             for each in unstarted:
-                self._reconciler.record_stop(self._workloads.find(row.instance), each, True)
+                self._desired_state.record_stop(self._workloads.find(row.instance), each, True,
+                                                False)
 
     def _spec(self, name: str, target: Baseline, keeps_tags: bool) -> Spec:
         spec: Spec = kept(self._store, self._key, name, target.spec_hash)

@@ -55,7 +55,7 @@ class MigrationController:
 
     def __init__(self, jobs, log, hurry=lambda: None, is_alerted=lambda: True, *, clock: Clock, destinations: Destinations, host: str, members: Membership,
                  received: ReceivedCopies, relocate: Callable[[MoveRow, MovePlan], Action], source: Source, stops: KnownStops, store: RecentRows,
-                 target: Target):
+                 target: Target, unlisted: Notes):
         self._clock = clock
         self._destinations = destinations
         self._host = host
@@ -83,7 +83,7 @@ class MigrationController:
         # {id of a move: its MovePlan}, without those of replicas
         self._plans = Notes()
         # Ids that this host has removed from its list since it last read the list.
-        self._unlisted = Notes()
+        self._unlisted = unlisted
         # {subject of hints: id of its open move}, and {that id: number of its hints}
         self._subjects, self._hints = {}, Notes()
 
@@ -145,11 +145,6 @@ class MigrationController:
             self.list_changed()
         else:
             self._hints.put(ident, self._hints.get(ident, 0) + 1)
-        self._hurry()
-
-    def unlisted(self, ident):
-        """This host has removed a move from its list. That needs no new read."""
-        self._unlisted.put(ident, True)
         self._hurry()
 
     def poll(self, valid_s=0.0):

@@ -24,7 +24,7 @@ from ...lib.clock import Clock
 from ...lib.files.record import Record
 from ...lib.notes import Notes
 from ...model import HostRow, WorkloadRow
-from ...names import LABEL_MOVE, UP, application_of, container_of, is_one_off, same_application, workload_of
+from ...names import LABEL_MOVE, UP, application_of, container_of, is_one_off, workload_of
 from ...settings import Settings
 from ...workloads.host_files import HostFiles
 from ...workloads.workloads import Workloads

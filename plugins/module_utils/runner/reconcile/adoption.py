@@ -211,10 +211,19 @@ class DesiredState:
     :param adoption: runner.reconcile.adoption.Adoption.
     """
 
-    def __init__(self, store, adoption, host):
+    def __init__(self, store, adoption, host, last_pass):
         self._store = store
         self._adoption = adoption
         self._host = host
+        self._last_pass = last_pass
+
+    def record_stop(self, workload, name, has_failed, has_finished):
+        """Record that a container of a Workload stays stopped. :param has_finished: it has ended by itself."""
+        rows = self._last_pass.view.rows
+        # Without a lease, the fleet restarts nothing. The row only keeps other hosts from starting it.
+        stopped = (name,) if rows[workload.name].exclusive or not has_finished else ()
+        self.write(rows, workload, stopped, failed=(name,) * has_failed, finished=(name,) * has_finished)
+        self._last_pass.dirty = True
 
     def write(self, rows, workload, stopped=(), waiting=frozenset(), failed=(), started=(), finished=()):
         """Write the desired state of a Workload and its containers, by their present states. Returns False if the next pass must try again.

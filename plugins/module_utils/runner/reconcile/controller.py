@@ -73,7 +73,7 @@ class Reconciler:
         self._workloads = workloads
         self._clock = clock
         self._adoption = adoption
-        self._desired_state = DesiredState(store, adoption, host)
+        self._desired_state = DesiredState(store, adoption, host, last_pass)
         self._inspector = inspector
         self._gate = gate
         self._takeovers = takeovers
@@ -463,14 +463,6 @@ class Reconciler:
         """The state of this host, or ''. Reads its row, because the known members may be outdated."""
         own = self._store.read(HostRow, self._host)
         return own.state if own is not None else ''
-
-    def record_stop(self, workload, name, has_failed, has_finished=False):
-        """Record that a container of a Workload stays stopped. :param has_finished: it has ended by itself."""
-        rows = self._last_pass.view.rows
-        # Without a lease, the fleet restarts nothing. The row only keeps other hosts from starting it.
-        stopped = (name,) if rows[workload.name].exclusive or not has_finished else ()
-        self._desired_state.write(rows, workload, stopped, failed=(name,) * has_failed, finished=(name,) * has_finished)
-        self._last_pass.dirty = True
 
     def _confirm_stops(self, rows, managed):
         there = {each.name: (workload, each) for workload in managed for each in workload.containers}

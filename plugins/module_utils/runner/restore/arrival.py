@@ -92,7 +92,7 @@ class Arrivals:
     def _search(self, ident: str, name: str, point_id: str, version: str, near: str,
                 awaited: Sequence[str]) -> Steps[str]:
         point, history = yield from self._restorer.find(name, point_id)
-        folder = self._restorer.point_folder(ident)
+        folder = self._fetcher.point_folder(ident)
         if version == point.id and point.has_data:
             bare = with_compose_files(history.points, point)
             version = bare.id if bare else ''

@@ -108,13 +108,9 @@ class Restorer:
         operations.on_restart(RESTORE_AS, self._resume_beside)
         operations.on_restart(RESTORE_INTO, self._resume_into)
 
-    def point_folder(self, ident: str) -> str:
-        """Where the restore in place with an id has its point."""
-        return self._fetcher.folder(ident, 'point')
-
     def copy_folder(self, name: str) -> str:
         """Where the copy with a name has its point."""
-        return self._fetcher.folder(_COPY + name, 'point')
+        return self._fetcher.point_folder(_COPY + name)
 
     def find(self, name: str, ident: str) -> Steps[tuple[Point, History]]:
         """A point of an application. :raises HistoryError: no repository has it."""
@@ -173,10 +169,11 @@ class Restorer:
         if version_id not in ('', point_id):
             version, _history = yield from self.find(name, version_id)
         # The images of the version that is left may have been on a lost host only.
-        found = yield from self.fetch(point, history, self.point_folder(ident),
+        found = yield from self.fetch(point, history, self._fetcher.point_folder(ident),
                                       bool(until) or version.release == point.release)
         if until:
-            yield from self.replay(point, found.spec, self.point_folder(ident), until, history)
+            yield from self.replay(point, found.spec, self._fetcher.point_folder(ident), until,
+                                   history)
         restored = replace(point, spec_hash=found.spec.digest, digest=version.digest)
         if self._replicas.has_replicas(name):
             yield Progress('replacing its replicas one after the other')
@@ -184,7 +181,7 @@ class Restorer:
             rolling = self._replicas.roll_out(
                 name, found.spec, lambda digest: self._operations.remember(ident, digest=digest))
             return (yield from self._announced(name, rolling, point))
-        own = Fetched(found.spec, self.point_folder(ident))
+        own = Fetched(found.spec, self._fetcher.point_folder(ident))
         files = yield from self._gather_files(own, point, version, history)
         if version.release != point.release:
             # The data was copied while a service had no container.
@@ -235,7 +232,8 @@ class Restorer:
     def take_back(self, entry: Restore, spec: Spec, with_files: bool,
                   before_stop: Steps[None]) -> Steps[Ending]:
         """Undo a failed deployment. The ring has the former version, so no point is needed."""
-        name, own, files = entry.name, Fetched(spec, self.point_folder(entry.id)), FilePlan()
+        name, files = entry.name, FilePlan()
+        own = Fetched(spec, self._fetcher.point_folder(entry.id))
         if with_files:
             self._check_code(spec)
         yield from self.bring_images(entry.id, name,

@@ -78,12 +78,12 @@ class Core:
         self.hooks = SimpleNamespace(tell=lambda kind, host, reason: self.told.append((kind, host, reason)))
         self.migrations = SimpleNamespace(open=[])
         self.last_pass, self.reconciler = SimpleNamespace(view=SimpleNamespace(rows={})), SimpleNamespace(missing=tuple)
-        self.lease_watch = SimpleNamespace(runs_out_s=lambda _row: 25.0)
+        self.lease_watch = SimpleNamespace(marked=[], runs_out_s=lambda _row: 25.0)
         for name in ('h1', 'h2', 'h3', 'h4'):
             self.store.change(HostRow, name, state='normal')
         self.arming = Arming(self.host, self.store, self.members, self.config, self.detector, SimpleNamespace(reason=str))
         self.heartbeats = SimpleNamespace(heard_at=lambda _host: 0)
-        self.pending = wired(PendingWorkloads, self, own_reasons=lambda: self.failover.reasons, own_timed=lambda: set(self.failover.timed()))
+        self.pending = wired(PendingWorkloads, self)
         self.early_plans = wired(EarlyPlans, self, new_forecast=None)
         self.failover = wired(FailoverController, self, placing=self.rescheduler(), copy_delay=wired(CopyDelay, self), pending_workloads=self.pending,
                               room=wired(Room, self))

@@ -158,10 +158,10 @@ class Watcher:
         self.controller = wired(LeaseController, host, host.fencing, runner=self.runner)
 
     def _record_stop(self, workload, name, has_failed, _has_finished):
-        """As Reconciler.record_stop."""
+        """As DesiredState.record_stop."""
         store = self.host.store
         before = store.read(WorkloadRow, workload.name)
-        DesiredState(store, Adoption(store, None, 'h1', b''), 'h1').write(self.host.last_pass.view.rows, workload, (name,), failed=(name,) * has_failed)
+        DesiredState(store, Adoption(store, None, 'h1', b''), 'h1', None).write(self.host.last_pass.view.rows, workload, (name,), failed=(name,) * has_failed)
         if store.read(WorkloadRow, workload.name) != before:
             self.ended.append(name)
 

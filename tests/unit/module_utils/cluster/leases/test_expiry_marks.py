@@ -25,7 +25,8 @@ class Observer:
         host.detector = SimpleNamespace(detector_suspended=lambda: self.suspended, backups=lambda: {'h2': self.backups})
         host.arming = SimpleNamespace(not_armed_reason=lambda: self.not_armed, gone=lambda: self.gone)
         self.change(state='normal', renewals=7, lease_ttl_s=30.0)
-        self.watch = wired(ExpiryWatch, host, take_over_moves=lambda *hosts: self.done.append(hosts))
+        self.watch = wired(ExpiryWatch, host)
+        self.watch.marked = self.done
 
     def change(self, **fields):
         self.row = self.host.store.change(HostRow, 'h2', **fields)

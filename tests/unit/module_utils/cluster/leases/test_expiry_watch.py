@@ -29,7 +29,7 @@ class Observer:
             members=SimpleNamespace(hosts=lambda: [LEASED], refresh=list, maintenance_left_s=lambda _row: 0.0),
             events=SimpleNamespace(send=lambda *_args, **_more: None),
             detector=SimpleNamespace(detector_suspended=lambda: '', backups=lambda: {'h1': ('h2', 'h3')}),
-            arming=SimpleNamespace(not_armed_reason=lambda: '', gone=set), take_over_moves=lambda *_args: None)
+            arming=SimpleNamespace(not_armed_reason=lambda: '', gone=set))
 
     def read(self, _kind, _host):
         self.now += self.slow_s

@@ -29,7 +29,7 @@ class Member:
         host.store.change(HostRow, 'h3', state='normal')
         host.store.change(HostRow, 'h4', state='left')
         host.members = SimpleNamespace(maintenance_left_s=lambda _row: 0.0, hosts=lambda: host.store.scan(HostRow))
-        self.watch = wired(ExpiryWatch, host, arming=None, detector=None, events=None, take_over_moves=None)
+        self.watch = wired(ExpiryWatch, host, arming=None, detector=None, events=None)
         self.watch.run()
         routes = SimpleNamespace(ask=lambda row: self.asked.append(row.host), answers_of=self.answers.__getitem__)
         self.failsafe = Failsafe(host.settings, host.clock, KEY, host.members, host.lease, self.watch, routes,
