@@ -14,6 +14,8 @@ from ..ringadmin.config import RingAdminError
 from ..ringadmin.session import certain, conditional
 
 _KEY = 'copies of '
+# The first protocol whose copies have their own.
+_WITH_REVISIONS = 12
 # Point.why, as data/history/points.py stores it.
 BEFORE_DEPLOYMENT, BEFORE_OTHER_DATA, LAST_COPY = 'deployment', 'other-data', 'last-copy'
 _UPDATE = 'UPDATE ringfleet.fleet SET value = %s, nonce = %s WHERE key = %s IF nonce = %s'
@@ -21,8 +23,13 @@ _UPDATE = 'UPDATE ringfleet.fleet SET value = %s, nonce = %s WHERE key = %s IF n
 Json = dict[str, Any]
 
 
-def stamp_all(session: Any) -> None:
-    """Can be repeated. :raises RingAdminError: a watcher has written meanwhile."""
+def stamp_all(session: Any, number: int) -> None:
+    """Can be repeated. :param number: the fleet's protocol.
+
+    :raises RingAdminError: a watcher has written meanwhile.
+    """
+    if number >= _WITH_REVISIONS:
+        return
     specs = {row['name']: row['spec_hash']
              for row in session.execute(certain('SELECT name, spec_hash FROM ringfleet.workloads'))}
     for row in list(session.execute(certain('SELECT key, value, nonce FROM ringfleet.fleet'))):

@@ -33,7 +33,7 @@ def settle(config: Config) -> dict[str, bool]:
         rises = known[0] != PROTOCOL
         if rises:
             _wait_for_all(session)
-            copies.stamp_all(session)
+            copies.stamp_all(session, known[0])
             schema.set_number(session, known)
         return {'changed': _drop_shared_role(config, session) or rises}
 

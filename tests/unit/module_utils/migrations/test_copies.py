@@ -5,7 +5,8 @@
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_copies import StandbyCopies
-from ansible_collections.ringfleet.core.plugins.module_utils.migrations.copies import stamped
+from unittest.mock import Mock
+from ansible_collections.ringfleet.core.plugins.module_utils.migrations.copies import stamp_all, stamped
 from ansible_collections.ringfleet.core.plugins.module_utils.model import WorkloadRow
 
 COPY = {"number": 1, "spec_hash": "old", "taken_at": 5000, "generation": 7, "deployment": "d1", "position": {"step": 3}}
@@ -29,3 +30,10 @@ def test_a_copy_keeps_its_meaning(copy, copies, starts, why):
 def test_only_the_last_copy_of_a_version_becomes_a_point():
     stored = stamped({"hosts": {"h2": COPY, "h3": {**COPY, "generation": 6}}, "deployment": "d2"}, "present")
     assert {host: each["kept_for"] for host, each in stored["hosts"].items()} == {"h2": "deployment", "h3": ""}
+
+
+@pytest.mark.parametrize("number, is_stamped", [(11, True), (12, False)])
+def test_a_later_upgrade_leaves_the_revisions_of_copies_alone(number, is_stamped):
+    session = Mock(**{"execute.return_value": []})
+    stamp_all(session, number)
+    assert session.execute.called == is_stamped
