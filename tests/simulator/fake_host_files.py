@@ -72,7 +72,7 @@ class FakeHostFiles:
     def has_database(self, path):
         return any(self.content[each].startswith(SQLITE.decode()) for each in self._below(path))
 
-    def database_in(self, folder):
+    def database_in(self, folder, _since_ns):
         return next((each for each in self._below(folder) if DISPOSABLE.isdisjoint(each[len(folder):].split('/'))
                      if each.endswith(SERVER_FILES) or self.has_database(each)), '')
 
@@ -172,8 +172,8 @@ class FakeHostFiles:
     def changed_here_since(self, path, at_ns, most=None):
         return any(at_ns < self._changed[each] <= (self._clock.wall() + 1000) * _NS for each in self._below(path)[:most])
 
-    def source_digest(self, paths):
-        found = [each for path in sorted(paths) for each in self._below(path) if not set(IGNORED) & set(each.split('/'))]
+    def source_digest(self, paths, is_read=bool):
+        found = [each for path in sorted(paths) for each in self._below(path) if not set(IGNORED) & set(each.split('/')) and is_read(each)]
         return hashlib.sha256(json.dumps([(each, self.content[each]) for each in found]).encode()).hexdigest()
 
     def children(self, folder):

@@ -17,7 +17,7 @@ from typing import Any, Protocol
 from ..lib.files.record import Record, RecordFiles
 
 _RECORD = 'contents'
-# Smaller data often shrinks by itself, so that counts only after a start.
+# Smaller data often shrinks by itself.
 _SMALL = 1 << 20
 # Data counts as lost if less than a tenth of it is left.
 _PARTS = 10
@@ -25,9 +25,6 @@ _PARTS = 10
 _MOST_FOLDERS = 20
 # Files that PostgreSQL, MariaDB, MongoDB and Redis always have, and the usual names of SQLite's.
 _MARKERS = frozenset(('PG_VERSION', 'ibdata1', 'WiredTiger', 'dump.rdb'))
-# A start may clear these, and they can be most of small data.
-_PASSING = re.compile(
-    r'(?i)(^|[._-])(wal|shm|journal|logs?|te?mp|sessions?|pid|lock|aof)($|[._-])|cache|appendonly')
 _SQLITE = re.compile(r'(db|sqlite)\d?$')
 
 
@@ -47,7 +44,7 @@ class Files(RecordFiles, Protocol):
         """Whether a file is a database of SQLite."""
 
     def size(self, path: str) -> int:
-        """Bytes of a file or folder. It may stop counting at some MiB."""
+        """Bytes of a file."""
 
 
 class Contents:
@@ -56,21 +53,18 @@ class Contents:
     The record of a workload has the identities of the folders with its data ("data") and of those
     directly in them ("inside"). "volumes" has more about each one: {path: {identity, folders:
     {name: identity}, databases: {name: bytes}, names: some of all entries}}. The record is None
-    after a person has accepted whatever is there. "may_be_empty": that was nothing. "bytes": the
-    size of small data, without what a start may clear.
+    after a person has accepted whatever is there. "may_be_empty": that was nothing.
     """
 
     def __init__(self, files: Files) -> None:
         self._files = files
         self._record = Record(files, _RECORD)
 
-    def loss(self, name: str, paths: Iterable[str], size: int | None, copied: int,
-             has_started: bool = False) -> str:
+    def loss(self, name: str, paths: Iterable[str], size: int | None, copied: int) -> str:
         """What is wrong with the data of a workload, or ''.
 
         :param paths: folders with its data. :param size: their present size in bytes, or None.
         :param copied: size of the newest copy, 0 if there is none.
-        :param has_started: a container has started since that copy.
         """
         known = self._record.entries()
         if name in known and known[name] is None:
@@ -87,10 +81,6 @@ class Contents:
                 return 'all folders in its data are new'
             if self._has_lost_all(before, now, size is not None and size <= copied // 2):
                 return 'none of its files are left'
-            former = before.get('bytes', 0) if has_started and not before.get('may_be_empty') else 0
-            if former and (left := self._bytes(now)) < former // _PARTS:
-                return 'its data has lost most of its content: %d of %d bytes are left' % (
-                    left, former)
         return _emptied(before, now, False) if copied else ''
 
     def emptied(self, name: str, paths: Iterable[str]) -> str:
@@ -108,7 +98,7 @@ class Contents:
         before, now = self._record.entries().get(name, {}), self._seen(paths)
         # Otherwise a queue would need "accept-data" each time it has been worked off.
         may_be_empty = _is_empty(now) if before is None else before.get('may_be_empty', False)
-        self._record.put(name, dict(now, may_be_empty=may_be_empty, bytes=self._bytes(now)))
+        self._record.put(name, dict(now, may_be_empty=may_be_empty))
 
     def accept(self, name: str) -> None:
         """Take whatever is there as right until the next copy."""
@@ -117,17 +107,6 @@ class Contents:
     def forget(self, name: str) -> None:
         """Drop the record of a workload."""
         self._record.drop(name)
-
-    def _bytes(self, seen: dict[str, Any]) -> int:
-        """Counts only up to _SMALL. The size on the disk would not do: it has whole blocks."""
-        total = 0
-        for path in seen['volumes']:
-            is_folder = self._files.kind(path) == 'folder'
-            for each in self._files.children(path) if is_folder else [path]:
-                total += 0 if _PASSING.search(posixpath.basename(each)) else self._files.size(each)
-                if total >= _SMALL:
-                    return _SMALL
-        return total
 
     def _has_lost_all(self, before: Any, now: dict[str, Any], has_shrunk: bool) -> bool:
         """Other files of about the same size are usual, for example in a folder of dumps."""

@@ -11,7 +11,6 @@ from dataclasses import replace
 
 from ..cluster.standby_copies import StandbyCopies
 from ..engine.interface import Event, Inspected
-from ..engine.layer import NEVER, ns_of
 from ..errors import EngineError
 from ..lib.clock import Clock
 from ..names import workload_of
@@ -128,10 +127,8 @@ class Observer:
             self.restores.accept(name)
         loss, newest = restored if copies.hosts else '', copies.newest
         if with_losses and not loss and newest is not None:
-            starts = {each['State']['StartedAt'] for each in containers or ()} - {NEVER}
-            has_started = any(ns_of(each) > newest.taken_at * 10**6 for each in starts)
             try:
-                loss = self.contents.loss(name, paths, size, newest.good_size, has_started)
+                loss = self.contents.loss(name, paths, size, newest.good_size)
             except OSError as exc:
                 loss = 'its data cannot be read: %s' % exc
         return loss, bool(restored or with_losses and self.looks_emptied(name))

@@ -48,7 +48,8 @@ _OF_THE_HOST = re.compile(r'/(s?bin|boot|etc|lib(64)?|usr|var)/(?!www/)|/(root|h
 _VARIABLES = re.compile(r'.*\.env|\.env\..*')
 _FOR_COMPOSE = re.compile(r'.*(\.|/)(env|ya?ml)|.*/\.env\..*')
 _MOST_LINKS = 8
-# Stands for the variables of a container that was removed before it could be inspected.
+# Stands for the variables of a container that was removed before it could be inspected. No
+# deployment brings it, so a rollback only names that point.
 ANY_VARIABLE = 'any'
 
 
@@ -149,14 +150,13 @@ def new_inputs(old: Spec, service: str, layers: Iterable[str],
 
 def marks_of(key: bytes, inputs: Iterable[str]) -> set[str]:
     """What a point may store of ``new_inputs``. :param key: the fleet's sealing key."""
-    return {each if each == ANY_VARIABLE else str(spec_hash(key, each))[:8] for each in inputs}
+    return {str(spec_hash(key, each))[:8] for each in inputs}
 
 
 def brought_by(key: bytes, old: Spec, new: Spec) -> set[str]:
     """The marks of the images and variables that a deployment has brought."""
-    found = {one for each in new.configs for one in new_inputs(
-        old, _service(each), new.images[each['Image']].layers, each.get('Env') or ())}
-    return marks_of(key, {*found, *(ANY_VARIABLE for each in found if '=' in each)})
+    return marks_of(key, {one for each in new.configs for one in new_inputs(
+        old, _service(each), new.images[each['Image']].layers, each.get('Env') or ())})
 
 
 def _image(layers: Iterable[str]) -> str:
@@ -165,6 +165,11 @@ def _image(layers: Iterable[str]) -> str:
 
 def _service(config: Mapping[str, Any]) -> str:
     return str((config.get('Labels') or {}).get(LABEL_SERVICE, ''))
+
+
+def is_rewritten(path: str) -> bool:
+    """Whether a file is a certificate, a key or a log."""
+    return bool(_KEYS.search(path) or _STAY_DELETED.search(path))
 
 
 def mounted_by(spec: Spec) -> set[str]:

@@ -12,6 +12,7 @@ from __future__ import annotations
 import json
 import logging
 import os
+import threading
 import time
 from collections.abc import Callable
 from pathlib import Path
@@ -33,8 +34,8 @@ _LOG = logging.getLogger('ringfleet-disks')
 
 
 def hold_back(files: HostFiles, docker_root: Path,
-              sleep: Callable[[float], None] = time.sleep) -> None:
-    """Docker must not run. :raises OSError: a container's configuration cannot be written."""
+              sleep: Callable[[float], None] = time.sleep, limit_s: float = 2 * _WAIT_S) -> None:
+    """Docker must not run."""
     stops, paths = Stops(files, SystemClock(), dict, _LOG), dict[str, list[Path]]()
     for path in sorted(docker_root.glob('containers/*/config.v2.json')):
         # The watcher starts no others.
@@ -46,15 +47,24 @@ def hold_back(files: HostFiles, docker_root: Path,
                 continue
             name = workload_of(config['Name'].lstrip('/'), config['Config'].get('Labels') or {})
             paths.setdefault(name, []).append(path)
-    waiting = [name for name in paths if _missing(files, name)]
+    # A mount that hangs must not cost the other applications their check.
+    checks = [threading.Thread(target=_check, args=(files, name, each, sleep), daemon=True)
+              for name, each in paths.items()]
+    until = time.monotonic() + limit_s
+    for each in checks:
+        each.start()
+    for each in checks:
+        each.join(max(0.0, until - time.monotonic()))
+
+
+def _check(files: HostFiles, name: str, paths: list[Path], sleep: Callable[[float], None]) -> None:
     for _second in range(_WAIT_S):
-        if waiting:
-            sleep(1)
-            waiting = [name for name in waiting if _missing(files, name)]
-    for name in waiting:
-        _LOG.warning('application %s waits for its data: %s', name,
-                     '; '.join(_missing(files, name)))
-        for path in paths[name]:
+        if not _missing(files, name):
+            return
+        sleep(1)
+    if missing := _missing(files, name):
+        _LOG.warning('application %s waits for its data: %s', name, '; '.join(missing))
+        for path in paths:
             _clear_flag(path)
 
 

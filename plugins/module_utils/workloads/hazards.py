@@ -11,8 +11,9 @@ from collections.abc import Iterable, Sequence
 
 from ..engine.create_request import labels_of, name_of
 from ..engine.interface import Inspected
+from ..engine.layer import ns_of
 from ..lib.files.databases import SERVER_FILES
-from ..names import LABEL_IMAGE_NAME, LABEL_VOLUMES
+from ..names import LABEL_IMAGE_NAME, LABEL_MOVE, LABEL_VOLUMES
 from ..notation import word
 from .data import layer_of
 from .host_files import FOLDER, MISSING, HostFiles
@@ -46,18 +47,22 @@ def hazard_of(containers: Sequence[Inspected], mounts: Mounts, files: HostFiles)
     return 'it writes to %s' % ', '.join(mounts.shared) if mounts.shared else ''
 
 
-def kept_layers(containers: Iterable[Inspected]) -> dict[str, str]:
-    """{container: the folder of its writable layer} of those that must not start empty."""
-    return {name_of(each): layer_of(each) for each in containers
+def kept_layers(containers: Iterable[Inspected]) -> dict[str, tuple[str, int]]:
+    """{container that must not start empty: its writable layer, the nanosecond before which its
+    files are from the image}. A move brings files with their times.
+    """
+    return {name_of(each): (layer_of(each),
+                            0 if LABEL_MOVE in labels_of(each) else ns_of(each['Created']))
+            for each in containers
             if layer_of(each) and not _may_start_empty(each)}
 
 
-def databases_in(layers: dict[str, str], files: HostFiles) -> tuple[str, ...]:
+def databases_in(layers: dict[str, tuple[str, int]], files: HostFiles) -> tuple[str, ...]:
     """A reason for each of these ``kept_layers`` that has a database."""
     found = []
-    for name, layer in layers.items():
+    for name, (layer, created_ns) in layers.items():
         try:
-            if path := files.database_in(layer):
+            if path := files.database_in(layer, created_ns):
                 found.append(_IN_NO_VOLUME % (name, 'the database %s' % path[len(layer):]))
         except OSError as exc:
             found.append('container %s cannot be checked for a database: %s' % (name, exc))

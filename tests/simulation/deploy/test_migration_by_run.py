@@ -13,7 +13,7 @@ from simulator.fixtures import ledger
 from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.deploying import Command
 from simulator.fixtures.history import ROWS, points, skip
-from simulator.fixtures.supervision import Shop
+from simulator.fixtures.supervision import DB, Shop
 
 BEFORE, AFTER = "orders with addresses", "orders only"
 LATER, EARLIER = "has other data", 'is from before a "compose run"'
@@ -81,7 +81,9 @@ def test_a_plain_run_is_the_first_step(service: str, version: list[str], lasts_s
     assert set(ledger.copied(shop.fleet).values()) == {AFTER}
     shop.host.boot()
     shop.fleet.run(30)
-    assert roll_back(shop, *version) == (BEFORE, LATER)
+    # Docker's event has the image, but not the variables.
+    is_in_doubt = not lasts_s and "V=2" in version
+    assert roll_back(shop, *version) == ((AFTER, EARLIER) if is_in_doubt else (BEFORE, LATER))
 
 
 @pytest.mark.parametrize(("job", "lasts_s", "count"), [
@@ -117,3 +119,23 @@ def test_a_run_counts_before_the_first_pass_of_a_new_watcher() -> None:
     run(shop, AFTER, "web:2", lasts_s=0)
     shop.fleet.run(200)
     assert roll_back(shop) == (BEFORE, LATER)
+
+
+def test_a_job_whose_event_a_new_watcher_gets_again_is_no_step() -> None:
+    shop = new_shop()
+    run(shop, "with a report", "web:1")
+    shop.host.boot()
+    shop.fleet.run(100)
+    shop.host.host_files.write(ROWS, "later orders")
+    shop.fleet.run(200)
+    assert roll_back(shop, "web:2", "V=2")[0] == "later orders"
+
+
+def test_another_service_may_be_deployed_between_the_migration_and_its_version() -> None:
+    shop = new_shop()
+    run(shop, AFTER, "web:2")
+    shop.engine.remove_running(DB)
+    labels = {"ringfleet.managed": "true", "ringfleet.standby": "1m"}
+    shop.engine.start(shop._create(DB, "db", "db:2", labels, Binds=["shop_db:/var/lib/db"]))
+    shop.fleet.run(170)
+    assert roll_back(shop, "web:2")[0] == BEFORE

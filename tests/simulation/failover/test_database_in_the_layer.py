@@ -65,3 +65,10 @@ def test_a_move_that_would_lose_it_is_refused() -> None:
 def test_a_move_that_copies_it_is_not_refused() -> None:
     fleet = fleet_with('/app/db.sqlite3')
     assert examine(fleet['h1'].watcher.workloads)[0]['result'] == 'moves'
+
+
+def test_it_fails_over_again_when_the_database_is_gone() -> None:
+    fleet = fleet_with('/app/export.sqlite')
+    fleet['h1'].host_files.delete(LAYER + '/app/export.sqlite')
+    fleet.run(90)
+    assert owner_after_failure(fleet) != 'h1'

@@ -94,6 +94,8 @@ class VersionRecorder:
         # By application: the last _Inspection; (Judge.is_unproven, the monotonic second) when its
         # health was last asked for; why it cannot be recorded.
         self._last, self._asked, self._problems = Notes(), Notes(), Notes()
+        # {application: the wall-clock millisecond at which it became healthy}
+        self._healthy_at = Notes()
         self._replicas: dict[str, tuple[str, str]] = {}
         # {application without an owner: since which monotonic second}
         self._removed: dict[str, float] = {}
@@ -270,7 +272,9 @@ class VersionRecorder:
                 self._clock.monotonic() >= at + _CHECK_S)
 
     def _is_young(self, line: Timeline) -> bool:
-        return bool(0 <= self._clock.wall() - line.began_at < PROBATION_S * 1000)
+        # After a move, the new containers of a version that keeps crashing look healthy at first.
+        since = max(line.began_at, self._healthy_at.get(line.point.name, 0))
+        return bool(0 <= self._clock.wall() - since < PROBATION_S * 1000)
 
     def _is_open(self, line: Timeline) -> bool:
         """Whether the health of a version may still change."""
@@ -292,6 +296,7 @@ class VersionRecorder:
             health = NEVER_HEALTHY if is_unproven else self._judge.health(
                 view.rows[name], containers, line.point.health)
             if health != line.point.health:
+                self._healthy_at.put(name, self._clock.wall() if health == HEALTHY else 0)
                 self._set_health(line, health)
 
     def reject(self, name: str, spec_hash: str) -> None:
@@ -343,7 +348,7 @@ class VersionRecorder:
     def _forget(self, name: str) -> None:
         with self._lock:
             self._timelines.forget(name)
-            for notes in (self._last, self._asked, self._problems):
+            for notes in (self._last, self._asked, self._healthy_at, self._problems):
                 notes.drop(name)
             self._replicas.pop(name, None)
             self._removed.pop(name, None)

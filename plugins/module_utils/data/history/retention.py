@@ -22,9 +22,11 @@ from ...lib.timestamps import day_of
 from ...names import LABEL_HISTORY
 from .branches import families, heads, latest, past_of, times_of
 from .points import (
+    BEFORE_RUN,
     NEVER_HEALTHY,
     PERIODIC,
     REMOVAL,
+    RUN_MS,
     VERSION,
     Point,
     as_deployed,
@@ -71,7 +73,7 @@ def _of_family(points: Sequence[Point], past: Sequence[Point], now: int,
     since = min(now, points[-1].taken_at) - PROTECTED_MS
     found = last_ones(points) | {each.id for each in points
                                  if each.why not in (PERIODIC, VERSION, REMOVAL)
-                                 if each.taken_at >= since}
+                                 if each.taken_at >= since and not _is_of_a_job(each, points, now)}
     found |= _evidence(past, now)
     if keeps_unclear:
         found |= _bases(points, now)
@@ -89,6 +91,14 @@ def _of_family(points: Sequence[Point], past: Sequence[Point], now: int,
         found.add(last_good.id)
     return found | _versions(points, [each for each in points
                                       if each.id in found and each.has_data], since)
+
+
+def _is_of_a_job(point: Point, points: Sequence[Point], now: int) -> bool:
+    """Whether a day has passed since a one-off container that no deployment has followed."""
+    return point.why == BEFORE_RUN and point.ran_at > 0 and point.ran_at + _DAY_MS < min(
+        now, points[-1].taken_at) and not any(
+            each.deployment > point.deployment and each.taken_at < point.ran_at + RUN_MS
+            for each in points)
 
 
 def _states(points: Sequence[Point]) -> list[Point]:

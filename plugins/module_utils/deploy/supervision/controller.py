@@ -254,7 +254,7 @@ class Supervisions:
         good = self._lookout.baseline(name, spec_hash, row.stopped)
         if list(good.starts) == [each['Id'] for each in containers]:
             self._standings.note_good(name, good)
-            if not self._standings.of(name).unproven:
+            if not (self._standings.of(name).unproven or self._standings.of(name).former.starts):
                 # A young container may open more ports.
                 self._looks[name] = found, now + READY_S if age_s < READY_S else float('inf')
 

@@ -19,7 +19,7 @@ from ...names import LABEL_MOVE, UP
 from ...settings import Settings
 from ...workloads.start_order import jobs_of
 from . import texts
-from .baseline import service_of
+from .baseline import Baseline, service_of
 from .lookout import Lookout
 from .standings import Standings
 from .verdict import READY_S
@@ -74,10 +74,20 @@ class Judge:
         return '' if is_early else HEALTHY
 
     def review(self, name: str, row: WorkloadRow, containers: Sequence[Inspected]) -> None:
-        """Note what has become of the services outside a watch."""
+        """Note what has become of a version outside a watch."""
         if self._standings.of(name).unproven:
             self._note_recovered(name, row, containers)
         self._note_given_up(name, row, containers)
+        self._end_probation(name, row, containers)
+
+    def _end_probation(self, name: str, row: WorkloadRow, containers: Sequence[Inspected]) -> None:
+        """The former version is the good one again if its successor crashes in the first minute."""
+        known = self._standings.of(name)
+        if known.former.starts and set(known.good.starts) == {each['Id'] for each in containers}:
+            if self.health(row, containers, HEALTHY) == NEVER_HEALTHY:
+                self._standings.change(name, good=known.former, former=Baseline())
+            elif min(map(self._lookout.age_s, containers)) >= PROBATION_S:
+                self._standings.change(name, former=Baseline())
 
     def _note_given_up(self, name: str, row: WorkloadRow, containers: Sequence[Inspected]) -> None:
         """After a move, what plain Compose has not started would look like a person's stop."""

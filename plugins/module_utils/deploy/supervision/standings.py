@@ -42,6 +42,8 @@ class Standing(FromDict):
 
     # The version to go back to.
     good: Baseline = Baseline()
+    # The one before, for as long as a crash would show that ``good`` is not.
+    former: Baseline = Baseline()
     # What needs no further supervision: the ids of containers, or the version of a replica.
     seen: tuple[str, ...] = ()
     seen_at: int = 0
@@ -77,7 +79,8 @@ class Standing(FromDict):
     @classmethod
     def from_dict(cls, data: dict[str, Any]) -> Standing:
         failure = data['failure'] and Failure.from_dict(data['failure'])
-        return super().from_dict(dict(data, good=Baseline.from_dict(data['good']), failure=failure))
+        return super().from_dict(dict(data, good=Baseline.from_dict(data['good']), failure=failure,
+                                      former=Baseline.from_dict(data.get('former', {}))))
 
     @property
     def is_proven(self) -> bool:
@@ -168,7 +171,8 @@ class Standings:
             return {**{key: each for key, each in new.items() if key not in known.unproven},
                     **{key: each for key, each in old.items() if key in known.unproven}}
 
-        self.change(name, passed={}, good=replace(
+        former = known.former if set(found.starts) == set(known.good.starts) else known.good
+        self.change(name, passed={}, former=former, good=replace(
             found, unproven=known.unproven, ports=merged(found.ports, known.good.ports),
             exposed=merged(found.exposed, known.good.exposed)))
 

@@ -9,6 +9,7 @@ import os
 from collections import deque
 from collections.abc import Iterable
 from contextlib import suppress
+from itertools import islice
 
 # The first bytes of each database of SQLite (the page "Database File Format" of SQLite).
 SQLITE = b'SQLite format 3\0'
@@ -16,28 +17,37 @@ SQLITE = b'SQLite format 3\0'
 SERVER_FILES = ('PG_VERSION', 'ibdata1', 'WiredTiger')
 # Package managers, browsers and caches keep databases in these folders, and make them again.
 DISPOSABLE = frozenset(('.cache', '.pki', 'cache', 'dnf', 'node_modules', 'rpm', 'tmp', 'yum'))
-_SMALLEST_PAGE = 512
-# Each container is searched every minute.
-_MOST_ENTRIES = 10_000
+_SMALLEST_PAGE, _H2 = 512, '.mv.db'
+_GONE = (FileNotFoundError, NotADirectoryError)
+# Each container is searched every minute. A folder with more entries has uploads or libraries.
+_MOST_ENTRIES, _MOST_IN_A_FOLDER = 10_000, 500
 
 
-def database_in(folder: str) -> str:
+def database_in(folder: str, since_ns: int) -> str:
     """The path of a database file in a writable layer, or ''. Searches the top folders first.
 
     Follows no links, because their targets are paths inside the container.
+
+    :param since_ns: an older file is from the image. Opening it for writing has copied it here.
     """
     folders, left = deque([folder]), _MOST_ENTRIES
     while folders and left > 0:
         # The container deletes files meanwhile.
-        with suppress(FileNotFoundError, NotADirectoryError):
-            for each in sorted(os.scandir(folders.popleft()), key=lambda entry: entry.name):
+        with suppress(*_GONE), os.scandir(folders.popleft()) as found:
+            for each in sorted(islice(found, _MOST_IN_A_FOLDER), key=lambda entry: entry.name):
                 left -= 1
                 if each.is_dir(follow_symlinks=False) and each.name not in DISPOSABLE:
                     folders.append(each.path)
-                elif each.is_file(follow_symlinks=False) and (each.name in SERVER_FILES or (
-                        each.stat().st_size % _SMALLEST_PAGE == 0 and has_database([each.path]))):
+                elif each.is_file(follow_symlinks=False) and _is_written_database(each, since_ns):
                     return each.path
     return ''
+
+
+def _is_written_database(entry: os.DirEntry[str], since_ns: int) -> bool:
+    stat = entry.stat()
+    return stat.st_mtime_ns >= since_ns and (
+        entry.name in SERVER_FILES or entry.name.endswith(_H2) or (
+            stat.st_size % _SMALLEST_PAGE == 0 and has_database([entry.path])))
 
 
 def has_database(paths: Iterable[str]) -> bool:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import hashlib
 import os
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from fnmatch import fnmatch
 
 from ...errors import FilesError
@@ -17,16 +17,16 @@ from ...names import NOT_DATA
 IGNORED = ('.git', '.env', *NOT_DATA)
 
 
-def source_digest(paths: Iterable[str]) -> str:
+def source_digest(paths: Iterable[str], is_read: Callable[[str], bool] = bool) -> str:
     """SHA-256 of the names and the content of everything in these files and folders, in hex.
 
-    Times, owners and permissions do not count.
+    Times, owners and permissions do not count, and neither do files without ``is_read``.
 
     :raises FilesError: something cannot be read.
     """
     digest = hashlib.sha256()
     try:
-        for path in (found for each in sorted(paths) for found in _files(each)):
+        for path in (found for each in sorted(paths) for found in _files(each) if is_read(found)):
             digest.update(os.fsencode(path) + b'\0' + _content(path))
     except OSError as exc:
         raise FilesError('The folder of a project cannot be read: %s' % exc) from exc

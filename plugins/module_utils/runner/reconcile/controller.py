@@ -470,7 +470,7 @@ class Reconciler:
             if not self.time.take():
                 break
             workload, container = there.get(name, (None, None))
-            if container is not None and container.id == ident and workload.name in self._deploying():
+            if container is not None and container.id == ident and (workload.is_changing or workload.name in self._deploying()):
                 continue
             if container is None or container.id != ident or container.state in UP or self._desired_state.write(rows, workload, (name,), self._dependents()):
                 self._stops.recorded(name)

@@ -24,7 +24,7 @@ from ...moves.migration.planner import pinned
 from ...names import LABEL_PROJECT, is_replica
 from ...store.encryption import canonical
 from ...workloads.data import bound_to_host, data_in
-from ...workloads.hazards import databases_in, hazard_of, kept_layers
+from ...workloads.hazards import databases_in, hazard_of, kept_layers, unmounted_servers
 from ...workloads.pinned import unmarked
 from . import missing_services
 
@@ -66,8 +66,9 @@ class Inspection:
     lacks_data: tuple = ()
     # Why it must not run twice, if its label would allow that.
     hazard: str = ''
-    # The writable layers that no copy has, as long as they have no database.
+    # The writable layers that no copy has, and the databases in them.
     layers: dict = field(default_factory=dict)
+    databases: tuple = ()
 
 
 class Inspector:
@@ -155,7 +156,7 @@ class Inspector:
         """Inspect a workload again if its files have changed, or its image was built again. The engine has no events for that."""
         if self._workloads.files_changed_since(found.files, found.at * 10 ** 6 - 1) \
                 or not found.pinned and self._is_rebuilt(workload, found) != bool(found.rebuilt) \
-                or self._has_new_hazard(workload, found) or databases_in(found.layers, self._files) \
+                or self._has_new_hazard(workload, found) or databases_in(found.layers, self._files) != found.databases \
                 or self._workloads.files.has_other_names(found.names, [path for each in workload.containers for path in each.mounts]):
             self.forget(workload.id)
             self._done()
@@ -261,9 +262,9 @@ class Inspector:
         has_lease = choose(workload.labels, found.hazard).has_lease
         # Only the standby copies of other data include the layers. Each replica has a layer of its own.
         uncopied = () if data_in(spec.request) or is_replica(workload.name) else containers
-        databases = self._workloads.layer_databases(uncopied)
-        return replace(found, spec_hash=spec.digest, files=tuple(spec.request['paths']), data=bound_to_host(spec.request, has_lease) + databases,
-                       layers={} if databases else kept_layers(uncopied),
+        databases = databases_in(layers := kept_layers(uncopied), self._files)
+        return replace(found, spec_hash=spec.digest, files=tuple(spec.request['paths']), layers=layers, databases=databases,
+                       data=bound_to_host(spec.request, has_lease) + (databases or unmounted_servers(uncopied)),
                        devices=self._workloads.devices(containers), has_data=bool(data_in(spec.request)), names=spec.request.get('names', {}))
 
     def _keep(self, name, spec, stored):

@@ -208,7 +208,8 @@ def for_rollback(points: Sequence[Point], head: Point, with_data: bool, to: str,
 
     data = _data_of(past, run, end)
     return replace(with_point(data[-1]), undone=following[-1] if following else None, runs=tuple(
-        with_point(each) for each in data if each.why == BEFORE_RUN and end
+        with_point(each) for each in past if each.why == BEFORE_RUN and end
+        if each in data or order_of(each) < order_of(data[0])
         if each.data_since == data[-1].data_since and end.taken_at - each.ran_at < RUN_MS))
 
 

@@ -16,6 +16,7 @@ from typing import Any
 
 from ...data.sender import LARGEST_PROJECT
 from ...data.transfer.ssh import SshTransfer
+from ...data.version import is_rewritten
 from ...errors import FilesError, NoSuchContainer, NotPermitted
 from ...lib.compose_file import parse
 from ...lib.files.source_digest import IGNORED
@@ -94,7 +95,7 @@ class ProjectFiles:
             if (common.get(path), there['digests'].get(path)) == (bad, former):
                 common[path] = former
         variables = set() if has_replicas else self._variables(folder, named).difference(named)
-        variables |= self._built_from(contexts, here).difference(named, used)
+        variables |= set(filter(self._is_source(contexts), here)).difference(named, used)
         found = merge(
             {path: digest for path, digest in here.items() if path not in data},
             {path: digest for path, digest in common.items() if path not in data},
@@ -137,12 +138,12 @@ class ProjectFiles:
                          for base in (folder, posixpath.dirname(path)))
         return found
 
-    def _built_from(self, contexts: Sequence[str], paths: Iterable[str]) -> set[str]:
-        """Those of the paths that a build reads."""
+    def _is_source(self, contexts: Sequence[str]) -> Callable[[str], bool]:
+        """Tells whether a build reads a file. Logs and certificates change by themselves."""
         rules = {each: self._dockerignore(each) for each in contexts}
-        return {path for path in paths for each in contexts
-                if is_below(path, (each,)) and not is_settings(path)
-                if not is_ignored(path[len(each) + 1:], rules[each])}
+        return lambda path: not (is_settings(path) or is_rewritten(path)) and any(
+            is_below(path, (each,)) and not is_ignored(path[len(each) + 1:], rules[each])
+            for each in contexts)
 
     def _dockerignore(self, context: str) -> str:
         return ''.join(self._files.texts([context + '/.dockerignore']).values())
@@ -281,7 +282,8 @@ class ProjectFiles:
         """The digest of the source of a project on this host; '' if it is missing or too large."""
         paths = self._source(check_workload_name(name), contexts)
         is_known = paths and sum(map(self._files.disk_usage, paths)) <= LARGEST_PROJECT
-        return str(self._files.source_digest(paths))[:16] if is_known else ''
+        return str(self._files.source_digest(paths, self._is_source(contexts)))[:16] if (
+            is_known) else ''
 
     def _source(self, name: str, contexts: Iterable[str]) -> list[str]:
         files, data, found = self._files, set(self._data(name)), set[str]()

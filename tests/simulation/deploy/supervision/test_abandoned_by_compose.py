@@ -17,10 +17,11 @@ from simulator.fixtures.supervision import COPIES, DB, WEB, Shop
 TEMPORARY = f"{'a' * 12}_{WEB}"
 
 
-def test_it_starts_again_after_a_reboot():
+@pytest.mark.parametrize("steps, later_s", [(1, 2), (2, 2), (2, 60)])
+def test_it_starts_again_after_a_reboot(steps, later_s):
     shop = Shop(None, COPIES)
-    shop.up("web:2", 1)
-    shop.fleet.run(2)
+    shop.up("web:2", steps)
+    shop.fleet.run(later_s)
     power_off(shop.host)
     shop.fleet.run(10)
     power_on(shop.host)
@@ -40,6 +41,17 @@ def test_the_fleet_looks_after_it_again_after_ctrl_c(steps, web, problems):
     assert states(shop.host) == {DB: "running", WEB: web}
     assert not shop.fleet.row("shop").change
     assert shop.problems().keys() & {"deployment-failed"} == problems
+
+
+@pytest.mark.parametrize("labels", [None, COPIES])
+@pytest.mark.parametrize("state", ["running", "exited"])
+def test_what_compose_has_stopped_runs_again_unless_a_person_stops_the_rest(labels, state):
+    shop = Shop(None, labels)
+    shop.up("web:2", 2)
+    if state == "exited":
+        shop.engine.stop(DB, 1)
+    shop.fleet.run(360)
+    assert states(shop.host) == {DB: state, WEB: state}
 
 
 def test_it_is_a_problem_if_docker_refuses_to_remove_the_container(monkeypatch):

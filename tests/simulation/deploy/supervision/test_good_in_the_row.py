@@ -65,3 +65,25 @@ def test_a_version_whose_service_has_crashed_and_stays_down_is_not_good():
     shop.fleet.run(150)
     assert shop.fleet.row("shop").failed == (WEB,)
     assert shop.host.watcher.timelines.known["shop"].point.health == "never healthy"
+
+
+@pytest.mark.parametrize("has_check", [True, False])
+def test_a_failover_does_not_make_a_crash_loop_healthy(has_check):
+    shop = Shop(None, has_check=has_check)
+    shop.up("crashing:2")
+    shop.fleet.run(95)
+    fail_over(shop)
+    shop.fleet.run(120)
+    shop.up("broken:3")
+    shop.fleet.run(30)
+    assert "web:1" in shop.host.call("history.plan", name="shop", rollback=True)["point"]["version"]
+
+
+@pytest.mark.parametrize("has_check", [True, False])
+def test_the_way_back_passes_over_a_version_that_has_crashed_in_its_first_minute(has_check):
+    shop = Shop(None, has_check=has_check)
+    shop.up("crashing:2")
+    shop.fleet.run(95)
+    shop.update_config = dict(BACK)
+    shop.up("crashing:3")
+    assert "web:1 runs again" in shop.result().message

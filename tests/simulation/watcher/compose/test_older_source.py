@@ -79,3 +79,19 @@ def test_a_checkout_that_was_built_before_is_older_except_on_the_host_of_the_las
         build(fleet, "h3", "1")
     build(fleet, "h3", "2")
     build(fleet, "h3", "4")
+
+
+def test_a_log_is_no_source() -> None:
+    fleet = moved({LOG: "1"})
+    fleet["h2"].host_files.edit(LOG, "2")
+    build(fleet, "h1", "2")
+    assert fleet["h2"].host_files.content[CODE] == fleet["h1"].host_files.content[CODE]
+
+
+def test_an_ignored_file_does_not_make_an_old_checkout_new() -> None:
+    fleet = moved({**LARGE, f"{FOLDER}/.dockerignore": "**/built"})
+    build(fleet, "h1", "2")
+    build(fleet, "h2", "3")
+    fleet["h1"].host_files.edit(f"{FOLDER}/src/built/app.o", "x")
+    with pytest.raises(FilesError, match="older"):
+        build(fleet, "h1")

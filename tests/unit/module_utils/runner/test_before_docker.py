@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import threading
 from collections.abc import Callable
 from pathlib import Path
 
@@ -42,7 +43,7 @@ class Host:
 
     def boot(self, sleep: Callable[[float], None] = lambda _seconds: None) -> list[str]:
         """The containers that Docker starts."""
-        before_docker.hold_back(self.files, self.home, sleep)
+        before_docker.hold_back(self.files, self.home, sleep, 5)
         return [name for name in CONTAINERS
                 if json.loads(self.config(name).read_text())['HasBeenStartedBefore']]
 
@@ -55,7 +56,8 @@ def host(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Host:
 
 
 def test_nothing_waits_if_the_data_is_there(host: Host) -> None:
-    assert host.boot(lambda _seconds: pytest.fail('Docker has to wait')) == list(CONTAINERS)
+    waits = []
+    assert (host.boot(waits.append), waits) == (list(CONTAINERS), [])
 
 
 @pytest.mark.parametrize('is_mount_point', [False, True])
@@ -94,3 +96,12 @@ def test_containers_that_the_watcher_would_not_start_are_left_to_docker(host: Ho
     host.unmount()
     host.files.write_record('runs', {})
     assert host.boot() == list(CONTAINERS)
+
+
+def test_a_mount_that_hangs_hides_no_missing_disk(host: Host, monkeypatch) -> None:
+    real, ended = before_docker._missing, threading.Event()
+    monkeypatch.setattr(before_docker, '_missing', lambda files, name: (
+        ended.wait() and [] if name == 'wiki' else real(files, name)))
+    host.unmount()
+    assert host.boot() == ['wiki']
+    ended.set()

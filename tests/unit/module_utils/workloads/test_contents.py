@@ -142,21 +142,3 @@ def test_a_queue_may_be_empty_after_a_person_has_accepted_that_once(accepted, lo
         data.contents.record('shop', PATHS)
     data.write({'/db': None})
     assert data.loss() == loss
-
-
-@pytest.mark.parametrize('after, has_started, is_lost', [
-    pytest.param({'/db/rows': '[]'}, True, True, id='it begins again with an empty file'),
-    pytest.param({'/db/rows': '[]'}, False, False, id='a running application has deleted its rows'),
-    pytest.param({'/db/rows': 'x' * 100}, True, False, id='a tenth is left'),
-    pytest.param({'/db/rows': None, '/db/renamed': 'x' * 900}, True, False, id='the file has another name'),
-])
-def test_small_data_must_not_be_emptied_by_a_start(after, has_started, is_lost):
-    data = Data({'/db/rows': 'x' * 1000})
-    data.write(after)
-    assert bool(data.contents.loss('shop', PATHS, 8192, 8192, has_started)) == is_lost
-
-
-def test_a_start_may_drop_a_journal_that_is_larger_than_the_rest():
-    data = Data({'/db/rows': 'x' * 40, '/db/rows-wal': 'x' * 9000})
-    data.write({'/db/rows-wal': None})
-    assert data.contents.loss('shop', PATHS, 8192, 20480, True) == ''

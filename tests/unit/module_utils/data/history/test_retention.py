@@ -13,6 +13,7 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.data.history import retention
 from ansible_collections.ringfleet.core.plugins.module_utils.data.history.points import (
     BEFORE_DEPLOYMENT,
+    BEFORE_RUN,
     CONTINUED,
     FRESH,
     HEALTHY,
@@ -154,3 +155,10 @@ def test_the_last_healthy_version_stays_however_many_have_failed():
     points = [replace(each, deployment=each.step, health=HEALTHY if each.step <= 2 else NEVER_HEALTHY)
               for each in on_branch("a", [point(days * DAY, VERSION, str(days)) for days in (500, 400, 300, 200, 100)])]
     assert retention.expired(points, (), NOW) == {points[0].id}
+
+
+@pytest.mark.parametrize("age, deployed_after, stays", [(DAY // 2, DAY // 4, True), (3 * DAY, HOUR // 2, True), (3 * DAY, 2 * HOUR, False)])
+def test_the_point_before_a_run_stays_long_only_if_a_deployment_has_followed(age, deployed_after, stays):
+    run = replace(point(age, BEFORE_RUN), ran_at=NOW - age, deployment=1)
+    later = [replace(point(age - deployed_after, VERSION, "b"), deployment=2), replace(point(0, release="b"), deployment=2)]
+    assert (run.id in retention.wanted([run, replace(point(age - 1), deployment=1), *later], NOW)) == stays

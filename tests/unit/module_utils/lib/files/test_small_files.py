@@ -9,6 +9,7 @@ import hashlib
 import os
 import stat
 
+import time
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.files import archive
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.data_files import DataFiles
@@ -88,4 +89,12 @@ def test_a_database_in_a_writable_layer(tmp_path, path, is_found):
     (layer / path).parent.mkdir(parents=True, exist_ok=True)
     (layer / path).write_bytes(b'18' if 'PG_' in path else SQLITE.ljust(4096))
     (layer / 'link').symlink_to(tmp_path)
-    assert database_in(str(layer)) == str(layer / path) * is_found
+    assert database_in(str(layer), 0) == str(layer / path) * is_found
+    assert database_in(str(layer), time.time_ns() + 10**9) == '', 'It is as old as its image'
+
+
+def test_many_files_hide_no_database_in_another_folder(tmp_path):
+    for name in (*(f'avatars/{number}.png' for number in range(10_000)), 'instance/metabase.mv.db'):
+        (tmp_path / name).parent.mkdir(exist_ok=True)
+        (tmp_path / name).write_text('x')
+    assert database_in(str(tmp_path), 0).endswith('.mv.db')
