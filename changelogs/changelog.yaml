@@ -1307,9 +1307,9 @@ releases:
           ``pipx install --force 'ansible-core>=2.22'``. Hosts keep their Python.
         - The file ``.env`` follows its application. A differing one on the new host
           is renamed to ``..env.ringfleet-ID``, and ``ringfleet compose`` refuses
-          an older one, or another one on a host that has never had the fleet's.
-          ``RINGFLEET_OVERWRITE=1`` overrules that. Set variables that
-          must differ between hosts in their shells instead.
+          an older one, or another one on a host that has never had the fleet's. ``RINGFLEET_OVERWRITE=1``
+          overrules that. Set variables that must differ between hosts in their shells
+          instead.
         - The hosts get newer Python packages. With ``ringfleet_wheels``, download
           those that the playbook names.
         - Versions before 1.9 wrote a host's keys to its system log, in lines of ``ansible-ringfleet.core.host_state``.
@@ -1390,3 +1390,34 @@ releases:
           name: upgrade_plan
           namespace: null
     release_date: '2027-01-07'
+  2.1.0:
+    changes:
+      breaking_changes:
+        - A move is refused if a service with data has a tag without a version, and
+          another application uses that tag for another image on the new host. Give
+          it a tag with a version.
+        - An application with a database in no volume waits for its host instead of
+          failing over empty. Move the database into a volume, or set the label ``ringfleet.volumes=empty``.
+        - '``ringfleet compose`` refuses to build an older source than the last one.
+          Update the checkout, or set ``RINGFLEET_OVERWRITE=1``.'
+      bugfixes:
+        - A data folder that is a symbolic link stays one after a move back.
+        - A move no longer undoes a slow ``docker stop``, a stop on the new host,
+          or a late start.
+        - A project whose ``docker compose up`` was interrupted is restarted and copied
+          again. After a reboot it used to stay down, without a problem in ``status``.
+        - Docker no longer starts an application at boot while the disk with its data
+          is missing.
+        - The automatic rollback passes over a version that has crashed in its first
+          minute. It knows the last good version after a move or failover too.
+      minor_changes:
+        - The problem ``volume-left-out`` names a volume that failovers and restore
+          points lack.
+        - '``rollback --with-data`` also undoes a migration by plain ``docker compose
+          run``.'
+      release_summary: The fleet recovers from an interrupted Compose, keeps the data
+        from before any ``compose run`` that may migrate it, and starts no database
+        without its data.
+    fragments:
+      - 2.1.0.yml
+    release_date: '2027-01-08'
