@@ -48,7 +48,7 @@ def hold_back(files: HostFiles, docker_root: Path,
             name = workload_of(config['Name'].lstrip('/'), config['Config'].get('Labels') or {})
             paths.setdefault(name, []).append(path)
     # A mount that hangs must not cost the other applications their check.
-    checks = [threading.Thread(target=_check, args=(files, name, each, sleep), daemon=True)
+    checks = [threading.Thread(target=_check, args=(files, stops, name, each, sleep), daemon=True)
               for name, each in paths.items()]
     until = time.monotonic() + limit_s
     for each in checks:
@@ -57,13 +57,16 @@ def hold_back(files: HostFiles, docker_root: Path,
         each.join(max(0.0, until - time.monotonic()))
 
 
-def _check(files: HostFiles, name: str, paths: list[Path], sleep: Callable[[float], None]) -> None:
+def _check(files: HostFiles, stops: Stops, name: str, paths: list[Path],
+           sleep: Callable[[float], None]) -> None:
     for _second in range(_WAIT_S):
         if not _missing(files, name):
             return
         sleep(1)
     if missing := _missing(files, name):
         _LOG.warning('application %s waits for its data: %s', name, '; '.join(missing))
+        # The watcher must start them after the next boot too, because Docker no longer does.
+        stops.interrupt([path.parent.name for path in paths])
         for path in paths:
             _clear_flag(path)
 

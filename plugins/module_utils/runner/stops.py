@@ -89,7 +89,8 @@ class Stops:
         self._own: dict[str, int] = dict(self._written['own'])
         self._interrupted: dict[str, int] = dict(self._written['interrupted'])
         self._inherited = set(self._own)
-        self.before_boot = {ident for ident, at in self._seen.items() if at < self.booted_at()}
+        self.before_boot = {ident for ident, at in self._seen.items()
+                            if at < self.booted_at() or ident in self._interrupted}
         self._runs: dict[str, _Run] = {}
         # The former watcher has seen older starts.
         self._recorded_until: int = known.get('at', clock.wall())

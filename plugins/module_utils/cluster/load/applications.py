@@ -107,7 +107,7 @@ class Applications:
                     health = replace(health, exit_code=self._exit_codes.get(each.id, 0))
                 # During a move the containers stop and start as the move needs it.
                 conditions[each.id] = before if row.move and before else next_condition(
-                    before, health, now, row.exclusive, self._ran(each.id))
+                    before, health, now, row.exclusive, self._ran(each.id) or is_given_up)
         self._missing_since = {
             name: self._missing_since.get(name, now) for name in self._missing()
             if view.rows[name].desired_state == WANTED}

@@ -88,20 +88,7 @@ class WayBack:
         since = max(self._stops.booted_at(), self._clock.wall() - _ABANDONED_MS) * 10 ** 6
         if not any(self._is_leaving(each) or _has_temporary_name(each) and since <= max(
                 ns_of(each['Created']), ns_of(each['State']['FinishedAt'])) for each in containers):
-            self._resume_replaced(containers)
             self._tidy(containers)
-
-    def _resume_replaced(self, containers: Sequence[Inspected]) -> None:
-        """Let the runner start what Compose has stopped, unless a person has stopped the rest."""
-        names = {name_of(each).partition('_')[2] for each in containers if _has_temporary_name(each)
-                 if each['State']['Status'] == 'created'}
-        others = [each for each in containers
-                  if name_of(each) not in names and not _has_temporary_name(each)]
-        if not others or not all(self._stops.is_stopping(name_of(each)) for each in others):
-            for each in containers:
-                if name_of(each) in names and each['State']['Status'] == 'exited':
-                    self._stops.interrupt([each['Id']])
-                    self._stops.recorded(name_of(each))
 
     def _tidy(self, containers: Sequence[Inspected]) -> None:
         for each in filter(_has_temporary_name, containers):

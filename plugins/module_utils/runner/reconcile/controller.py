@@ -84,6 +84,8 @@ class Reconciler:
         self._unwritten = set()
         # Ids of the containers whose last run has ended with the event "stop".
         self._stopped = set()
+        # Those that were stopped while plain Compose replaced containers. If they stay so, it was interrupted, which must be a problem.
+        self._abandoned = set()
         # {workload that was last on another host: ((its Workload, its row), until when the result of _stray counts, that result)}
         self._strays = {}
         self._arriving = []
@@ -466,13 +468,16 @@ class Reconciler:
 
     def _confirm_stops(self, rows, managed):
         there = {each.name: (workload, each) for workload in managed for each in workload.containers}
+        self._abandoned = {ident for name, ident in self._stops.unrecorded(only_certain=False).items()
+                           if ident in self._abandoned or name in there and there[name][0].is_changing and there[name][0].name not in self._deploying()}
         for name, ident in self._stops.unrecorded(only_certain=True).items():
             if not self.time.take():
                 break
             workload, container = there.get(name, (None, None))
             if container is not None and container.id == ident and (workload.is_changing or workload.name in self._deploying()):
                 continue
-            if container is None or container.id != ident or container.state in UP or self._desired_state.write(rows, workload, (name,), self._dependents()):
+            if container is None or container.id != ident or container.state in UP or self._desired_state.write(
+                    rows, workload, (name,), self._dependents(), (name,) if ident in self._abandoned else ()):
                 self._stops.recorded(name)
 
     def _confirm_removals(self, rows, names):

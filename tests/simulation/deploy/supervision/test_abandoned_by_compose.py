@@ -17,11 +17,10 @@ from simulator.fixtures.supervision import COPIES, DB, WEB, Shop
 TEMPORARY = f"{'a' * 12}_{WEB}"
 
 
-@pytest.mark.parametrize("steps, later_s", [(1, 2), (2, 2), (2, 60)])
-def test_it_starts_again_after_a_reboot(steps, later_s):
+def test_it_starts_again_after_a_reboot():
     shop = Shop(None, COPIES)
-    shop.up("web:2", steps)
-    shop.fleet.run(later_s)
+    shop.up("web:2", 1)
+    shop.fleet.run(2)
     power_off(shop.host)
     shop.fleet.run(10)
     power_on(shop.host)
@@ -44,14 +43,23 @@ def test_the_fleet_looks_after_it_again_after_ctrl_c(steps, web, problems):
 
 
 @pytest.mark.parametrize("labels", [None, COPIES])
-@pytest.mark.parametrize("state", ["running", "exited"])
-def test_what_compose_has_stopped_runs_again_unless_a_person_stops_the_rest(labels, state):
+@pytest.mark.parametrize("then", ["nothing", "all are stopped", "reboot"])
+def test_what_compose_has_stopped_is_a_problem_until_it_runs(labels, then):
     shop = Shop(None, labels)
     shop.up("web:2", 2)
-    if state == "exited":
+    if then == "all are stopped":
         shop.engine.stop(DB, 1)
-    shop.fleet.run(360)
-    assert states(shop.host) == {DB: state, WEB: state}
+    shop.fleet.run(60)
+    if then == "reboot":
+        power_off(shop.host)
+        power_on(shop.host)
+    shop.fleet.run(400)
+    assert (states(shop.host)[WEB], "container-down" in shop.problems()) in [("exited", True), ("running", False)]
+    for name, state in states(shop.host).items():
+        if state != "running":
+            shop.engine.start(name)
+    shop.fleet.run(60)
+    assert not shop.problems()
 
 
 def test_it_is_a_problem_if_docker_refuses_to_remove_the_container(monkeypatch):

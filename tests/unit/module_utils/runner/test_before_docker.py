@@ -66,6 +66,7 @@ def test_only_the_application_without_its_disk_stays_down(host: Host, is_mount_p
     if is_mount_point:
         host.data.mkdir()
     assert host.boot() == ['wiki']
+    assert host.files.read_record('runs')['interrupted'].keys() == {'shop-db-1', 'shop-web-1'}
     config = host.config('shop-db-1')
     assert json.loads(config.read_text())['Config'] == {'Labels': SHOP}
     assert config.stat().st_mode & 0o777 == 0o600

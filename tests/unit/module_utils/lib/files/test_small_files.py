@@ -98,3 +98,10 @@ def test_many_files_hide_no_database_in_another_folder(tmp_path):
         (tmp_path / name).parent.mkdir(exist_ok=True)
         (tmp_path / name).write_text('x')
     assert database_in(str(tmp_path), 0).endswith('.mv.db')
+
+
+def test_the_log_of_a_database_from_the_image_counts(tmp_path):
+    (tmp_path / 'db').write_bytes(SQLITE.ljust(4096))
+    os.utime(tmp_path / 'db', (1, 1))
+    (tmp_path / 'db-wal').write_bytes(b'commits')
+    assert database_in(str(tmp_path), 2 * 10**9).endswith('db-wal')
