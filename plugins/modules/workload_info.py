@@ -80,6 +80,23 @@ workloads:
       type: list
       elements: str
       version_added: 1.17.0
+    finished:
+      description: Names of its containers that have ended by themselves, and that no policy restarts.
+      type: list
+      elements: str
+      version_added: 2.0.0
+    revision:
+      description: Rises with each deployment, rollback and restore.
+      type: int
+      version_added: 2.0.0
+    data_since:
+      description: The oldest revision whose standby copies a failover may start.
+      type: int
+      version_added: 2.0.0
+    change:
+      description: What is replacing its containers, or an empty string.
+      type: str
+      version_added: 2.0.0
     ports:
       description: Published ports that answer on every host, such as C(80/tcp).
       type: list

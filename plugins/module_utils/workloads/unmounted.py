@@ -13,8 +13,8 @@ from .mounts import ANONYMOUS, compose_files
 from .placeholders import is_placeholder
 
 _LABEL_VOLUME = 'com.docker.compose.volume'
-_REASON = ('no container mounts its volume %s, which would stay behind: create that service with '
-           '"docker compose create", or remove the volume')
+_REASON = ('no container mounts its volume %s, which would stay behind: mount it in a service that '
+           'runs, or remove it')
 
 
 def reasons(engine: Engine, files: HostFiles, containers: Sequence[Inspected]) -> Iterator[str]:

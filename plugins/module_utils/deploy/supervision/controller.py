@@ -169,6 +169,9 @@ class Supervisions:
             if proven:
                 proven.update(standing.outdated)
             self._standings.settle(name, containers, proven | standing.proven_by_return(containers))
+            if proven and not all(map(standing.good.has, containers)):
+                # A person has left that version, so the fleet must not go back to it.
+                self._standings.change(name, good=Baseline(), former=Baseline())
         self._standings.change(name, **noted)
         if self._standings.of(name).due:
             self._watch(name, version)

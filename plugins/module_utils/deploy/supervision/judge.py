@@ -56,7 +56,8 @@ class Judge:
     def health(self, row: WorkloadRow, containers: Sequence[Inspected], known: str = '') -> str:
         """Point.health, apart from any watch. :param known: the last answer for this version."""
         wanted = [each for each in containers
-                  if name_of(each) not in row.stopped or _has_failed_since(row, each, containers)]
+                  if name_of(each) not in row.stopped or (
+                      name_of(each) in row.failed and _has_ended_since(each, containers))]
         # A container that ends with success beside others has done its work.
         wanted = [each for each in wanted
                   if each['State']['Status'] != 'exited' or each['State']['ExitCode']] or wanted
@@ -67,11 +68,24 @@ class Judge:
             return known
         if any(each.status == 'created' or each.check in (STARTING, UNHEALTHY) for each in states):
             return NEVER_HEALTHY
+        if self._is_stopped_untried(row, containers):
+            return NEVER_HEALTHY
         if any(each.status not in UP for each in states):
             return known
         is_early = any(health_of(each).check == NONE for each in wanted
                        if self._lookout.age_s(each) < self._settings.settle_s)
         return '' if is_early else HEALTHY
+
+    def _is_stopped_untried(self, row: WorkloadRow, containers: Sequence[Inspected]) -> bool:
+        """Whether a person has stopped a container that this version has brought. A stop is no
+        result, and the other services must not make the version a good one.
+        """
+        known = self._standings.of(row.name)
+        return bool(known.good.starts) and any(
+            _has_ended_since(each, containers) for each in containers
+            if name_of(each) in row.stopped or self._lookout.is_signalled(each['Id'])
+            if name_of(each) not in row.finished
+            if not known.good.has(each) and service_of(each) not in known.excused)
 
     def review(self, name: str, row: WorkloadRow, containers: Sequence[Inspected]) -> None:
         """Note what has become of a version outside a watch."""
@@ -86,7 +100,8 @@ class Judge:
         if known.former.starts and set(known.good.starts) == {each['Id'] for each in containers}:
             if self.health(row, containers, HEALTHY) == NEVER_HEALTHY:
                 self._standings.change(name, good=known.former, former=Baseline())
-            elif min(map(self._lookout.age_s, containers)) >= PROBATION_S:
+            elif all(self._lookout.age_s(each) >= PROBATION_S for each in containers
+                     if each['State']['Status'] in UP):
                 self._standings.change(name, former=Baseline())
 
     def _note_given_up(self, name: str, row: WorkloadRow, containers: Sequence[Inspected]) -> None:
@@ -128,8 +143,7 @@ class Judge:
             name, {each: standing.pending[each] for each in standing.stopped if each in up})
 
 
-def _has_failed_since(row: WorkloadRow, container: Inspected,
-                      containers: Sequence[Inspected]) -> bool:
-    """Whether a container stays down after a failure in the present version."""
-    return name_of(container) in row.failed and container['State']['Status'] == 'exited' and (
+def _has_ended_since(container: Inspected, containers: Sequence[Inspected]) -> bool:
+    """Whether a container has ended in the present version."""
+    return bool(container['State']['Status'] == 'exited') and (
         ns_of(container['State']['FinishedAt']) >= max(ns_of(c['Created']) for c in containers))

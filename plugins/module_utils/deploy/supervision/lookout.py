@@ -45,6 +45,7 @@ class Lookout:
         self._engine = engine
         self._ports = ports
         self._stops = stops
+        self.is_signalled = stops.is_signalled
 
     def containers(self, name: str) -> list[Inspected]:
         """The containers of a project, ordered by their names."""
