@@ -43,7 +43,7 @@ def said(fleet):
 
 @pytest.mark.parametrize(("code", "depends_on"), [(1, ""), (0, "app:service_started:false"), (0, "")], ids=["it fails", "it is needed", "it looks like a job"])
 def test_rollback_starts_or_names_a_service_that_ended_in_the_bad_version(code, depends_on):
-    """The app behind the proxy prints its usage and exits."""
+    """The bad version of the service prints its usage and exits."""
     fleet = new_fleet(prefetch_s=60, settle_s=5)
     host = fleet["h1"]
     up(host, {"proxy": ("web:1", depends_on, SHOP["web"][2]), "app": ("app:1", "", {})})
