@@ -21,7 +21,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.lib.clock import Sy
 from ansible_collections.ringfleet.core.plugins.module_utils.model import WorkloadRow
 from ansible_collections.ringfleet.core.plugins.module_utils.store.cassandra import CassandraStore
 from ansible_collections.ringfleet.core.plugins.module_utils.store.connection import cluster_of
-from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore, Tables
+from simulator.fake_store import MemoryStore, Tables
 from lab import hosts, web
 from lab.shell import succeeds
 from simulator.clock import VirtualClock, VirtualTime

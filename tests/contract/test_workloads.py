@@ -13,7 +13,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.errors import NoSuc
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.outcome import GO, Step
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.workers import for_each
 from ansible_collections.ringfleet.core.plugins.module_utils.names import UP
-from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore, Tables
+from simulator.fake_store import MemoryStore, Tables
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import HostFiles
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.workloads import Workloads
 from simulator.wiring import ledger_of, starter_of, stops_of

@@ -11,7 +11,7 @@ from fnmatch import fnmatch
 
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, MoveRefused, RingfleetError
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc import envelope
-from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore
+from simulator.fake_store import MemoryStore
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.workloads import Workloads
 
 from simulator.wiring import rewired

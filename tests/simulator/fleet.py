@@ -13,7 +13,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils import settings as 
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector.probes import Probe
 from ansible_collections.ringfleet.core.plugins.module_utils.model import WorkloadRow, HostRow
 from ansible_collections.ringfleet.core.plugins.module_utils.store.interface import Endpoint
-from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore, Tables
+from simulator.fake_store import MemoryStore, Tables
 from ansible_collections.ringfleet.core.plugins.module_utils.store.partitioner import token_of
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.notify.receivers import Receivers
 from ansible_collections.ringfleet.core.plugins.module_utils.watcher.outside import Outside

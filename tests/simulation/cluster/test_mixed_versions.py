@@ -10,7 +10,7 @@ from dataclasses import asdict, fields
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.model import Heartbeat, WorkloadRow, HostRow, LoadReport
 from ansible_collections.ringfleet.core.plugins.module_utils.store.codec import to_cell, to_row
-from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore
+from simulator.fake_store import MemoryStore
 from simulator.crash_injection import guarded_store
 from simulator.fixtures.host_down import assert_no_open_moves, die, fleet_of, recover, runs
 

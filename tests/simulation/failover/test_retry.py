@@ -9,7 +9,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.errors import Store
 from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.request import MoveRequest, send
 from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.request import next_id
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc.peers import is_move
-from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore
+from simulator.fake_store import MemoryStore
 from simulator.fake_images import image_of
 from simulator.fixtures.exclusive import adopted, power_off, power_on
 from simulator.fixtures.host_down import assert_no_open_moves, coordinator_of, die, fleet_of, runs

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore, Tables
+from simulator.fake_store import MemoryStore, Tables
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.workloads import Workloads
 from simulator.clock import VirtualClock, VirtualTime
 from simulator.fake_engine import FakeEngine

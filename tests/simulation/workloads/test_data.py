@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError, StoreUnavailable
-from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore
+from simulator.fake_store import MemoryStore
 from simulator.fixtures.project import assert_project_runs_once, states
 from simulator.fixtures.project_data import DATA, UPLOADS, VOLUME, fleet_with_data, read, write
 

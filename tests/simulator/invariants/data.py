@@ -12,7 +12,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_cop
 from ansible_collections.ringfleet.core.plugins.module_utils.data.standby.received import folder_of
 from ansible_collections.ringfleet.core.plugins.module_utils.model import WorkloadRow
 from ansible_collections.ringfleet.core.plugins.module_utils.names import UP
-from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore
+from simulator.fake_store import MemoryStore
 
 from simulator.invariants.safety import Violation
 

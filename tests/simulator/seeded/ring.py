@@ -9,7 +9,7 @@ import zlib
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import Conflict, OutcomeUnknown, StoreUnavailable
 from ansible_collections.ringfleet.core.plugins.module_utils.model import WorkloadRow, HostRow
 from ansible_collections.ringfleet.core.plugins.module_utils.store.interface import Endpoint
-from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore
+from simulator.fake_store import MemoryStore
 
 from simulator.fleet import tokens_of
 

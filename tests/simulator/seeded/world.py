@@ -14,7 +14,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.cluster.host_states
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import RingfleetError
 from ansible_collections.ringfleet.core.plugins.module_utils.model import WorkloadRow, FleetRow, HostRow
 from ansible_collections.ringfleet.core.plugins.module_utils.names import LABEL_PROJECT
-from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import Tables
+from simulator.fake_store import Tables
 
 from simulator.clock import VirtualTime
 from simulator.seeded.host import QUIET, SeededHost

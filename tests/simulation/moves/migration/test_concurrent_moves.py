@@ -11,7 +11,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.errors import Confl
 from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.planner import RECEIVE
 from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.request import MoveRequest, plan_of, send
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc import envelope
-from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore
+from simulator.fake_store import MemoryStore
 from simulator.fake_images import image_of
 from simulator.fixtures.host_down import assert_no_open_moves, fleet_of, runs
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from simulator import fake_engine
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import StoreUnavailable
-from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore
+from simulator.fake_store import MemoryStore
 from simulator.crash_injection import Crash
 from simulator.fixtures.exclusive import power_off, power_on
 from simulator.fixtures.project import states

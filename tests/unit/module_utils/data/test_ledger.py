@@ -11,7 +11,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.data.entries import
 from ansible_collections.ringfleet.core.plugins.module_utils.data.verdict import Kind
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError, StoreUnavailable
 from ansible_collections.ringfleet.core.plugins.module_utils.model import FleetRow, HostRow, WorkloadRow
-from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore, Tables
+from simulator.fake_store import MemoryStore, Tables
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.workloads import Workloads
 from simulator.clock import VirtualClock, VirtualTime
 from simulator.fake_engine import FakeEngine

@@ -26,7 +26,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.rpc import envelope
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.host_view import HostView
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.score import Weights
 from ansible_collections.ringfleet.core.plugins.module_utils.store.interface import new_nonce
-from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore, Tables
+from simulator.fake_store import MemoryStore, Tables
 from simulator.clock import VirtualClock, VirtualTime
 
 from simulator.wiring import wired

@@ -21,7 +21,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.disk impo
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import HostFiles
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.local_data import LocalData
 from ansible_collections.ringfleet.core.plugins.module_utils.model import WorkloadRow
-from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore, Tables
+from simulator.fake_store import MemoryStore, Tables
 from simulator.clock import VirtualClock, VirtualTime
 from simulator.fake_engine import FakeEngine
 from simulator.wiring import ledger_of, wired

@@ -19,7 +19,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.cluster.leases.star
 from ansible_collections.ringfleet.core.plugins.module_utils.model import RELEASED, HostRow, WorkloadRow
 from ansible_collections.ringfleet.core.plugins.module_utils.runner.reconcile.adoption import Adoption, DesiredState
 from ansible_collections.ringfleet.core.plugins.module_utils.store.interface import new_nonce
-from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore, Tables
+from simulator.fake_store import MemoryStore, Tables
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.workloads import Workloads
 from simulator.clock import VirtualClock, VirtualTime
 from simulator.fake_engine import FakeEngine

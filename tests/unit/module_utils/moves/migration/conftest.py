@@ -35,7 +35,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.tar
 from ansible_collections.ringfleet.core.plugins.module_utils.model import Heartbeat, HostLoad, HostRow, Placement, WorkloadRow
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc import envelope
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.scheduler.score import Weights
-from ansible_collections.ringfleet.core.plugins.module_utils.store.memory import MemoryStore, Tables
+from simulator.fake_store import MemoryStore, Tables
 from ansible_collections.ringfleet.core.plugins.module_utils.store.recent_rows import RecentRows
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.workloads import Workloads
 from simulator.clock import VirtualClock, VirtualTime

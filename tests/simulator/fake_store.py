@@ -10,10 +10,10 @@ from __future__ import annotations
 import threading
 from dataclasses import dataclass, field, replace
 
-from ..lib.ids import id_from
-from ..lib.timestamps import day_of
-from ..model import MoveRow
-from .interface import CONDITIONAL, OpenMove, Store, check_spec_size, new_nonce
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.ids import id_from
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.timestamps import day_of
+from ansible_collections.ringfleet.core.plugins.module_utils.model import MoveRow
+from ansible_collections.ringfleet.core.plugins.module_utils.store.interface import CONDITIONAL, OpenMove, Store, check_spec_size, new_nonce
 
 
 @dataclass(frozen=True)
