@@ -18,6 +18,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 from ..data.holdings import Holdings
+from ..errors import FilesError
 from ..lib.clock import SystemClock
 from ..names import workload_of
 from ..workloads.host_files import FILE, HostFiles
@@ -66,7 +67,11 @@ def _check(files: HostFiles, stops: Stops, name: str, paths: list[Path],
     if missing := _missing(files, name):
         _LOG.warning('application %s waits for its data: %s', name, '; '.join(missing))
         # The watcher must start them after the next boot too, because Docker no longer does.
-        stops.interrupt([path.parent.name for path in paths])
+        try:
+            stops.interrupt([path.parent.name for path in paths if stops.was_running(
+                {'State': {}, **json.loads(path.read_bytes()), 'Id': path.parent.name})])
+        except FilesError as exc:
+            _LOG.warning('%s may need "docker start" after the next boot: %s', name, exc)
         for path in paths:
             _clear_flag(path)
 

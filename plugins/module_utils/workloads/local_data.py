@@ -195,7 +195,9 @@ class LocalData:
         """Create the empty folders and files into which Data will be copied. Docker creates the volumes."""
         for each in data:
             if each.kind != VOLUME:
-                path = self._files.real(each.path)
+                # A link into a missing folder fails below, because its disk may not be mounted.
+                real = self._files.real(each.path)
+                path = real if self._files.kind(real.rpartition('/')[0] or '/') else each.path
                 self.placeholders.remove_file(path)
                 self._files.create_empty(path, each.kind)
 

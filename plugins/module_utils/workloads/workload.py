@@ -12,6 +12,7 @@ from ..notation import unquoted, word
 from ..names import (
     ALIAS,
     LABEL_AVOID,
+    LABEL_DEPENDS_ON,
     LABEL_DOCKER,
     LABEL_EXCLUSIVE,
     LABEL_IMAGE_NAME,
@@ -72,8 +73,16 @@ class Workload:
     @property
     def is_changing(self):
         """Whether Compose is replacing a container."""
-        return any(is_compose_successor(each.name, each.labels, each.state) or is_compose_predecessor(each.name, each.id, each.state)
-                   for each in self.containers)
+        return bool(self._changing())
+
+    def _changing(self):
+        return {each.labels.get(LABEL_SERVICE) for each in self.containers
+                if is_compose_successor(each.name, each.labels, each.state) or is_compose_predecessor(each.name, each.id, each.state)}
+
+    def is_stopped_by_compose(self, container):
+        """Whether Compose is replacing the service of one of its Summaries, or one with which that restarts."""
+        needed = (each.split(':') for each in container.labels.get(LABEL_DEPENDS_ON, '').split(','))
+        return not self._changing().isdisjoint((container.labels.get(LABEL_SERVICE), *(each[0] for each in needed if each[-1] == 'true')))
 
     @property
     def networks(self):

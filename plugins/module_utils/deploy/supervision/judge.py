@@ -63,12 +63,12 @@ class Judge:
                   if each['State']['Status'] != 'exited' or each['State']['ExitCode']] or wanted
         if any(self._lookout.has_crashed(each, PROBATION_S) for each in wanted):
             return NEVER_HEALTHY
+        if known != HEALTHY and self._is_stopped_untried(row, containers):
+            return NEVER_HEALTHY
         states = list(map(health_of, wanted))
         if known == HEALTHY or not wanted:
             return known
         if any(each.status == 'created' or each.check in (STARTING, UNHEALTHY) for each in states):
-            return NEVER_HEALTHY
-        if self._is_stopped_untried(row, containers):
             return NEVER_HEALTHY
         if any(each.status not in UP for each in states):
             return known
@@ -81,8 +81,9 @@ class Judge:
         result, and the other services must not make the version a good one.
         """
         known = self._standings.of(row.name)
+        has_moved = all(LABEL_MOVE in labels_of(each) for each in containers)
         return bool(known.good.starts) and any(
-            _has_ended_since(each, containers) for each in containers
+            has_moved or _has_ended_since(each, containers) for each in containers
             if name_of(each) in row.stopped or self._lookout.is_signalled(each['Id'])
             if name_of(each) not in row.finished
             if not known.good.has(each) and service_of(each) not in known.excused)

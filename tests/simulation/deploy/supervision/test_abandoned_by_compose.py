@@ -87,3 +87,17 @@ def test_a_host_that_has_lost_it_meanwhile_keeps_no_rollback_waiting():
     power_on(shop.host)
     shop.fleet.run(60)
     assert shop.host.call("history.arriving", name="shop") == {"is_new": False}
+
+
+def test_a_stop_of_another_service_just_before_a_deployment_is_no_failure():
+    shop = Shop(None)
+    shop.engine.start(shop._create("shop-worker-1", "worker", "worker:1", {}))
+    shop.fleet.run(30)
+    shop.engine.stop("shop-worker-1", 1)
+    shop.up("web:2", 2)
+    shop.fleet.run(4)
+    shop.engine.remove(WEB)
+    shop.engine.rename(TEMPORARY, WEB)
+    shop.engine.start(WEB)
+    shop.fleet.run(60)
+    assert (shop.fleet.row("shop").stopped, shop.problems()) == (("shop-worker-1",), {})

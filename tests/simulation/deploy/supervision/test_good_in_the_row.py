@@ -10,7 +10,7 @@ from simulator.fake_guard import exit_process
 from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.deploying import Command
 from simulator.fixtures.exclusive import power_off
-from simulator.fixtures.supervision import BACK, COPIES, WEB, Shop
+from simulator.fixtures.supervision import BACK, COPIES, DB, WEB, Shop
 
 
 def fail_over(shop):
@@ -91,25 +91,32 @@ def test_the_way_back_passes_over_a_version_that_has_crashed_in_its_first_minute
     assert "web:1 runs again" in shop.result().message
 
 
-@pytest.mark.parametrize("image", ["crashing:2", "broken:2"])
-def test_stopping_a_bad_service_does_not_make_its_version_good(image):
+@pytest.mark.parametrize("image, then", [("crashing:2", ""), ("broken:2", ""), ("broken:2", "all stop"), ("broken:2", "failover")])
+def test_stopping_a_bad_service_does_not_make_its_version_good(image, then):
     shop = Shop(None)
     shop.up(image)
     shop.fleet.run(45)
-    shop.engine.stop(WEB, 1)
+    for name in (WEB, DB) if then == "all stop" else (WEB,):
+        shop.engine.stop(name, 1)
     shop.fleet.run(80)
+    if then == "failover":
+        fail_over(shop)
+        shop.fleet.run(80)
+    elif then:
+        shop.engine.start(DB)
     assert shop.host.watcher.timelines.known["shop"].point.health == "never healthy"
     shop.update_config = dict(BACK)
     shop.up("broken:3")
     assert "web:1 runs again" in shop.result().message
 
 
-def test_a_version_that_a_person_has_rolled_back_does_not_return():
+@pytest.mark.parametrize("crashes_after_s", [0, 20])
+def test_a_version_that_a_person_has_rolled_back_does_not_return(crashes_after_s):
     shop = Shop(None)
     shop.up("web:2")
     shop.fleet.run(90)
     ringfleet(shop.host, "rollback", "shop", "--yes")
-    shop.fleet.run(20)
+    shop.fleet.run(crashes_after_s)
     exit_process(shop.engine, shop.engine.inspect(WEB)["Id"], 1)
     shop.fleet.run(30)
     shop.update_config = dict(BACK)

@@ -9,8 +9,10 @@ import json
 import threading
 from collections.abc import Callable
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
 from ansible_collections.ringfleet.core.plugins.module_utils.data.entries import Holding, Place
 from ansible_collections.ringfleet.core.plugins.module_utils.data.holdings import Holdings
 from ansible_collections.ringfleet.core.plugins.module_utils.runner import before_docker
@@ -106,3 +108,17 @@ def test_a_mount_that_hangs_hides_no_missing_disk(host: Host, monkeypatch) -> No
     host.unmount()
     assert host.boot() == ['wiki']
     ended.set()
+
+
+def test_a_full_disk_lets_docker_start_nothing_more(host: Host, monkeypatch) -> None:
+    host.unmount()
+    monkeypatch.setattr(host.files, 'write_record', Mock(side_effect=FilesError('No space')))
+    assert host.boot() == ['wiki']
+
+
+def test_what_has_ended_long_before_the_boot_is_not_started_later(host: Host) -> None:
+    config = host.config('shop-web-1')
+    config.write_text(json.dumps({**json.loads(config.read_text()), 'State': {'FinishedAt': '2020-01-01T00:00:00Z'}}))
+    host.unmount()
+    host.boot()
+    assert host.files.read_record('runs')['interrupted'].keys() == {'shop-db-1'}

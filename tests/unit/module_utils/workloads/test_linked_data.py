@@ -8,6 +8,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.data import Data
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import HostFiles
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.local_data import LocalData
@@ -55,3 +56,12 @@ def test_data_returns_behind_the_link(local: LocalData, link: Path, has_placehol
 def test_old_data_is_taken_back_behind_the_link(local: LocalData, link: Path) -> None:
     local.take_back('c0ffee', lambda _name: None)
     assert (link.is_symlink(), (link / 'rows').read_text()) == (True, 'row 1')
+
+
+def test_a_link_into_a_disk_that_is_not_mounted_receives_no_data(tmp_path: Path) -> None:
+    (tmp_path / 'data').symlink_to('disk/db')
+    clock = VirtualClock(VirtualTime())
+    local = LocalData(FakeEngine('h1', clock), HostFiles(str(tmp_path)), clock, 'h1')
+    with pytest.raises(FilesError, match='cannot be created'):
+        local.prepare([Data('folder', str(tmp_path / 'data'))])
+    assert not (tmp_path / 'disk').exists()
