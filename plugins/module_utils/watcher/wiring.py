@@ -1577,6 +1577,7 @@ class Watcher:
         # Going back by itself restores no point.
         if entry.restored:
             self.timelines.restored(Point.from_dict(dict(entry.restored)), entry.id)
+            self.judge.note_restored(entry.name, entry.restored['spec_hash'], entry.idle)
         if entry.with_data:
             self.standby.outdate(entry.name)
             self.former_data.hold(entry)

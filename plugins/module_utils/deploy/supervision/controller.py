@@ -169,11 +169,6 @@ class Supervisions:
             if proven:
                 proven.update(standing.outdated)
             self._standings.settle(name, containers, proven | standing.proven_by_return(containers))
-            if proven and not all(map(standing.good.has, containers)):
-                # A person has chosen this version, so the fleet must not go back to the other one.
-                self._standings.note_good(
-                    name, self._lookout.baseline(name, row.spec_hash, row.stopped))
-                self._standings.change(name, former=Baseline())
         self._standings.change(name, **noted)
         if self._standings.of(name).due:
             self._watch(name, version)

@@ -81,12 +81,19 @@ class Judge:
         result, and the other services must not make the version a good one.
         """
         known = self._standings.of(row.name)
-        has_moved = all(LABEL_MOVE in labels_of(each) for each in containers)
-        return bool(known.good.starts) and any(
-            has_moved or _has_ended_since(each, containers) for each in containers
-            if name_of(each) in row.stopped or self._lookout.is_signalled(each['Id'])
-            if name_of(each) not in row.finished
-            if not known.good.has(each) and service_of(each) not in known.excused)
+        # A new host has only the row at first.
+        good = known.good if known.good.starts else Baseline.from_dict(row.good)
+        return bool(good.starts) and any(
+            not good.has(each) and service_of(each) not in known.excused for each in containers
+            if each['State']['Status'] not in UP and name_of(each) not in row.finished
+            if name_of(each) in row.stopped or self._lookout.is_signalled(each['Id']))
+
+    def note_restored(self, name: str, spec_hash: str, idle: Sequence[str]) -> None:
+        """A person has chosen a version, so the fleet must not go back to the one before."""
+        known, containers = self._standings.of(name), self._lookout.containers(name)
+        if known.changed(containers) and not all(map(known.good.has, containers)):
+            self._standings.note_good(name, self._lookout.baseline(name, spec_hash, idle))
+            self._standings.change(name, former=Baseline())
 
     def review(self, name: str, row: WorkloadRow, containers: Sequence[Inspected]) -> None:
         """Note what has become of a version outside a watch."""
@@ -101,8 +108,9 @@ class Judge:
         if known.former.starts and set(known.good.starts) == {each['Id'] for each in containers}:
             if self.health(row, containers, HEALTHY) == NEVER_HEALTHY:
                 self._standings.change(name, good=known.former, former=Baseline())
-            elif all(self._lookout.age_s(each) >= PROBATION_S for each in containers
-                     if each['State']['Status'] in UP):
+            elif all(self._lookout.age_s(each) >= PROBATION_S if each['State']['Status'] in UP else
+                     known.former.has(each) or name_of(each) in row.finished
+                     for each in containers):
                 self._standings.change(name, former=Baseline())
 
     def _note_given_up(self, name: str, row: WorkloadRow, containers: Sequence[Inspected]) -> None:

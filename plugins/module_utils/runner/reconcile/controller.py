@@ -478,7 +478,7 @@ class Reconciler:
             if container is not None and container.id == ident and (workload.is_changing or workload.name in self._deploying()):
                 continue
             if container is None or container.id != ident or container.state in UP or self._desired_state.write(
-                    rows, workload, (name,), self._dependents(), (name,) if ident in self._abandoned else ()):
+                    rows, workload, (name,), self._dependents(), (name,) if ident in self._abandoned else rows.get(workload.name, WorkloadRow('')).failed):
                 self._stops.recorded(name)
 
     def _confirm_removals(self, rows, names):

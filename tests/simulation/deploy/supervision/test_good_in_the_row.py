@@ -122,3 +122,23 @@ def test_a_version_that_a_person_has_rolled_back_does_not_return(crashes_after_s
     shop.update_config = dict(BACK)
     shop.up("broken:3")
     assert "web:1 runs again" in shop.result().message
+
+
+def test_a_stop_before_the_first_crash_does_not_end_the_probation():
+    shop = Shop(None)
+    shop.up("crashing:2")
+    shop.fleet.run(8)
+    shop.engine.stop(WEB, 1)
+    shop.fleet.run(70)
+    shop.engine.start(WEB)
+    shop.fleet.run(30)
+    assert shop.host.watcher.standings.of("shop").good.images[WEB] == "web:1"
+
+
+def test_a_deployment_in_the_second_after_a_rollback_goes_back_to_that_version():
+    shop = Shop()
+    shop.up("web:2")
+    shop.fleet.run(90)
+    ringfleet(shop.host, "rollback", "shop", "--yes")
+    shop.up("broken:3")
+    assert "web:1 runs again" in shop.result().message
