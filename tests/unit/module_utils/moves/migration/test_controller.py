@@ -10,6 +10,7 @@ from unittest.mock import Mock
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.interface import Event
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineUnavailable, StoreUnavailable
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.notes import Notes
 from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.controller import MigrationController
 from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.source import ITS_TURN
 from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.state_machine import WAIT, WAIT_FOR_OTHER, Action
@@ -21,7 +22,7 @@ from simulator.wiring import wired
 
 
 def controller_of(host, relocate=None):
-    return wired(MigrationController, host.parts, InlineJobs(), host.others.log, source=host.source, target=host.target, relocate=relocate)
+    return wired(MigrationController, host.parts, InlineJobs(), host.others.log, source=host.source, target=host.target, relocate=relocate, unlisted=Notes())
 
 
 def checks(ring, host, action, seconds):
