@@ -94,7 +94,7 @@ def test_the_cost_is_that_of_the_copy_that_would_start(is_away):
     fleet.run(40)
     copier = fleet["h1"].watcher.standby
     reached = [each for each in copier._detector.own_backups() if each.host == "h2"]
-    copier.backups = lambda: reached
+    copier._detector.own_backups = lambda: reached
     write(fleet["h1"], "row 2")
     copier.ask(fleet.row("db"))
     fleet.run(8)
