@@ -112,7 +112,7 @@ def test_no_volume_network_or_label_of_the_application_appears():
         engine = fleet["h2"].engine
         assert "create" in actions(fleet["h2"]) and "start" not in actions(fleet["h2"])
         assert (engine.volumes, list(engine.nets), engine.boxes) == ({}, ["bridge"], {})
-        assert {key for each in engine.queue for key in each.labels} == {"name", "ringfleet.helper"}
+        assert {key for each in engine.queue for key in each.labels} == {"name", "image", "ringfleet.helper"}
 
 
 def test_the_container_is_removed_after_a_crash():
