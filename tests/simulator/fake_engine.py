@@ -71,10 +71,6 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
         self.start(ident)
         return ident
 
-    def signal(self, ref):
-        """``docker stop`` has sent its signal, and the container has not ended yet."""
-        self._emit('kill', self._box(ref))
-
     def halt(self):
         """The engine or the machine shuts down."""
         for box in self.boxes.values():

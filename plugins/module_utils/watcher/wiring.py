@@ -410,7 +410,7 @@ class Watcher:
             HostSampler(outside.cgroups), self.sampler, self._view, self.clock,
             Inhibition(self.clock, self._work, self.store))
         self.engine_watch = EngineWatch(
-            lambda: self._view().rows.values(), self.store, self.clock, self.host)
+            lambda: list(self._view().rows.values()), self.store, self.clock, self.host)
         self.sets = Sets(
             self.store, self.clock, self.new_lock(), self.heartbeats.announce,
             lambda name: self._view().statuses.get(name) == OURS)

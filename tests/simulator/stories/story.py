@@ -177,7 +177,7 @@ class Story:
             host.boot()
             return
         if fault == "loses a neighbour":
-            host = next(each for each in reversed(self._fleet.hosts.values()) if each is not host)
+            host = [each for each in self._fleet.hosts.values() if each is not host][-1]
         elif self.seconds - self._plain_at <= _NOTICED_S:
             self._promised, self._down_since, self._may_lose = None, None, True
         if fault == "is cut off":
