@@ -24,6 +24,7 @@ class Faults:
         self._kinds = {each.name: KINDS[each.kind] for each in scenario.containers}
         self._users = DataUsers(fleet, self._kinds, self._for)
         self._lasting = {}
+        self._has_healed = False
         self.gone = []
         for host, there in scenario.images.items():
             if there:
@@ -35,6 +36,9 @@ class Faults:
 
     def do(self, event):
         """Carry out one Event of the scenario."""
+        if self._has_healed and event.what == 'freeze at call':
+            # It follows a loss by some seconds, so it may be due after the end of all faults.
+            return
         self._fleet.trace('--', str(event))
         what = event.what.replace(' ', '_')
         act = getattr(self._users, what, None) or getattr(self, '_' + what)
@@ -43,6 +47,7 @@ class Faults:
     def heal(self):
         """End all faults now."""
         self._fleet.trace('--', 'all faults end')
+        self._has_healed = True
         for ident in list(self._lasting):
             self._end(ident)
         for host in self._fleet.hosts.values():
