@@ -44,10 +44,10 @@ class Faults:
         act = getattr(self._users, what, None) or getattr(self, '_' + what)
         act(event)
 
-    def heal(self):
-        """End all faults now."""
+    def heal(self, for_good=False):
+        """End all faults now. :param for_good: the scenario is over."""
         self._fleet.trace('--', 'all faults end')
-        self._has_healed = True
+        self._has_healed = for_good
         for ident in list(self._lasting):
             self._end(ident)
         for host in self._fleet.hosts.values():

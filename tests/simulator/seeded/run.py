@@ -101,7 +101,7 @@ def _run(fleet, faults, scenario):
     kinds = {each.name: KINDS[each.kind] for each in scenario.containers}
     data = DataRule(fleet, kinds)
     _run_faults(fleet, data, CALM_S + scenario.seconds)
-    faults.heal()
+    faults.heal(for_good=True)
     _settle(fleet, data, kinds)
     if faults.bring_back():
         _settle(fleet, data, kinds)
