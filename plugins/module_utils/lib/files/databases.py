@@ -49,8 +49,8 @@ def _is_written_database(entry: os.DirEntry[str], since_ns: int) -> bool:
         entry.name in SERVER_FILES or entry.name.endswith(_H2) or (
             stat.st_size % _SMALLEST_PAGE == 0 and has_database([entry.path])) or (
             # Until a checkpoint, the commits of SQLite are only in its log.
-            entry.name.endswith('-wal') and stat.st_size > 0 and os.path.isfile(main)
-            and not os.path.islink(main) and has_database([main])))
+            entry.name.endswith('-wal') and stat.st_size > 0 and os.path.isfile(main) and (
+                not os.path.islink(main) and has_database([main]))))
 
 
 def has_database(paths: Iterable[str]) -> bool:
