@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: backup
 short_description: Make a restore point of an application now
 version_added: 1.9.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Copies the data to the backup hosts, and waits until they have stored it. The point stays for
     14 days.
@@ -25,10 +24,7 @@ options:
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.attributes
-  - ringfleet.core.ringfleet.actiongroup
 attributes:
-  check_mode:
-    support: full
   diff_mode:
     support: none
   idempotent:

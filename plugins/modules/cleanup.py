@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: cleanup
 short_description: Remove leftover copies of workloads from a host
 version_added: 1.0.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Removes copies of workloads that now run on another host. The fleet removes leftover copies by itself after a grace period; this module
     removes them at once. It cleans up the host on which the task runs.
@@ -22,15 +21,10 @@ options:
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.attributes
-  - ringfleet.core.ringfleet.actiongroup
 attributes:
-  check_mode:
-    support: full
   diff_mode:
     support: none
     details: The result lists the removed copies.
-  idempotent:
-    support: full
 """
 
 EXAMPLES = r"""

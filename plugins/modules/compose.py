@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: compose
 short_description: Deploy a Compose project on the host of its fleet where it runs
 version_added: 1.3.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Runs C(ringfleet compose) on any host of the fleet that has the folder of the project. Docker
     Compose runs there, with the Docker engine of the host where the project runs. A new project
@@ -82,12 +81,7 @@ options:
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.attributes
-  - ringfleet.core.ringfleet.actiongroup
 attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: full
   idempotent:
     support: partial
     details: With O(state=restarted), every run restarts the containers.

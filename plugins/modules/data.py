@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: data
 short_description: Decide about the data of an application, or about old data
 version_added: 1.9.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Does what the commands C(accept-data), C(use-copy), C(take-back) and C(delete-data) do.
   - Run the task on the host that has the data. For V(from_copy), any member will do.
@@ -32,14 +31,6 @@ options:
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.attributes
-  - ringfleet.core.ringfleet.actiongroup
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: full
-  idempotent:
-    support: full
 """
 
 EXAMPLES = r"""

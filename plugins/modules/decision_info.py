@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: decision_info
 short_description: Show why workloads were moved or not
 version_added: 1.0.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Shows the placement decisions of the hosts. Each has the scores of all candidates and the weights, so that the choice can be recalculated.
     Decisions are kept for 30 days.
@@ -25,9 +24,7 @@ options:
     default: 1
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
-  - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.info
-  - ringfleet.core.ringfleet.actiongroup
 """
 
 EXAMPLES = r"""

@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: drain
 short_description: Move all managed workloads off a host
 version_added: 1.0.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Puts a host into the state C(leaving) and waits until it is C(drained). The watcher of that host moves its managed workloads to other hosts, a
     few at a time and exclusive ones last. It continues if this task is interrupted.
@@ -51,10 +50,7 @@ extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.durations
   - ringfleet.core.ringfleet.attributes
-  - ringfleet.core.ringfleet.actiongroup
 attributes:
-  check_mode:
-    support: full
   diff_mode:
     support: full
     details: Shows the current and the expected utilisation of every host.

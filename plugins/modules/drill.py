@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: drill
 short_description: Try moves, ports, shared networks and a failover on the hosts of the fleet
 version_added: 1.6.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Starts a tiny application of the fleet's own. It moves over the hosts with its data, is asked
     through the other hosts and over a shared network, gets a standby copy, and starts from it.
@@ -34,15 +33,12 @@ options:
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.attributes
-  - ringfleet.core.ringfleet.actiongroup
 attributes:
   check_mode:
     support: full
     details: There is no drill in check mode.
   diff_mode:
     support: none
-  idempotent:
-    support: full
 """
 
 EXAMPLES = r"""

@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: event_info
 short_description: Show recent events of a fleet
 version_added: 1.0.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Shows what happened to hosts and workloads, for example that a host joined or a workload moved. Events are kept for two hours.
   - An event is a hint and can be missing. For the current state see M(ringfleet.core.host_info) and M(ringfleet.core.workload_info).
@@ -24,9 +23,7 @@ options:
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.durations
-  - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.info
-  - ringfleet.core.ringfleet.actiongroup
 """
 
 EXAMPLES = r"""

@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: failover_plan
 short_description: Show what would happen if a host failed now
 version_added: 1.0.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Simulates the failure of one host at a time with the planner that a real failover uses. Changes nothing.
   - Shows which host would take over which workload, which workloads would stay down and why, which data would lose its quorum, and whether
@@ -32,9 +31,7 @@ options:
     default: true
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
-  - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.info
-  - ringfleet.core.ringfleet.actiongroup
 """
 
 EXAMPLES = r"""

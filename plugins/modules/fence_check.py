@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: fence_check
 short_description: Test a fence agent without switching anything off
 version_added: 1.4.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Asks the fence agent of a running host for its status, and fails unless the answer is "on".
   - Run it on another host, which must have the agent. That host need not be a member of a fleet.
@@ -22,7 +21,6 @@ options:
     type: dict
     default: {}
 extends_documentation_fragment:
-  - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.info
 """
 

@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: fleet
 short_description: Change settings of the whole fleet
 version_added: 1.0.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Sets the weights of the placement score, A = (C * alpha + M * beta) / (T * tau), for all members. C is the free CPU, M the available memory and
     T the route time of a candidate. Weights that are not given stay as they are.
@@ -33,14 +32,6 @@ options:
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.attributes
-  - ringfleet.core.ringfleet.actiongroup
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: full
-  idempotent:
-    support: full
 """
 
 EXAMPLES = r"""

@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: fleet_health
 short_description: Wait until a fleet is healthy
 version_added: 1.0.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Waits until every member is in state C(normal), is alive and has a running ring node, none is in maintenance, and one more host may fail.
   - Use it before and after maintenance of a host. Fails with the problems if the fleet is not healthy in time.
@@ -39,9 +38,7 @@ options:
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.durations
-  - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.info
-  - ringfleet.core.ringfleet.actiongroup
 """
 
 EXAMPLES = r"""

@@ -8,16 +8,13 @@ DOCUMENTATION = r"""
 module: fleet_info
 short_description: Show the settings and the failover status of a fleet
 version_added: 1.0.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Shows the members, the weights of the placement score, whether the fleet is paused, and whether failover is enabled.
   - Shows how many more hosts can fail, and which workloads wait for a new host and why. M(ringfleet.core.failover_plan) shows what the failure of
     each host would do.
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
-  - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.info
-  - ringfleet.core.ringfleet.actiongroup
 """
 
 EXAMPLES = r"""

@@ -8,15 +8,12 @@ DOCUMENTATION = r"""
 module: fleet_page
 short_description: Get the page about a fleet
 version_added: 1.0.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Returns the page that every watcher serves, with the present state of hosts, workloads, moves, ports and events.
   - Saved as a file, the page stays as it is. It loads nothing from elsewhere.
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
-  - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.info
-  - ringfleet.core.ringfleet.actiongroup
 """
 
 EXAMPLES = r"""

@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: history_info
 short_description: Show the restore points and deployments of applications
 version_added: 1.9.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Asks all hosts for the points in their repositories, and in the one outside the fleet.
   - Runs on any member.
@@ -19,9 +18,7 @@ options:
     default: ""
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
-  - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.info
-  - ringfleet.core.ringfleet.actiongroup
 """
 
 EXAMPLES = r"""

@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: host_check
 short_description: Check whether a host can be a member of a fleet
 version_added: 1.0.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Checks the operating system, the installed programs, memory, disk space, the ports between the members, and that the host belongs to no other ring.
   - Fails with all problems at once, each with its remedy. Changes nothing.
@@ -124,7 +123,6 @@ options:
     type: int
     default: 0
 extends_documentation_fragment:
-  - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.info
 """
 

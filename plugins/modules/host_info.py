@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: host_info
 short_description: Show the hosts of a fleet and whether they are alive
 version_added: 1.0.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Shows all hosts as the answering host sees them, with three independent signals. These are the heartbeat of the watcher, the heartbeat of the
     ring node in Cassandra's gossip, and the answer of the guard to a probe.
@@ -20,9 +19,7 @@ options:
     type: str
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
-  - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.info
-  - ringfleet.core.ringfleet.actiongroup
 """
 
 EXAMPLES = r"""

@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: host_state
 short_description: Bring the users, files and services of a host to a wanted state
 version_added: 1.0.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Compares everything that ringfleet needs on a host in a single run, and changes only what differs.
   - Does the work of many tasks with M(ansible.builtin.file), M(ansible.builtin.copy), M(ansible.builtin.unarchive) and
@@ -223,13 +222,9 @@ options:
 extends_documentation_fragment:
   - ringfleet.core.ringfleet.attributes
 attributes:
-  check_mode:
-    support: full
   diff_mode:
     support: full
     details: Confidential files are not shown.
-  idempotent:
-    support: full
 notes:
   - Private to the roles of this collection. Its options can change in any release.
 """

@@ -10,7 +10,6 @@ DOCUMENTATION = r"""
 module: identity_check
 short_description: Check that a machine would be a member only once
 version_added: 1.11.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Finds a renamed member, the clone of a member, and a machine with two names. Changes nothing.
   - The role P(ringfleet.core.member#role) runs it on all hosts before it changes any.
@@ -33,7 +32,6 @@ options:
     type: int
     default: 9043
 extends_documentation_fragment:
-  - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.info
 """
 

@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: join
 short_description: Make this host a full member of its fleet
 version_added: 1.0.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Waits until the watcher of this host answers and the fleet knows the host. A host that was drained or has left becomes a full member again.
   - Warns of each published port of the fleet that this host does not answer because one of its programs or containers uses it.
@@ -26,14 +25,9 @@ extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.durations
   - ringfleet.core.ringfleet.attributes
-  - ringfleet.core.ringfleet.actiongroup
 attributes:
-  check_mode:
-    support: full
   diff_mode:
     support: none
-  idempotent:
-    support: full
 """
 
 EXAMPLES = r"""

@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: leave
 short_description: Remove a drained or dead host from a fleet
 version_added: 1.0.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Checks that the host can leave, then sets its state to C(left) and informs the other members.
   - Part of the playbook ringfleet.core.exit, which also removes the ring node and stops the services. Run it on another member than the host
@@ -36,15 +35,10 @@ options:
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.attributes
-  - ringfleet.core.ringfleet.actiongroup
 attributes:
   check_mode:
     support: full
     details: Does not fail for a live host that is not drained yet, because it can still be drained.
-  diff_mode:
-    support: full
-  idempotent:
-    support: full
 notes:
   - Private to the playbook ringfleet.core.exit. Its options can change in any release.
 """

@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: load_info
 short_description: Show the load of hosts and workloads
 version_added: 1.0.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Shows the load reports that the hosts share. The report of a workload combines resource usage from its control group, its health, and errors found
     in its log.
@@ -21,9 +20,7 @@ options:
     type: str
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
-  - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.info
-  - ringfleet.core.ringfleet.actiongroup
 """
 
 EXAMPLES = r"""

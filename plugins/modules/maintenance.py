@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: maintenance
 short_description: Start or end the maintenance of a host
 version_added: 1.9.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - During its maintenance, a host may be down without a failover.
   - It ends at its deadline, and with the next start of the host's watcher.
@@ -28,14 +27,6 @@ options:
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.attributes
-  - ringfleet.core.ringfleet.actiongroup
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: full
-  idempotent:
-    support: full
 """
 
 EXAMPLES = r"""

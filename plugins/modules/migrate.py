@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: migrate
 short_description: Move a Compose project or a container to another host of its fleet
 version_added: 1.0.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Asks the owner of the workload to move it, and waits until the move has ended. Runs on any member.
   - A workload with the label C(ringfleet.mode=start-first) starts on the target before it stops on the source. All others stop first.
@@ -40,12 +39,7 @@ extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.durations
   - ringfleet.core.ringfleet.attributes
-  - ringfleet.core.ringfleet.actiongroup
 attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: full
   idempotent:
     support: partial
     details: With O(host=best), every run moves the workload.

@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: move_info
 short_description: Show moves of workloads step by step
 version_added: 1.0.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Shows the moves with all steps of the source and the target. Moves are kept for 30 days.
 options:
@@ -24,9 +23,7 @@ options:
     default: false
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
-  - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.info
-  - ringfleet.core.ringfleet.actiongroup
 """
 
 EXAMPLES = r"""

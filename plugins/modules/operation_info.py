@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: operation_info
 short_description: Show backups, restores, moves and other operations
 version_added: 1.13.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Lists what the fleet is working on, as C(ringfleet operations) does.
   - Runs on any member.
@@ -23,9 +22,7 @@ options:
     default: false
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
-  - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.info
-  - ringfleet.core.ringfleet.actiongroup
 """
 
 EXAMPLES = r"""

@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: problem_info
 short_description: List the problems of a fleet
 version_added: 1.13.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Returns what C(ringfleet status) shows. It does not fail if there are problems.
   - Decide by the codes, which C(docs/problems.md) lists. Texts can change in any version.
@@ -20,9 +19,7 @@ options:
     default: []
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
-  - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.info
-  - ringfleet.core.ringfleet.actiongroup
 """
 
 EXAMPLES = r"""

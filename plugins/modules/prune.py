@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: prune
 short_description: Remove expired restore points from an append-only repository
 version_added: 1.16.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Applies the retention of one fleet to its repository outside, and keeps the images of the
     points that stay. It fails if the repository has no snapshot of that fleet.
@@ -62,8 +61,6 @@ attributes:
   check_mode:
     support: full
     details: Neither the data nor the right to delete is checked.
-  diff_mode:
-    support: full
   idempotent:
     support: full
     details: The notes in O(records) do not count as a change.

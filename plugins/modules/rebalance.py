@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: rebalance
 short_description: Balance the load across the hosts of a fleet
 version_added: 1.0.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Plans the moves that reduce the differences in load between the hosts most, and runs them one after the other. Use it to give load to hosts that are
     new or have returned.
@@ -30,10 +29,7 @@ extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.durations
   - ringfleet.core.ringfleet.attributes
-  - ringfleet.core.ringfleet.actiongroup
 attributes:
-  check_mode:
-    support: full
   diff_mode:
     support: full
     details: Shows the current and the expected utilisation of every host.

@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: recover
 short_description: Bring back the applications that no host has
 version_added: 1.12.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Restores each application that has restore points and that no host of the fleet has, on a host
     that can run it. It replaces no application.
@@ -28,15 +27,12 @@ options:
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.attributes
-  - ringfleet.core.ringfleet.actiongroup
 attributes:
   check_mode:
     support: full
     details: Each host is chosen without the other applications that would come back.
   diff_mode:
     support: none
-  idempotent:
-    support: full
 """
 
 EXAMPLES = r"""

@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: restore
 short_description: Take an application back to a restore point
 version_added: 1.9.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Replaces the version and the data of an application by those of a point. Its present data is
     put aside and becomes a point. If the restored application is not healthy, the former one runs
@@ -52,12 +51,7 @@ options:
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.attributes
-  - ringfleet.core.ringfleet.actiongroup
 attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: full
   idempotent:
     support: partial
     details: Only with O(if_absent).

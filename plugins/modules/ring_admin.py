@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: ring_admin
 short_description: Run an administrative command on the ring
 version_added: 1.0.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Runs C(ringadmin), which is installed on every member and administers the Cassandra ring over CQL.
 options:
@@ -67,8 +66,6 @@ attributes:
     support: none
   diff_mode:
     support: none
-  idempotent:
-    support: full
 notes:
   - Private to the roles of this collection. Its options can change in any release.
 """

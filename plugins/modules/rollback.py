@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: rollback
 short_description: Run the former version of an application again
 version_added: 1.9.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Uses its exact images, variables, Compose files and mounted configuration. Files that differ
     are renamed and kept. Replicas are replaced one after the other.
@@ -31,12 +30,7 @@ options:
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.attributes
-  - ringfleet.core.ringfleet.actiongroup
 attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: full
   idempotent:
     support: none
     details: A second run undoes the first, if the version before it was healthy.

@@ -10,7 +10,6 @@ DOCUMENTATION = r"""
 module: rotation
 short_description: Take one step in changing the fleet's keys
 version_added: 1.16.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Runs a command of the program in C(module_utils/rotation), which every member has.
 options:
@@ -26,12 +25,8 @@ options:
 extends_documentation_fragment:
   - ringfleet.core.ringfleet.attributes
 attributes:
-  check_mode:
-    support: full
   diff_mode:
     support: none
-  idempotent:
-    support: full
 notes:
   - Private to the roles of this collection. Use the playbook C(ringfleet.core.rotate).
 """

@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: scale
 short_description: Run an application on several hosts
 version_added: 1.3.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Sets the number of replicas of an application without data, and waits until they are healthy.
     A host has at most one. Runs on any member.
@@ -31,14 +30,6 @@ extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.durations
   - ringfleet.core.ringfleet.attributes
-  - ringfleet.core.ringfleet.actiongroup
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: full
-  idempotent:
-    support: full
 """
 
 EXAMPLES = r"""

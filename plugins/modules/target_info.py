@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: target_info
 short_description: Show the best host for a workload
 version_added: 1.0.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Calculates the placement score A = (C * alpha + M * beta) / (T * tau) of every host for a workload. M(ringfleet.core.migrate) with
     C(host=best) chooses the same target.
@@ -20,9 +19,7 @@ options:
     required: true
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
-  - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.info
-  - ringfleet.core.ringfleet.actiongroup
 """
 
 EXAMPLES = r"""

@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: upgrade_step
 short_description: Run a step of an upgrade
 version_added: 2.0.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Works with the watchers of all released versions. Each step can be repeated.
 options:
@@ -34,14 +33,9 @@ extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.durations
   - ringfleet.core.ringfleet.attributes
-  - ringfleet.core.ringfleet.actiongroup
 attributes:
-  check_mode:
-    support: full
   diff_mode:
     support: none
-  idempotent:
-    support: full
 notes:
   - Private to the playbook ringfleet.core.upgrade. Its options can change in any release.
 """

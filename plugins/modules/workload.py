@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: workload
 short_description: Let the fleet manage workloads, or release them
 version_added: 1.0.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - A released workload keeps running where it is, with its own restart policy. The fleet no longer moves, monitors or recovers it, and does not
     adopt it again, even if it has the label C(ringfleet.managed=true). A new workload with the same name is adopted as usual.
@@ -37,14 +36,6 @@ extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.durations
   - ringfleet.core.ringfleet.attributes
-  - ringfleet.core.ringfleet.actiongroup
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: full
-  idempotent:
-    support: full
 """
 
 EXAMPLES = r"""

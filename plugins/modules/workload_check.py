@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: workload_check
 short_description: Check what a fleet could do for the applications of a Docker host
 version_added: 1.0.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Shows for each Compose project and container whether it can move to another host, and whether it starts elsewhere if its host fails.
   - The host need not be a member of a fleet, and nothing has to be installed on it. The playbook C(ringfleet.core.check) uses this module.
@@ -42,7 +41,6 @@ options:
     default: []
     version_added: 1.7.0
 extends_documentation_fragment:
-  - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.info
 """
 

@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: workload_info
 short_description: Show the managed workloads of a fleet
 version_added: 1.0.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - Shows the owner and state of each managed workload, and whether it can move. A workload is a Compose project or a single container.
   - For workloads on the host that answers it also shows the request with which they would be recreated. Values of environment variables, and
@@ -19,9 +18,7 @@ options:
     type: str
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
-  - ringfleet.core.ringfleet.attributes
   - ringfleet.core.ringfleet.info
-  - ringfleet.core.ringfleet.actiongroup
 """
 
 EXAMPLES = r"""

@@ -8,7 +8,6 @@ DOCUMENTATION = r"""
 module: workload_lock
 short_description: Lock a workload to its host
 version_added: 1.0.0
-author: The ringfleet.core authors (@ringfleet)
 description:
   - While a workload is locked, for example during a backup, it is neither moved nor removed, and nobody else can lock it.
   - A lock ends at its deadline. Failover ignores it, because the workload no longer runs on its old host; the decision says so.
@@ -45,12 +44,7 @@ extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.durations
   - ringfleet.core.ringfleet.attributes
-  - ringfleet.core.ringfleet.actiongroup
 attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: full
   idempotent:
     support: partial
     details: Locking again is a change if less than 90 % of O(duration) is left.

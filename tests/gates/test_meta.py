@@ -38,7 +38,7 @@ def _declares_attributes(module: str) -> bool:
     tree = ast.parse((ROOT / "plugins" / "modules" / f"{module}.py").read_text(encoding="utf-8"))
     (text,) = [node.value for node in tree.body if isinstance(node, ast.Assign) and ast.unparse(node.targets[0]) == "DOCUMENTATION"]
     documentation = yaml.safe_load(ast.literal_eval(text))
-    shared = any("attributes" in name for name in documentation.get("extends_documentation_fragment", []))
+    shared = any(name.endswith((".attributes", ".info")) for name in documentation.get("extends_documentation_fragment", []))
     return {"check_mode", "diff_mode"} <= set(documentation.get("attributes", {})) or shared
 
 
