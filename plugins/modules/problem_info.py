@@ -88,16 +88,12 @@ under_way:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.errors import StateRefused
 from ..module_utils.rpc.client import Client, argument_spec, run
 
 
 def problems(client: Client, accept: list[str]) -> dict[str, object]:
-    """The result of the module. :raises StateRefused: the watcher is too old."""
+    """The result of the module."""
     found = client.call('fleet.status', accept=accept)
-    if 'problem_details' not in found:
-        raise StateRefused('Host %(host)s has version %(version)s, whose problems have no codes'
-                           % found, 'Upgrade it first.')
     return {'changed': False, 'headline': found['headline'], 'problems': found['problem_details'],
             'under_way': found['under_way'], 'costs': found.get('costs', [])}
 
