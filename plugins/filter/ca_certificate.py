@@ -42,18 +42,12 @@ _value:
   type: str
 """
 
-from ansible.errors import AnsibleFilterError
-
 from ansible_collections.ringfleet.core.plugins.plugin_utils.certificates import authority
-from ansible_collections.ringfleet.core.plugins.plugin_utils.trust import TrustError
 
 
 def ca_certificate(secret: str, ca_certificate: str | None = None, ca_key: str | None = None) -> str:
     """See DOCUMENTATION."""
-    try:
-        return authority(secret, ca_certificate, ca_key).pem
-    except TrustError as error:
-        raise AnsibleFilterError(str(error)) from error
+    return authority(secret, ca_certificate, ca_key).pem
 
 
 class FilterModule:

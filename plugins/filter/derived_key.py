@@ -37,17 +37,7 @@ _value:
   type: str
 """
 
-from ansible.errors import AnsibleFilterError
-
-from ansible_collections.ringfleet.core.plugins.plugin_utils.trust import TrustError, key
-
-
-def derived_key(secret: str, purpose: str) -> str:
-    """See DOCUMENTATION."""
-    try:
-        return key(secret, purpose)
-    except TrustError as error:
-        raise AnsibleFilterError(str(error)) from error
+from ansible_collections.ringfleet.core.plugins.plugin_utils.trust import key
 
 
 class FilterModule:
@@ -55,4 +45,4 @@ class FilterModule:
 
     def filters(self) -> dict:
         """Called by Ansible."""
-        return {"derived_key": derived_key}
+        return {"derived_key": key}

@@ -37,17 +37,7 @@ _value:
   type: str
 """
 
-from ansible.errors import AnsibleFilterError
-
-from ansible_collections.ringfleet.core.plugins.plugin_utils.trust import TrustError, password
-
-
-def derived_password(secret: str, user: str) -> str:
-    """See DOCUMENTATION."""
-    try:
-        return password(secret, user)
-    except TrustError as error:
-        raise AnsibleFilterError(str(error)) from error
+from ansible_collections.ringfleet.core.plugins.plugin_utils.trust import password
 
 
 class FilterModule:
@@ -55,4 +45,4 @@ class FilterModule:
 
     def filters(self) -> dict:
         """Called by Ansible."""
-        return {"derived_password": derived_password}
+        return {"derived_password": password}

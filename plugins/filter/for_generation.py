@@ -37,17 +37,7 @@ _value:
   type: str
 """
 
-from ansible.errors import AnsibleFilterError
-
 from ..plugin_utils import trust
-
-
-def for_generation(secret: str, generation: int) -> str:
-    """See DOCUMENTATION."""
-    try:
-        return trust.for_generation(secret, generation)
-    except trust.TrustError as error:
-        raise AnsibleFilterError(str(error)) from error
 
 
 class FilterModule:
@@ -55,4 +45,4 @@ class FilterModule:
 
     def filters(self) -> dict[str, object]:
         """Called by Ansible."""
-        return {"for_generation": for_generation}
+        return {"for_generation": trust.for_generation}

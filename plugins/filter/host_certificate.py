@@ -64,18 +64,12 @@ _value:
       type: str
 """
 
-from ansible.errors import AnsibleFilterError
-
 from ansible_collections.ringfleet.core.plugins.plugin_utils.certificates import authority, host_certificate as make_certificate
-from ansible_collections.ringfleet.core.plugins.plugin_utils.trust import TrustError
 
 
 def host_certificate(secret: str, host: str, address: str, ca_certificate: str | None = None, ca_key: str | None = None) -> dict:
     """See DOCUMENTATION."""
-    try:
-        return make_certificate(secret, authority(secret, ca_certificate, ca_key), host, address)
-    except TrustError as error:
-        raise AnsibleFilterError(str(error)) from error
+    return make_certificate(secret, authority(secret, ca_certificate, ca_key), host, address)
 
 
 class FilterModule:

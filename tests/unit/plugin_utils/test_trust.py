@@ -9,7 +9,6 @@ import base64
 import hashlib
 
 import pytest
-from ansible.errors import AnsibleFilterError
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.kdf.hkdf import HKDF
@@ -45,9 +44,9 @@ def test_weak_secrets_are_refused_without_printing_them(secret: object, text: st
     assert str(secret) not in str(caught.value) or secret is None
 
 
-def test_the_filter_raises_an_ansible_error() -> None:
-    with pytest.raises(AnsibleFilterError, match="at least 32"):
-        derived_password.derived_password("short", "user")
+def test_the_filter_refuses_a_weak_secret() -> None:
+    with pytest.raises(trust.TrustError, match="at least 32"):
+        derived_password.FilterModule().filters()["derived_password"]("short", "user")
 
 
 # The digests are those of version 1.4.0. Any other certificate would restart the ring nodes of existing fleets.
