@@ -128,7 +128,7 @@ def notify(text):
     if address:
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as conn:
             conn.connect('\0' + address[1:] if address.startswith('@') else address)
-            conn.sendall(text.encode('ascii'))
+            conn.sendall(text.encode('utf-8'))
 
 
 def main(argv=None):

@@ -14,7 +14,6 @@ import logging
 import os
 import shutil
 import signal
-import socket
 import sys
 import threading
 from dataclasses import replace
@@ -32,6 +31,7 @@ from ..engine.events import Events
 from ..errors import ConfigError, EngineError, RingfleetError
 from ..failover.power.agent import options_of
 from ..guard.freezer import Freezer
+from ..guard.main import notify
 from ..guard.orders import Post
 from ..guard.processes import Processes
 from ..lib.clock import SystemClock
@@ -61,16 +61,6 @@ from .witness import AbsentEngine
 
 _EXIT_CONFIG = 2
 _EXIT_LOCKED = 3
-
-
-def notify(text):
-    """Send a state to systemd, see sd_notify(3). Does nothing without systemd."""
-    address = os.environ.get('NOTIFY_SOCKET')
-    if not address:
-        return
-    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM | socket.SOCK_CLOEXEC) as conn:
-        conn.connect('\0' + address[1:] if address.startswith('@') else address)
-        conn.sendall(text.encode('utf-8'))
 
 
 def _public_key(path):
