@@ -18,6 +18,8 @@ import time
 from collections.abc import Mapping
 from typing import Any
 
+from .orders import write_json
+
 # {file that controls a group: (what freezes, what thaws, file with the state, its line if frozen)}
 _VERSIONS = {'freezer.state': ('FROZEN', 'THAWED', 'freezer.state', 'FROZEN'),
              'cgroup.freeze': ('1', '0', 'cgroup.events', 'frozen 1')}
@@ -63,7 +65,8 @@ class Freezer:
         self._processes = {}
         for path in controls.values():
             os.chown(path, pwd.getpwnam(self._user).pw_uid if self._user else -1, -1)
-        self._note({'boot_id': self._boot_id, 'until': _now() + limit_s, 'files': dict(controls)})
+        write_json(self._path,
+                   {'boot_id': self._boot_id, 'until': _now() + limit_s, 'files': dict(controls)})
         ends_at = _now() + min(limit_s, _FREEZE_S)
         while left := [path for path in controls.values() if not _is_frozen(path)]:
             if _now() > ends_at:
@@ -111,12 +114,6 @@ class Freezer:
             # The group ends with its container.
             with contextlib.suppress(FileNotFoundError):
                 _write(path, _VERSIONS[os.path.basename(path)][1])
-
-    def _note(self, freeze: Mapping[str, Any]) -> None:
-        with open(self._path + '.new', 'w', encoding='utf-8') as stream:
-            os.fchmod(stream.fileno(), 0o644)
-            json.dump(freeze, stream)
-        os.replace(self._path + '.new', self._path)
 
     def _noted(self) -> dict[str, Any]:
         try:

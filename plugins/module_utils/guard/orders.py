@@ -58,7 +58,7 @@ class Post:
 
     def give(self, orders):
         """Write the Orders. :raises OSError: they cannot be written, and the last ones stay valid."""
-        _write(self._orders_path, asdict(orders))
+        write_json(self._orders_path, asdict(orders))
 
     def orders(self):
         """The Orders, None if there are none. :raises ValueError: the file is damaged."""
@@ -75,7 +75,7 @@ class Post:
 
     def publish(self, notice):
         """Write the notice, a dictionary that the guard sends to every host that connects. :raises OSError: it cannot be written."""
-        _write(self._notice_path, notice)
+        write_json(self._notice_path, notice)
 
     def notice(self):
         """The notice, {} if it is missing or damaged."""
@@ -86,7 +86,7 @@ class Post:
 
     def acknowledge(self, receipt):
         """Write the Receipt. :raises OSError: it cannot be written."""
-        _write(self._receipt_path, asdict(receipt))
+        write_json(self._receipt_path, asdict(receipt))
 
     def receipt(self):
         """The Receipt, an empty one if it is missing or damaged."""
@@ -101,7 +101,8 @@ def _terms(data):
     return ContactTerms(float(data['until']), float(data['contact_s']), tuple(map(str, data['peers']))) if data else None
 
 
-def _write(path, data):
+def write_json(path, data):
+    """Replace a file as a whole."""
     made = '%s.new' % path
     with open(made, 'w', encoding='utf-8') as stream:
         # Watcher and guard run as different users, so the file must be readable whatever the umask. It holds no secrets.
