@@ -39,15 +39,11 @@ def main(argv=None, commands=None):
     commands = commands or COMMANDS
     parser = argparse.ArgumentParser(prog='ringadmin', description=__doc__)
     parser.add_argument('command', choices=sorted(commands))
-    parser.add_argument('--config', required=True, help='a JSON file, or - for standard input')
+    parser.add_argument('--config', required=True, choices=['-'], help='read the settings from standard input')
     options = parser.parse_args(argv)
     config = None
     try:
-        if options.config == '-':
-            config = load(sys.stdin)
-        else:
-            with open(options.config, encoding='utf-8') as stream:
-                config = load(stream)
+        config = load(sys.stdin)
         result = commands[options.command](auth.with_valid_admin(config))
     except RingAdminError as error:
         return _failed(str(error), config)

@@ -8,16 +8,10 @@ from __future__ import annotations
 import json
 import uuid
 
+from ..store import schema as tables
 from ..version import PROTOCOL
 from .config import RingAdminError
 from .session import ADMIN, READER, agree_once, conditional, connect
-
-try:
-    from ..store import schema as tables
-    TABLES_ERROR = None
-except ImportError as error:
-    tables = None
-    TABLES_ERROR = error
 
 # The reader sees only the fleet's tables. Secrets in them are encrypted.
 READER_GRANTS = (f'GRANT SELECT ON KEYSPACE ringfleet TO {READER}',)
@@ -30,8 +24,6 @@ def ensure(config):
 
     Tables of a newer version are refused, so that an older program cannot take over the fleet. Nothing is dropped and no column's type is changed.
     """
-    if TABLES_ERROR is not None:
-        raise RingAdminError(f'the definition of the tables is missing: {TABLES_ERROR}')
     with connect(config, ADMIN, config.admin_password) as session:
         roles, grants = ((READER,), READER_GRANTS) if config.reader_password else ((), ())
         before = _snapshot(session, roles)
