@@ -89,10 +89,6 @@ class Workers:
                 self._running.discard(key)
             self._on_end()
 
-    def stop(self):
-        """Start no more jobs. Does not wait for running ones, because every job can be resumed after a restart."""
-        self._pool.shutdown(wait=False, cancel_futures=True)
-
 
 class Repeater:
     """Repeats a call on its own thread, so that a slow loop does not delay it.
