@@ -38,6 +38,8 @@ from ..lib.clock import SystemClock
 from ..lib.commands import execute
 from ..lib.files.write_watch import WriteWatch
 from ..lib.observability.hooks import run_command
+from ..lib.problems import kinds
+from ..lib.problems.problem import Problem
 from ..lib.ssh import USER
 from ..lib.workers import Repeater, Workers, leave, report_bug
 from ..model import HostRow
@@ -138,7 +140,8 @@ def _servers(watcher, settings, log, on_bug):
     if deployers is not None:
         yield Server(deploy_socket(settings.socket), watcher.api, on_bug, deployers, DEPLOYING)
     elif settings.deploy_group:
-        watcher.own_problems.watch(lambda: ['it has no group %s (setting deploy_group): create it, and restart ringfleet-watcher' % settings.deploy_group])
+        watcher.own_problems.watch(lambda: [Problem(kinds.TASK_FAILING, 'it has no group %s (setting deploy_group)' % settings.deploy_group,
+                                                    'Create it, and restart ringfleet-watcher', subject='deploy_group')])
 
 
 def serve_http(watcher, settings, log):
