@@ -315,6 +315,10 @@ def test_events_report_each_state_change_of_a_container(bench):
     assert (seen[:2], sorted(seen[2:4]), seen[4:]) == (['create', 'start'], ['die', 'stop'], ['destroy'])
 
 
+def test_an_inspect_has_the_root_folder(bench):
+    assert bench.engine.inspect(bench.engine.create(bench.request(), '', NO))['DockerRootDir'] == bench.engine.about()['root']
+
+
 def test_about_returns_the_architecture_and_the_root_folder(bench):
     about = bench.engine.about()
     assert about['architecture'] in ('amd64', 'arm64')

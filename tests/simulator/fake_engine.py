@@ -106,11 +106,11 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
         """``docker cp``, or Compose with an inline config or secret: the time of the file is a whole second."""
         self.write(ref, path, modified_ns=(CREATED_S + 1) * 10 ** 9)
 
-    def remove_running(self, name):
-        """``docker rm -f``."""
+    def remove_running(self, name, signal='9'):
+        """``docker rm -f``. Watchtower sends the signal 15 instead."""
         box = self._box(name)
         box['State'].update(Status='exited', Pid=0)
-        self._emit('kill', box)
+        self._emit('kill', box, signal=signal)
         self._emit('die', box)
         self.remove(name)
 
@@ -167,11 +167,11 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
         self._emit('create', self.boxes[ident])
         return ident
 
-    def _emit(self, action, box, health=''):
-        labels = dict(box['Config']['Labels'], name=box['Name'].lstrip('/'), image=box['Config']['Image'])
+    def _emit(self, action, box, health='', **more):
+        labels = dict(box['Config']['Labels'], name=box['Name'].lstrip('/'), image=box['Config']['Image'], **more)
         labels.update({'exitCode': str(box['State']['ExitCode'])} if action == 'die' else {})
         box['State'].update({'FinishedAt': time_of(self.clock)} if action == 'die' else {})
-        self.queue.append(Event(action, box['Id'], labels['name'], labels, self.clock.wall(), health))
+        self.queue.append(Event(action, box['Id'], labels['name'], labels, self.clock.wall(), health, not box['halted']))
 
     def _box(self, ref):
         self.settle()
@@ -218,7 +218,7 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
         for name, each in box['NetworkSettings']['Networks'].items():
             each.setdefault('IPAddress', self.address(box['Id'], name))
         box['State'].update(self.health_state(box))
-        return box
+        return dict(box, DockerRootDir=self.about()['root'])
 
     def layer_size(self, ref):
         return self._box(ref)['SizeRw']

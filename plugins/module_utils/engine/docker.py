@@ -121,9 +121,10 @@ class DockerEngine(Engine):
             return paused
         with self._locks.asking(ref), _translated():
             found = query(self._loop_client, '/containers/%s/json' % ref.lstrip('/'), timeout_s=_INSPECT_S)
+            found['DockerRootDir'] = self._daemon.read()[1]['DockerRootDir']
             if not found.get('LogPath') and found['HostConfig'].get('LogConfig', {}).get('Type') == 'json-file':
                 # Docker tells the path only after the first start.
-                found['LogPath'] = '%s/containers/%s/%s-json.log' % (self._daemon.read()[1]['DockerRootDir'], found['Id'], found['Id'])
+                found['LogPath'] = '%s/containers/%s/%s-json.log' % (found['DockerRootDir'], found['Id'], found['Id'])
         return self._containerd.with_layer(found)
 
     def layer_size(self, ref):
@@ -374,7 +375,8 @@ class DockerEngine(Engine):
             for each in startup.without_cleanup(self._listener.until_shutdown(stream)):
                 attributes = (each.get('Actor') or {}).get('Attributes') or {}
                 action, _colon, health = each.get('Action', '').partition(': ')
-                yield Event(action, (each.get('Actor') or {}).get('ID', ''), attributes.get('name', ''), attributes, each.get('timeNano', 0) // 10**6, health)
+                yield Event(action, (each.get('Actor') or {}).get('ID', ''), attributes.get('name', ''), attributes, each.get('timeNano', 0) // 10**6, health,
+                            self._listener.is_known)
 
     def about(self):
         with _translated():

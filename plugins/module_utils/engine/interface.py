@@ -80,6 +80,7 @@ class Event:
     """An event of a container: one of LIFE or STATE. ``at_ms`` is in Unix milliseconds. ``health``: the new status, if its health has changed.
 
     The event of a prune comes at its end and has neither name nor id. Other events are left out: every health check causes three (exec_*).
+    ``is_before_shutdown``: Docker certainly was not shutting down, so a stop is not its own.
     """
     action: str
     id: str
@@ -87,6 +88,7 @@ class Event:
     labels: dict = field(default_factory=dict)
     at_ms: int = 0
     health: str = ''
+    is_before_shutdown: bool = False
 
     @property
     def at(self):
@@ -121,7 +123,7 @@ class Engine(ABC):
 
     @abstractmethod
     def inspect(self, ref):
-        """The engine's inspect of a container, unchanged. :raises ContainerLocked: see daemon/container_locks.py."""
+        """The engine's inspect of a container, and ``DockerRootDir`` of its daemon. :raises ContainerLocked: see daemon/container_locks.py."""
 
     @abstractmethod
     def layer_size(self, ref):

@@ -29,6 +29,8 @@ from .decision import Stopper
 _RECORD = 'runs'
 # Docker's events arrive within this time. If Docker is still up after it, it was not shutting down.
 SETTLED_S = 10.0
+# "docker restart" starts a container within this time of its stop.
+_RESTART_S = 0.5
 # A signal may begin a stop, which takes up to this long. The event "stop" follows "die" at once.
 _STOP_FOLLOWS_S = {'kill': 30.0, 'die': 1.0}
 # Databases may take this much longer.
@@ -58,6 +60,8 @@ class _Run:
     is_signalled: bool = False
     has_stop_signal: bool = False
     is_killed: bool = False
+    # By "docker stop" or "docker rm -f". Watchtower only sends signals, and begins with a mild one.
+    is_meant: bool = False
     # Its time in the record when it ended, in case that turns out to be a shutdown.
     seen: int | None = None
     # When the run before it has ended by itself.
@@ -136,11 +140,13 @@ class Stops:
             run.ended_at = None if event.id in self._own else now
             run.seen = self._seen.pop(event.id, None)
         elif event.id not in self._own:
+            run.is_meant |= event.action == 'stop' or run.is_killed and not run.is_signalled
             run.is_signalled = True
             # A stop overrules the start before it.
             run.is_unrecorded = run.is_unrecorded and event.action != 'stop'
             if event.action == 'stop' and is_managed:
-                self._stopping[event.name] = (event.id, now + SETTLED_S)
+                wait_s = _RESTART_S if event.is_before_shutdown else SETTLED_S
+                self._stopping[event.name] = (event.id, now + wait_s)
 
     def is_interruption(self, event: Event) -> bool:
         """Whether an event belongs to a stop that was announced with ``interrupt``."""
@@ -157,7 +163,7 @@ class Stops:
                         self._seen[ident] = run.seen
                     if run.ended_at > began - SETTLED_S:
                         run.ended_at = None
-                run.is_signalled = False
+                run.is_signalled = run.is_meant = False
 
     def update(self, running: Collection[str], present: Collection[str]) -> None:
         """Note which containers run, and forget those that are not present. Raises like ``save``.
@@ -285,6 +291,10 @@ class Stops:
         """Whether somebody else than the fleet has sent a container a signal since its start."""
         return self._runs.get(ident, _Run()).is_signalled
 
+    def is_meant(self, ident: str) -> bool:
+        """Whether a person has ended a container, and no updater that will create it again."""
+        return self._runs.get(ident, _Run()).is_meant
+
     def is_listed_late(self, ident: str) -> bool:
         """Whether a container has just ended. Docker may list it as running for a moment."""
         since = self._clock.boottime() - SETTLED_S
@@ -343,7 +353,7 @@ class Stops:
         return name in self._stopping
 
     def unrecorded(self, only_certain: bool) -> dict[str, str]:
-        """{name: id} of those containers. :param only_certain: Docker has stayed up since."""
+        """{name: id} of those containers. :param only_certain: no shutdown has stopped them."""
         now = self._clock.boottime()
         return {name: ident for name, (ident, certain_at) in list(self._stopping.items())
                 if certain_at <= now or not only_certain}

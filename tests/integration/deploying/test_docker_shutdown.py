@@ -70,3 +70,16 @@ def test_a_project_starts_again_in_its_order(fleet, name, exclusive):
         assert log() == ["db", "api", "web"] * 2
     finally:
         compose("down", "-v")
+
+
+@pytest.mark.parametrize("number", [1, 2, 3])
+def test_the_stop_of_a_person_is_told_from_a_shutdown_at_once(fleet, name, number):
+    """Otherwise it counts only after 10 s, and a failover in that time starts the application."""
+    host = fleet[number]
+    try:
+        host.run(name)
+        fleet.wait_for_adoption(name)
+        host.sh("sh", "-c", f"docker stop -t 1 {name} && sleep 5 && systemctl restart docker")
+        fleet.until(lambda: fleet.row(name)["desired_state"] == "stopped", "the row to have the stop", 30)
+    finally:
+        fleet.remove(name)

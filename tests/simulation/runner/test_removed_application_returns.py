@@ -50,12 +50,25 @@ def test_it_stays_down_after_a_reboot(wait_s):
     assert served(fleet) == {}
 
 
-def test_what_watchtower_has_removed_still_fails_over():
+@pytest.mark.parametrize("end", [lambda engine: engine.stop("shop-db-1", 1), lambda engine: engine.remove_running("shop-db-1")], ids=["stop", "rm -f"])
+def test_it_stays_down_if_its_host_dies_two_seconds_later(end):
+    fleet = ledger.fleet_with_shop({"db": {"ringfleet.standby": "15m"}}, "old rows")
+    fleet.run(60)
+    end(fleet["h1"].engine)
+    fleet.run(2)
+    power_off(fleet["h1"])
+    fleet.run(900)
+    assert served(fleet) == {}
+
+
+@pytest.mark.parametrize("signals", [["15"], ["15", "9"]], ids=["in time", "by force"])
+def test_what_watchtower_has_removed_still_fails_over(signals):
     fleet = ledger.fleet_with_shop({"db": {"ringfleet.standby": "15m"}}, "old rows")
     fleet.run(60)
     engine = fleet["h1"].engine
     box = engine.boxes[engine.inspect("shop-db-1")["Id"]]
-    engine._emit("kill", box)
+    for each in signals:
+        engine._emit("kill", box, signal=each)
     exit_process(engine, box["Id"])
     engine.remove(box["Id"])
     fleet.run(8)

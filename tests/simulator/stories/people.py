@@ -45,7 +45,7 @@ def watchtower(site):
     engine, boot = site.engine, site.host.boot_id
     with contextlib.suppress(EngineError):
         kept = {key: value for key, value in engine.inspect(WEB)["Config"]["Labels"].items() if key.startswith("ringfleet.")}
-        engine.remove_running(WEB)
+        engine.remove_running(WEB, signal="15")
         yield
         if site.host.alive and site.host.boot_id == boot:
             engine.start(_create_web(site, WEB, kept))
@@ -55,7 +55,7 @@ def watchtower(site):
 def down_and_up(site, build_s):
     """A pipeline that builds between ``docker compose down`` and ``up -d``. It ends with its host."""
     boot = site.host.boot_id
-    yield from stop(site, True)
+    yield from stop(site, "down")
     yield from range(build_s)
     if site.host.alive and site.host.boot_id == boot and not states(site.host).keys() & {DB, WEB}:
         site.edit(site.version.image)
@@ -113,12 +113,15 @@ def _follow(command, lives):
     return "its host has died"
 
 
-def stop(site, removes):
-    """``docker compose stop`` or ``down``."""
+def stop(site, command):
+    """``docker compose stop`` or ``down``, or ``docker rm -f`` of all containers."""
     for name in (WEB, JOB, DB):
         with contextlib.suppress(EngineError):
-            site.engine.stop(name, 1)
-            if removes:
+            if command == "rm -f":
+                site.engine.remove_running(name)
+            else:
+                site.engine.stop(name, 1)
+            if command == "down":
                 site.engine.remove(name)
     yield
     return "done"

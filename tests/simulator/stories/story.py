@@ -25,10 +25,10 @@ from simulator.fixtures.supervision import BACK, DB, WEB
 from simulator.stories import people
 from simulator.stories.site import JOB, MIGRATED, Site, Version, database, schema_of, version_of
 
-ACTIONS = ("deploy", "deploy", "deploy a bad version", "close the port", "plain up", "plain up of a bad version", "stop", "down",
+ACTIONS = ("deploy", "deploy", "deploy a bad version", "close the port", "plain up", "plain up of a bad version", "stop", "down", "rm -f",
            "rollback", "rollback --with-data", "restore --to latest", "restore --to copy", "drain", "Watchtower", "down and up")
 FAULTS = ("", "", "dies", "dies", "dies", "is cut off", "reboots", "restarts its watcher", "loses a neighbour")
-_COMMANDS = ("rollback", "restore", "drain")
+_COMMANDS, _ENDS = ("rollback", "restore", "drain"), ("stop", "down", "rm -f")
 # A host that dies so soon after plain Docker loses the change.
 _NOTICED_S = 3
 
@@ -212,8 +212,8 @@ class Story:
         self._number += action != "close the port"
         version = replace(present, is_open=False) if action == "close the port" else Version(self._number, "bad" in action)
         site, is_plain = self._site.on(host, version), not action.startswith(("deploy", "close"))
-        if action in ("stop", "down"):
-            steps = people.stop(site, action == "down")
+        if action in _ENDS:
+            steps = people.stop(site, action)
         elif action == "Watchtower":
             steps = people.watchtower(site)
         elif action == "down and up":
@@ -229,7 +229,7 @@ class Story:
         self._tell(f"{action}: {outcome}")
         if turn != self._actions or not is_alone or not host.alive or host.alone and is_plain:
             return
-        if action in ("stop", "down") and self._fleet.row("shop").owner == host.name and not self._site.serving():
+        if action in _ENDS and self._fleet.row("shop").owner == host.name and not self._site.serving():
             self._down_since = self.seconds
         elif outcome == "done" and not is_plain:
             self._succeeded(version)

@@ -58,6 +58,11 @@ class Listener:
         # {link of each file descriptor on which it listens: its target})
         self._known: tuple[str, dict[str, str]] = ('', {})
 
+    @property
+    def is_known(self) -> bool:
+        """Whether a shutdown of this daemon would be noticed."""
+        return bool(self._known[1])
+
     def check(self) -> None:
         """Call it before each request. :raises EngineUnavailable: Docker stops or is stopped."""
         check_not_stopped(self._url, str(self._root))

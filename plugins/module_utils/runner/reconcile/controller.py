@@ -82,9 +82,7 @@ class Reconciler:
         self._created = {}
         # The workloads whose change the last pass could not write.
         self._unwritten = set()
-        # Ids of the containers whose last run has ended with the event "stop".
-        self._stopped = set()
-        # Those that were stopped while plain Compose replaced containers. If they stay so, it was interrupted, which must be a problem.
+        # Ids of the containers that were stopped while plain Compose replaced containers. If they stay so, it was interrupted, which must be a problem.
         self._abandoned = set()
         # {workload that was last on another host: ((its Workload, its row), until when the result of _stray counts, that result)}
         self._strays = {}
@@ -104,14 +102,9 @@ class Reconciler:
         # The last pass may have missed the containers already, or have waited for their inspection.
         is_seen = name in self._last_pass.view.statuses or name in self._last_pass.view.missing or name in self._last_pass.view.arriving
         known = event.labels.get(LABEL_MANAGED) or LABEL_MOVE in event.labels or is_seen or name in self._workloads.replicated
-        by_hand = self._stops.is_signalled(event.id)
+        by_hand, is_meant = self._stops.is_signalled(event.id), self._stops.is_meant(event.id)
         # Before its first pass, only one service of a project may show that it is managed.
         self._stops.event(event, bool(known) or LABEL_PROJECT in event.labels)
-        was_stopped = event.id in self._stopped
-        if event.action == 'stop':
-            self._stopped.add(event.id)
-        elif event.action in ('start', 'destroy'):
-            self._stopped.discard(event.id)
         if event.action == 'destroy':
             self._workloads.restarts.forget(event.id)
         # A workload without a label is known by its name only, and a rename event has the new name: let all of them through.
@@ -123,7 +116,7 @@ class Reconciler:
         if event.action in ('start', 'update', 'rename'):
             self._inspector.forget(event.id)
         elif event.action == 'destroy' and known:
-            self._pending_removals.destroyed(event.id, name, by_hand, by_hand and was_stopped)
+            self._pending_removals.destroyed(event.id, name, by_hand, is_meant)
             self._inspector.forget(event.id)
         elif event.action == 'prune':
             self._pending_removals.pruned()
@@ -475,7 +468,9 @@ class Reconciler:
             if not self.time.take():
                 break
             workload, container = there.get(name, (None, None))
-            if container is not None and container.id == ident and (workload.is_changing or workload.name in self._deploying()):
+            if container is not None and container.id == ident and (workload.is_changing or workload.name in self._deploying() or (
+                    # Compose stops the services that depend on a replaced one, and soon starts them again.
+                    rows.get(workload.name, WorkloadRow('')).change and self._stops.is_listed_late(ident))):
                 continue
             if container is None or container.id != ident or container.state in UP or self._desired_state.write(
                     rows, workload, (name,), self._dependents(), (name,) if ident in self._abandoned else rows.get(workload.name, WorkloadRow('')).failed):

@@ -13,7 +13,7 @@ from dataclasses import dataclass, replace
 @dataclass(frozen=True)
 class Removal:
     """The containers ``idents`` of a workload were removed, which counts from ``due`` on. ``by_hand``: a user had stopped one before. ``pruned``: a
-    prune followed. ``was_stopped``: by "docker stop" or Compose. Watchtower only sends signals, and creates the containers again.
+    prune followed. ``was_stopped``: as runner.stops.Stops.is_meant.
     """
     idents: frozenset
     due: float
