@@ -1400,7 +1400,14 @@ releases:
           failing over empty. Move the database into a volume, or set the label ``ringfleet.volumes=empty``.
         - '``ringfleet compose`` refuses to build an older source than the last one.
           Update the checkout, or set ``RINGFLEET_OVERWRITE=1``.'
+        - The volume of a service in a profile is data, also without a container. Without
+          ``ringfleet.standby``, its application waits for a failed host. If it is
+          only a cache, give that service the label ``ringfleet.volumes=empty``.
       bugfixes:
+        - An application stays down if its host fails seconds after ``docker stop``
+          or ``docker rm -f``.
+        - A host without the group of ``deploy_group`` reports that, and its other
+          problems.
         - A data folder that is a symbolic link stays one after a move back.
         - A move no longer undoes a slow ``docker stop``, a stop on the new host,
           or a late start.
@@ -1413,6 +1420,8 @@ releases:
       minor_changes:
         - The problem ``volume-left-out`` names a volume that failovers and restore
           points lack.
+        - Rollbacks and restores take back mounted code of up to 1 GiB in the project's
+          folder.
         - '``rollback --with-data`` also undoes a migration by plain ``docker compose
           run``.'
       release_summary: The fleet recovers from an interrupted Compose, keeps the data

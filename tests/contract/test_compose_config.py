@@ -24,6 +24,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.cli.deploy import (
 )
 from ansible_collections.ringfleet.core.plugins.module_utils.deploy.supervision import compose_config
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import ConfigError
+from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import HostFiles
 from lab import compose
 
 pytestmark = pytest.mark.lab
@@ -93,3 +94,18 @@ def test_an_unknown_failure_action_is_refused_before_anything_changes() -> None:
     up._client.call.side_effect = AssertionError
     with pytest.raises(ConfigError, match="continue, pause or rollback"):
         up.run()
+
+
+@pytest.mark.parametrize("variable", ["", "${SET_IN_A_SHELL:?}"], ids=["control", "a variable that root lacks"])
+def test_the_volumes_of_profiles_are_found(folder: Path, variable: str) -> None:
+    (folder / "tools.yaml").write_text(f"""
+services:
+  archive: {{image: a, profiles: [tools], volumes: ["archive:/a", "db:/db", "named:/n{variable}", "./folder:/f", /anonymous]}}
+  build: {{image: a, profiles: [tools], volumes: ["cache:/c"], labels: [ringfleet.volumes=empty]}}
+volumes: {{archive: , cache: , db: , unused: , named: {{name: invoices}}}}
+""")
+    (folder / "compose.yaml").write_text("include: [tools.yaml]\nservices: {db: {image: a, volumes: ['db:/db']}}")
+    labels = {"com.docker.compose.project": "shop", "com.docker.compose.project.working_dir": str(folder),
+              "com.docker.compose.project.config_files": f"{folder}/compose.yaml"}
+    reader = compose_config.PolicyReader(HostFiles(str(folder)), compose_config.run_compose)
+    assert reader.profile_volumes([{"Config": {"Labels": labels}}]) == {"shop_archive": True, "invoices": True, "shop_cache": False}

@@ -68,6 +68,7 @@ def store(name, folder, digest):
     """Store a point, and a newer one of another fleet. :param digest: the name that its image has in the point, or ""."""
     engine, files = DockerEngine("unix:///var/run/docker.sock"), HostFiles(str(folder))
     workloads = workloads_of(engine, files)
+    workloads.data.unmounted.arrive(name, [f"{name}_archive"])
     workload = next(each for each in workloads.list() if each.name == name)
     containers = workloads.inspect(workload.id)
     request, (image,) = workloads.request(workload, containers), workloads.images(containers).values()
@@ -99,6 +100,8 @@ def test_everything_returns(name, tmp_path, has_compose):
     run(*up if has_compose else ("docker", "run", "-d", "--name", container, "-v", f"{name}:/named", "-v", "/anonymous", "-v", f"{home}/my files:/folder",
                                  "--network", "none", f"{name}:1"))
     before = run("docker", "exec", container, "sh", "-ec", f"for each in /named /anonymous /folder /; do echo $each > $each/rows; done; rm /bin/nc; {STATE}")
+    archive = ("docker", "run", "--rm", "--network", "none", "-v", f"{name}_archive:/archive", "--entrypoint", "sh", web.NAME, "-c")
+    run(*archive, "echo invoices > /archive/all")
     # Docker refuses to pull this digest, so no registry is asked.
     store(name if has_compose else container, tmp_path, "" if has_compose else f"{name}@sha256:0")
     remove(name)
@@ -111,6 +114,7 @@ def test_everything_returns(name, tmp_path, has_compose):
     ident = run("docker", "inspect", "-f", "{{.Id}}", container).strip()
     if has_compose:
         run(*up)
+        assert run(*archive, "cat /archive/all") == "invoices\n"
     assert run("docker", "exec", ident, "sh", "-ec", STATE) == before
 
     run("docker", "rm", "-fv", *run("docker", "ps", "-aq", "-f", f"name={name}").split())

@@ -140,7 +140,8 @@ def test_only_these_files_delete_or_replace_what_may_be_data() -> None:
         "data/api.py", "data/history/fetch.py", "data/history/holds.py", "data/history/keeper.py", "data/history/manifest.py",
         "data/standby/quiesce.py", "data/standby/received.py", "data/wal/logs.py", "data/wal/replay/replayer.py", "data/wal/stored.py",
         "engine/docker.py", "engine/interface.py", "failover/drill/traces.py",
-        "host_state/placeholders.py", "runner/restore/former_data.py", "runner/restore/former_files.py", "runner/restore/journal.py",
+        "host_state/placeholders.py", "runner/restore/former_code.py", "runner/restore/former_data.py", "runner/restore/former_files.py",
+        "runner/restore/journal.py",
         "runner/restore/places.py", "runner/restore/restorer.py", "runner/restore/switch.py", "runner/restore/trials.py",
         "watcher/compose/files.py", "workloads/aside.py", "workloads/configuration.py", "workloads/local_data.py",
         "workloads/placeholders.py", "workloads/workloads.py"]

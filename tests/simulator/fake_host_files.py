@@ -14,6 +14,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.archive i
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.databases import DISPOSABLE, SERVER_FILES, SQLITE
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.disk import Room
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.source_digest import IGNORED
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.tree import Entry
 from ansible_collections.ringfleet.core.plugins.module_utils.names import ASIDE
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.moved_note import is_note
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.file_versions import PERSONAL, after_unpacking, counted, hidden, is_below
@@ -175,6 +176,25 @@ class FakeHostFiles:
     def source_digest(self, paths, is_read=bool):
         found = [each for path in sorted(paths) for each in self._below(path) if not set(IGNORED) & set(each.split('/')) and is_read(each)]
         return hashlib.sha256(json.dumps([(each, self.content[each]) for each in found]).encode()).hexdigest()
+
+    def entries(self, path, is_wanted):
+        if self.kind(path) != MISSING:
+            yield Entry(path, path not in self.content, len(self.content.get(path, '')), zlib.crc32(self.content.get(path, '').encode()))
+        for each in filter(is_wanted, self.children(path)):
+            yield from self.entries(each, is_wanted)
+
+    def begins_with(self, path, start):
+        return self.content.get(path, '').lstrip().startswith(start.decode())
+
+    def whole_digest(self, path):
+        return hashlib.sha256(self.content[path].encode()).hexdigest() if self.digest(path) == LARGE else self.digest(path)
+
+    def as_tar(self, folder, paths):
+        yield json.dumps({each: self.content[f'{folder}/{each}'] for each in paths if f'{folder}/{each}' in self.content}).encode()
+
+    def untar(self, path, folder):
+        for name, text in json.loads(self.content[path]).items():
+            self.edit(f'{folder}/{name}', text)
 
     def children(self, folder):
         return sorted({'/'.join(each.split('/')[:folder.count('/') + 2]) for each in self._below(folder) if each != folder})

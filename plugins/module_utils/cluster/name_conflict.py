@@ -18,7 +18,7 @@ from ..engine.interface import Summary
 from ..errors import EngineError
 from ..model import WorkloadRow
 from ..names import LABEL_PROJECT, UP
-from ..workloads.data import Data, data_in
+from ..workloads.data import VOLUME, Data, data_in
 from ..workloads.file_versions import is_below
 from ..workloads.mounts import mount_sources, working_dirs
 from ..workloads.pinned import is_pinned
@@ -76,7 +76,7 @@ def rival_of(store: Any, key: bytes, row: Any) -> Rival:
         return Rival()
     # The data of a volume with the option "bind" is a folder, but Docker lists the volume.
     bound = {each['DriverOpts'].get('device'): each['Name'] for each in spec.request['volumes']}
-    data = tuple(each if each.container else replace(each, volume=bound.get(each.path, ''))
+    data = tuple(each if each.kind == VOLUME else replace(each, volume=bound.get(each.path, ''))
                  for each in data_in(spec.request))
     folders = working_dirs([{'Config': each} for each in spec.configs])
     # In a folder that it does not mount from, Compose would create empty ones.

@@ -20,7 +20,7 @@ from ..model import WorkloadRow
 from ..names import LABEL_CONFIG_HASH, LABEL_STANDBY, is_replica
 from ..store.encryption import spec_hash
 from ..store.interface import Store
-from ..workloads.configuration import CODE
+from ..workloads.code import stored_in
 from ..workloads.data import data_in
 from .spec_store import Spec, kept_if_any
 
@@ -48,9 +48,9 @@ def named(store: Store, key: bytes, row: WorkloadRow, digest: str,
     if old is None or new is None:
         return revised(after, True)
     # Large mounted code is in the copies, and only its digest in the specification.
-    code = old.request.get(CODE, {})
+    code = stored_in(old.request)
     if _for_data(old) != _for_data(new) or any(
-            code.get(path, each) != each for path, each in new.request.get(CODE, {}).items()):
+            code.get(path, each) != each for path, each in stored_in(new.request).items()):
         return revised(after, True)
     if is_deployed or release_of(key, old) != release_of(key, new):
         return revised(after, False)

@@ -13,7 +13,7 @@ it.
 from __future__ import annotations
 
 from ..model import RUNNING, WorkloadRow
-from ..workloads.data import VOLUME, data_in
+from ..workloads.data import data_in
 from .host_states import LEFT
 
 # The ids of real moves start with a digit.
@@ -72,7 +72,7 @@ def misfit(old, new):
 
 
 def _places(data):
-    return ', '.join(sorted('%s (%s in %s)' % (each, each.path, each.container) if each.kind == VOLUME else str(each) for each in data)) or 'no other place'
+    return ', '.join(sorted('%s (%s in %s)' % (each, each.path, each.container) if each.container else str(each) for each in data)) or 'no other place'
 
 
 def _program(image):

@@ -23,7 +23,8 @@ class Place(FromDict):
 
     ``folder`` tells its folder from a later one at the same path (lib/files/identity.py).
     ``is_lasting``: containers write to it, and a new deployment would find it by its name.
-    ``is_used``: false if only an earlier deployment had it, for example before ``up web``.
+    ``is_used``: false if only an earlier deployment had it, for example before ``up web``, and
+    for a volume without a container. A prune may remove those, which must not stop the others.
     """
 
     path: str

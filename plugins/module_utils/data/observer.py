@@ -85,7 +85,8 @@ class Observer:
                 # Docker names no path for the volume of a plugin while it is not mounted.
                 with contextlib.suppress(EngineError):
                     paths[each] = each.on_host(containers)
-        return {str(each): Place(path, self._files.identity(path), _is_lasting(each))
+        return {str(each): Place(path, self._files.identity(path), _is_lasting(each),
+                                 not each.is_unmounted)
                 for each, path in paths.items() if path}
 
     def present(self, holding: Holding) -> tuple[str, ...]:
@@ -174,4 +175,4 @@ class Observer:
 
 
 def _is_lasting(data: Data) -> bool:
-    return not data.read_only and (data.kind != VOLUME or bool(data.volume))
+    return not (data.read_only or data.is_unmounted) and (data.kind != VOLUME or bool(data.volume))

@@ -24,9 +24,9 @@ from ..lib.compose_file import ComposeFile, parse
 from ..lib.files.archive import Content
 from ..names import LABEL_SERVICE, application_of
 from ..store.encryption import spec_hash
-from ..workloads.configuration import CODE
+from ..workloads.code import stored_in
 from ..workloads.data import VOLUME, data_in
-from ..workloads.file_versions import is_below, repository_of
+from ..workloads.file_versions import KEY_BEGIN, KEYS, STAY_DELETED, is_below, repository_of
 from ..workloads.mounts import ANONYMOUS, compose_files, is_wide, working_dir
 
 # The kinds of parts, in the order in which people read them.
@@ -38,11 +38,6 @@ _NOT_CHOSEN = frozenset((
     'ArgsEscaped', 'AttachStderr', 'AttachStdin', 'AttachStdout', 'CgroupnsMode', 'Hostname',
     'LogConfig', 'MacAddress', 'MemorySwap', 'MemorySwappiness', 'NetworkMode', 'OomKillDisable',
     'RestartPolicy', 'Runtime', 'Volumes'))
-# Programs rewrite certificates, keys and logs.
-_KEYS = re.compile(r'(?i)\.(pem|crt|cer|csr|crl|der|p12|pfx|jks)$|/acme\.json$'
-                   r'|/(letsencrypt|\.acme\.sh|\.ssh|\.gnupg)/')
-_STAY_DELETED = re.compile(r'(?i)\.(ocsp|pid|pyc|sw[op]|log([.-][\d.-]+(gz)?)?)$'
-                           r'|/authorized_keys2?$|/acme-challenge/')
 # Such as /etc/passwd and ~/.ssh. Going back must not let a former user of the host in again.
 _OF_THE_HOST = re.compile(r'/(s?bin|boot|etc|lib(64)?|usr|var)/(?!www/)|/(root|home/[^/]+)/\.')
 _VARIABLES = re.compile(r'.*\.env|\.env\..*')
@@ -96,7 +91,7 @@ def version_of(spec: Spec, packed: Mapping[str, Content], foreign: Collection[st
     data = (*(each.path for each in data_in(spec.request) if each.kind != VOLUME), *foreign)
     parts = {part: value for each in spec.request['containers']
              for part, value in _of_container(each, spec)}
-    parts.update((Part(FOLDER, path), each) for path, each in spec.request.get(CODE, {}).items())
+    parts.update((Part(FOLDER, path), each) for path, each in stored_in(spec.request).items())
     mounted = {found for path in mounted_by(spec) for found in _way_to(path, packed)}
     for_compose, declarations = _for_compose(spec, packed)
     is_own, keys = _own_files(spec), set()
@@ -106,14 +101,14 @@ def version_of(spec: Spec, packed: Mapping[str, Content], foreign: Collection[st
         value = hashlib.sha256(content.data + os.fsencode(content.link)).hexdigest()
         if path in for_compose:
             parts[Part(COMPOSE_FILE, path)] = value
-        if is_below(path, mounted) and is_own(path) and not _STAY_DELETED.search(path):
-            if _KEYS.search(path) or content.data.lstrip().startswith(b'-----BEGIN '):
+        if is_below(path, mounted) and is_own(path) and not STAY_DELETED.search(path):
+            if KEYS.search(path) or content.data.lstrip().startswith(KEY_BEGIN):
                 keys.add(path)
             else:
                 parts[Part(FILE, path)] = value
     services = {each['name']: _service(each['config']) for each in spec.request['containers']}
     return Version(parts, tuple(sorted(mounted)), data, services, declarations, frozenset(keys),
-                   frozenset(filter(_STAY_DELETED.search, packed)))
+                   frozenset(filter(STAY_DELETED.search, packed)))
 
 
 def absent_from(old: Version, new: Version) -> set[str]:
@@ -165,11 +160,6 @@ def _image(layers: Iterable[str]) -> str:
 
 def _service(config: Mapping[str, Any]) -> str:
     return str((config.get('Labels') or {}).get(LABEL_SERVICE, ''))
-
-
-def is_rewritten(path: str) -> bool:
-    """Whether a file is a certificate, a key or a log."""
-    return bool(_KEYS.search(path) or _STAY_DELETED.search(path))
 
 
 def mounted_by(spec: Spec) -> set[str]:

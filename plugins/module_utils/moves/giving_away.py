@@ -156,7 +156,8 @@ class GivingAway:
 
         :raises MoveRefused: some data cannot be found without Docker.
         """
-        known = self._ledger.holdings.paths(name)
+        holding = self._ledger.holdings.of(name)
+        known = {part: each.path for part, each in holding.places.items()} if holding else {}
         found = {number: known.get(str(each), '') for number, each in enumerate(data_in(request))}
         if any(not path or self._records.kind(path) == MISSING for path in found.values()):
             # For example a volume that Docker mounts only while a container uses it.

@@ -241,6 +241,7 @@ from ..runner.restore.arrival import Arrivals
 from ..runner.restore.backups import Backups
 from ..runner.restore.doubts import Doubts
 from ..runner.restore.first_start import FirstStart
+from ..runner.restore.former_code import FormerCode
 from ..runner.restore.former_data import FormerData
 from ..runner.restore.former_files import FormerFiles
 from ..runner.restore.journal import Journal, Restore
@@ -369,9 +370,10 @@ class Watcher:
                 self._unlisted, partial(self.hurry, 'moves')))
         self.prepared = PreparedContainers(outside.engine, self.records, self.new_lock)
         self.engine = cast(Engine, WithoutPrepared(outside.engine, self.prepared))
+        self._policies = PolicyReader(self.records, outside.compose)
         self.workloads = Workloads(
             self.engine, self.records, self.for_each, self.clock, self.host, self.new_lock,
-            self._connects_hosts, PolicyReader(self.records, outside.compose).restarts)
+            self._connects_hosts, self._policies.restarts, self._policies.profile_volumes)
 
     def _build_cluster(self, outside: Outside) -> None:
         self.last_pass = LastPass(self._wake)
@@ -604,6 +606,7 @@ class Watcher:
             settings=self.settings, transfer=self.transfer, clock=self.clock)
         self.keeper = Keeper(
             outside.restic, history=self.catalogue.read, writer=writer, access=self.access,
+            code=self.workloads.files.code,
             is_read=lambda: bool(self.operations.claims(READING_POINTS) or self.fetcher.sending()),
             last_pass=self.last_pass, new_pool=self.new_pool, spans=self.stored_logs.spans,
             clock=self.clock, engine=self.engine, holds=self.holds, host=self.host, key=self.key,
@@ -1006,6 +1009,7 @@ class Watcher:
                 ledger=self.ledger, log=self.log, records=self.records, starter=self.starter,
                 stops=self.stops, store=self.store, workloads=self.workloads,
                 operations=self.operations),
+            former_code=FormerCode(self.workloads.files.code, self.fetcher, self.records),
             former_files=FormerFiles(self.version_reader, self.records), timelines=self.timelines,
             replicas=self.rollback, sandbox=sandbox, catalogue=self.catalogue,
             reader=self.version_reader,
@@ -1066,7 +1070,7 @@ class Watcher:
         self.supervisions = Supervisions(
             clock=self.clock, host=self.host,
             last_pass=self.last_pass, lock=self.new_lock(), lookout=lookout, new_id=self.new_id,
-            operations=self.operations, policies=PolicyReader(self.records, self._outside.compose),
+            operations=self.operations, policies=self._policies,
             rollback=self.rollback, sets=self.sets, standings=self.standings,
             judge=self.judge, shared=shared, supervisor=self.supervisor, way_back=way_back)
         self.supervision_api = SupervisionApi(

@@ -7,8 +7,7 @@
 it cannot do without, and ``personal``, the files that the packing host keeps as its own.
 ``parents`` has the permissions of the folders above files and data. ``names`` lists the content of
 the folders that are packed only in part, because they hold data or are large. Any of them but
-``files`` may be missing. ``code`` has a digest of each folder in the project that containers only
-read, and that is too large to be packed.
+``files`` may be missing. code.py describes two more.
 """
 
 from __future__ import annotations
@@ -29,6 +28,7 @@ from ..lib.files.folders import parents
 from ..lib.files.record import Record
 from ..names import COMPOSE_FILES, LABEL_PROJECT, workload_of
 from ..store.encryption import canonical
+from .code import CODE, SPARED, Code
 from .data import VOLUME, data_in
 from .file_versions import PERSONAL, hidden, is_below, is_settings
 from .host_files import FILE, FOLDER, MISSING
@@ -50,16 +50,13 @@ from .mounts import (
 )
 from .tracking.written import Written
 
-CODE = 'code'
-# Bytes. A larger folder is no code, and counts by its path.
-_LARGEST_CODE = 1 << 30
 # A longer list of one folder would take the room of the files in a request.
 _MOST_NAMES = 1000
 # New logs and backups do not count: each new request pauses a workload for its standby copies.
 _FOR_COMPOSE = re.compile(r'.*\.(env|ya?ml)|\.env\..*')
 _NAME_MAX = 255
 # The keys of a request that change when the folder of its project is gone.
-_OF_FILES = ('files', 'names', 'parents', 'paths', 'personal', 'project', CODE)
+_OF_FILES = ('files', 'names', 'parents', 'paths', 'personal', 'project', CODE, SPARED)
 
 
 class Configuration:
@@ -69,9 +66,7 @@ class Configuration:
     """
 
     def __init__(self, host_files: Any, engine: Any, written: Written, clock: Clock) -> None:
-        self._clock = clock
-        # {folder with code: (the nanosecond before it was read, its digest)}
-        self._digests: dict[str, tuple[int, str]] = {}
+        self.code = Code(host_files, engine, written, clock)
         self._files = host_files
         self._engine = engine
         self._written = written
@@ -260,22 +255,9 @@ class Configuration:
             'names': {path: each for path, each in names.items() if len(each) <= _MOST_NAMES},
             'personal': sorted(path for path, digest in self._files.noted(paths).items()
                                if digest == PERSONAL),
-            CODE: self._code(mounts, folder) if follows and folder else {}}
+            **(self.code.for_request(mounts, folder) if follows and folder else {})}
         return {'files': base64.b64encode(archive).decode('ascii'),
                 **{key: each for key, each in more.items() if each}}
-
-    def _code(self, mounts: Mounts, folder: str) -> dict[str, str]:
-        files = self._files
-        paths = [each.path for each in mounts.data if each.read_only and each.kind != VOLUME
-                 if is_below(each.path, (folder,)) and not is_wide(folder)
-                 if not any(overlap(each.path, other) for other in self._written.by_containers())]
-        for path in paths:
-            at_ns, digest = self._digests.get(path, (0, ''))
-            if not at_ns or digest and files.changed_since(files.real(path), at_ns):
-                began, real = self._clock.wall() * 10 ** 6 - 1, files.real(path)
-                is_code = not files.storage_below(real) and files.disk_usage(real) <= _LARGEST_CODE
-                self._digests[path] = began, files.source_digest([path]) if is_code else ''
-        return {path: self._digests[path][1] for path in paths if self._digests[path][1]}
 
     def _names(self, folder: str) -> list[str]:
         return [posixpath.basename(each) for each in self._files.children(folder)]

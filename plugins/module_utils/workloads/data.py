@@ -26,7 +26,7 @@ _LAYER_DRIVERS = ('overlay2', 'overlayfs')
 class Data(FromDict):
     """A piece of data. ``kind``: VOLUME, LAYER or LOG of ``container``, or FOLDER or FILE of host_files.
 
-    ``path``: that on the host, or where ``container`` mounts the volume.
+    ``path``: that on the host, or where ``container`` mounts the volume. The volume of a profile may have neither.
     ``volume``: name of the volume, '' if it is anonymous. Docker gives an anonymous volume another name on each host. ``read_only``: whether containers only
     read it. Then it may belong to others, and the original stays where it is.
     """
@@ -41,11 +41,18 @@ class Data(FromDict):
             return '%s %s' % (self.kind, self.path)
         return 'volume %s' % (self.volume or 'at %s in container %s' % (self.path, self.container))
 
+    @property
+    def is_unmounted(self):
+        """Whether it is a volume without a container (workloads/unmounted.py)."""
+        return self.kind == VOLUME and not self.container
+
     def on_host(self, containers):
         """The path on the host of these inspected containers; '' for a writable layer or log that is not a plain folder or file there.
 
         :raises EngineError: the volume is not mounted there.
         """
+        if self.is_unmounted:
+            return '%s/volumes/%s/_data' % (containers[0]['DockerRootDir'], self.volume)
         if not self.container:
             return self.path
         for each in containers:

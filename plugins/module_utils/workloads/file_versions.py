@@ -10,17 +10,29 @@ Only that version may be overwritten.
 from __future__ import annotations
 
 import posixpath
+import re
 from collections.abc import Collection, Container, Iterable, Mapping
 
 from ..names import ASIDE
 
 # Remembered instead of a digest for the ``.env`` of a replica that differs from the others.
 PERSONAL = 'personal'
+# Programs rewrite certificates, keys and logs.
+KEY_BEGIN = b'-----BEGIN '
+KEYS = re.compile(r'(?i)\.(pem|crt|cer|csr|crl|der|p12|pfx|jks)$|/acme\.json$'
+                  r'|/(letsencrypt|\.acme\.sh|\.ssh|\.gnupg)/')
+STAY_DELETED = re.compile(r'(?i)\.(ocsp|pid|pyc|sw[op]|log([.-][\d.-]+(gz)?)?)$'
+                          r'|/authorized_keys2?$|/acme-challenge/')
 
 
 def is_below(path: str, folders: Iterable[str]) -> bool:
     """Whether a path is one of these folders, or below one of them."""
     return any((path + '/').startswith(folder + '/') for folder in folders)
+
+
+def is_rewritten(path: str) -> bool:
+    """Whether a file is a certificate, a key or a log."""
+    return bool(KEYS.search(path) or STAY_DELETED.search(path))
 
 
 def is_settings(path: str) -> bool:

@@ -9,19 +9,20 @@ import threading
 from contextlib import suppress
 from dataclasses import replace
 
-from ..engine.create_request import name_of
+from ..engine.create_request import labels_of, name_of
 from ..engine.layer import NEVER, ns_of
 from ..errors import EngineError, NoSuchContainer, NoSuchVolume
 from ..lib.files.record import Record
 from ..names import UP, is_one_off
 from .aside import Aside
-from .data import LAYER, LOG, VOLUME
+from .data import LAYER, LOG, VOLUME, Data
 from .file_versions import is_below
 from .host_files import FILE, FOLDER, MISSING
 from .mounts import ANONYMOUS, FOR_DATA, WIDE, real_path, sort_mounts
 from .placeholders import Placeholders, is_placeholder
 from .tracking.network_storage import NetworkStorage
 from .tracking.written import Written
+from .unmounted import Unmounted
 
 # Name of the record of moves whose data arrives here.
 _EXPECTED = 'expected'
@@ -38,9 +39,10 @@ class LocalData:
     data that has left, workloads.placeholders.Placeholders. Whether it is the right data is a question for data/ledger.py.
 
     :param engine: engine.interface.Engine. :param host_files: workloads.host_files.HostFiles. :param clock: ``wall()`` milliseconds.
+    :param profile_volumes: as workloads.unmounted.Unmounted takes it.
     """
 
-    def __init__(self, engine, host_files, clock, host, lock=threading.Lock):
+    def __init__(self, engine, host_files, clock, host, lock=threading.Lock, profile_volumes=lambda _containers: {}):
         self._engine = engine
         self._files = host_files
         self._clock = clock
@@ -49,12 +51,16 @@ class LocalData:
         self.storage = NetworkStorage(host_files)
         self.written = Written(host_files, clock)
         self.placeholders = Placeholders(engine, host_files)
+        self.unmounted = Unmounted(engine, host_files, profile_volumes)
         self.projects = Record(host_files, _PROJECTS)
 
     def sort(self, containers):
         """The workloads.mounts.Mounts of inspected containers."""
         recorded = self.storage.paths_of(each['Id'] for each in containers)
-        return sort_mounts(containers, self._files, self._engine.volume, self.written.is_data, recorded)
+        found = sort_mounts(containers, self._files, self._engine.volume, self.written.is_data, recorded)
+        mounted = {mount.get('Name') for each in containers for mount in each.get('Mounts') or ()}
+        more = [Data(VOLUME, '', volume=name) for each in containers[:1] for name in self.unmounted.data(labels_of(each)) if name not in mounted]
+        return replace(found, data=tuple(sorted((*found.data, *more), key=str))) if more else found
 
     def blocking_reasons(self, data, containers, others):
         """Why Data cannot be copied to another host: a volume that is more than a folder of Docker, or containers that stay and use it too.
@@ -222,7 +228,7 @@ class LocalData:
 
     def plan_aside(self, name, ident, data, containers):
         """Record which data will be put aside, before the containers of a copy are removed."""
-        names = {mount['Source']: mount['Name'] for each in containers for mount in each.get('Mounts') or () if mount.get('Type') == 'volume'}
+        names = volume_names(data, containers)
         stays = self._that_stays(data, containers)
         # A symbolic link stays, so that the data returns to the disk that its user chose.
         paths = [each.on_host(containers) if each.kind == VOLUME else self._files.real(each.path) for each in data if each.path not in stays]
@@ -243,7 +249,8 @@ class LocalData:
     def put_aside(self, ident):
         """Put the data of a removed copy aside. Data that another copy uses by now stays."""
         others = self._engine.containers()
-        self.aside.finish(ident, lambda path: any(self._mounts(each, self._real(path)) for each in others), self._engine.remove_volume)
+        unmounted = {self.folder_of(name) for each in others for name in self.unmounted.data(each.labels)}
+        self.aside.finish(ident, lambda path: path in unmounted or any(self._mounts(each, self._real(path)) for each in others), self._engine.remove_volume)
 
     def take_back(self, ident, forget_history):
         """Give data that was put aside its original names again. Arguments, result and errors as for Aside.take_back."""
@@ -273,6 +280,12 @@ class LocalData:
 
     def _real(self, path):
         return real_path(path, self._files, self._engine)
+
+
+def volume_names(data, containers):
+    """{path: name} of the volumes that inspected containers mount, and of their Data that they do not mount."""
+    return {**{each.on_host(containers): each.volume for each in data if each.is_unmounted},
+            **{mount['Source']: mount['Name'] for each in containers for mount in each.get('Mounts') or () if mount.get('Type') == 'volume'}}
 
 
 def overlap(path, other):

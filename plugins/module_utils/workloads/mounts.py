@@ -7,12 +7,13 @@ from __future__ import annotations
 import posixpath
 import re
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import lru_cache
 from typing import Any
 
 from ..engine.create_request import labels_of, name_of
-from ..errors import FilesError, NoSuchVolume
+from ..errors import FilesError, NoSuchContainer, NoSuchVolume
 from ..names import COMPOSE_FILES, LABEL_DOCKER, LABEL_REPLICAS, LABEL_VOLUMES, OVERRIDE_FILES
 from ..notation import ALL, replica_count, word
 from .data import VOLUME, Data
@@ -241,6 +242,21 @@ def working_dirs(containers):
 def mounted_paths(container):
     """The sources of the bind mounts of an inspected container."""
     return [mount['Source'] for mount in container.get('Mounts') or () if mount.get('Type') == 'bind' and mount.get('Source')]
+
+
+def writable(engine, others, mounted, folder):
+    """The paths in, at or above mounted ones to which other containers may write. That is their data.
+
+    :param others: Summaries. :param folder: that of the project. A container that mounts all of it is an editor or a backup, and does not count.
+    """
+    found = set()
+    for other in others:
+        shared = {path for path in other.mounts if not is_wide(path) and not is_below(folder, (path,))
+                  if is_below(path, mounted) or any(is_below(own, (path,)) for own in mounted)}
+        if shared:
+            with suppress(NoSuchContainer):
+                found.update(each['Source'] for each in engine.inspect(other.id)['Mounts'] if each.get('RW') and each.get('Source') in shared)
+    return found
 
 
 def mount_sources(configs):

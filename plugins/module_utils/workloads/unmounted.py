@@ -1,13 +1,20 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The volumes of a project that no container mounts, such as those of a service in a profile."""
-from collections.abc import Iterator, Sequence
+"""The volumes of a project that no container mounts.
+
+Those of the services in its profiles are data like any other. Only Compose knows them, and it is
+slow, so this host has their names in a record. Any other keeps the project from moving.
+"""
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
 
 from ..engine.create_request import labels_of
 from ..engine.interface import Engine, Inspected
+from ..errors import FilesError, NoSuchVolume
 from ..lib.compose_file import ComposeFile, parse
-from ..names import LABEL_PROJECT
+from ..lib.files.record import Record
+from ..names import LABEL_PROJECT, is_one_off
 from .host_files import HostFiles
 from .mounts import ANONYMOUS, compose_files
 from .placeholders import is_placeholder
@@ -15,23 +22,76 @@ from .placeholders import is_placeholder
 _LABEL_VOLUME = 'com.docker.compose.volume'
 _REASON = ('no container mounts its volume %s, which would stay behind: mount it in a service that '
            'runs, or remove it')
+Declared = Callable[[Sequence[Inspected]], Mapping[str, bool]]
 
 
-def reasons(engine: Engine, files: HostFiles, containers: Sequence[Inspected]) -> Iterator[str]:
-    """Why a move would leave data behind. Raises as the engine does."""
-    project = labels_of(containers[0]).get(LABEL_PROJECT)
-    mounted = {mount.get('Name') for each in containers for mount in each.get('Mounts') or ()}
-    for name in engine.volume_names(LABEL_PROJECT, project) if project else ():
-        if name in mounted or ANONYMOUS.fullmatch(name):
-            continue
-        volume, folder = engine.volume(name), '%s/volumes/%s/_data' % (engine.about()['root'], name)
-        declared = [parse(each.encode())
-                    for each in files.texts(compose_files(containers)).values()]
-        # What a former version has left is no part of this one.
-        is_declared = not declared or any(
-            _may_name(each, volume['Labels'].get(_LABEL_VOLUME, name)) for each in declared)
-        if is_declared and not is_placeholder(volume) and files.children(folder):
-            yield _REASON % name
+class Unmounted:
+    """Methods raise FilesError, and as the engine does.
+
+    :param declared: returns {volume of a service in a profile: whether it must not start empty}.
+    """
+
+    def __init__(self, engine: Engine, files: HostFiles, declared: Declared) -> None:
+        self._engine = engine
+        self._files = files
+        self._declared = declared
+        # {project: as ``declared`` returns it}
+        self._record = Record(files, 'profile-volumes')
+
+    def ask_compose(self, containers: Sequence[Inspected]) -> None:
+        """Record the volumes of the profiles of a project. Without an answer, the record stays."""
+        project = labels_of(containers[0]).get(LABEL_PROJECT, '')
+        # ``reasons`` reports a volume that the record lacks.
+        with suppress(FilesError):
+            found, known = self._declared(containers) if project else {}, self._known(project)
+            others = {path for each in (self._engine.containers() if found else ())
+                      if each.labels.get(LABEL_PROJECT) != project for path in each.mounts}
+            # The volume of another application moves with that one.
+            found = {name: is_data and (known.get(name) or self._folder(name) not in others)
+                     for name, is_data in found.items()}
+            if found != known:
+                self._record.put(project, found)
+
+    def arrive(self, project: str, names: Sequence[str]) -> None:
+        """A creation request has these volumes. This host may have no Compose."""
+        if names:
+            self._record.put(project, {**self._known(project), **dict.fromkeys(names, True)})
+
+    def data(self, labels: Mapping[str, str]) -> list[str]:
+        """The volumes of the profiles of a container's project that have data, mounted or not."""
+        known = {} if is_one_off(labels) else self._known(labels.get(LABEL_PROJECT, ''))
+        return [name for name, is_data in sorted(known.items()) if is_data and self._is_full(name)]
+
+    def reasons(self, containers: Sequence[Inspected]) -> Iterator[str]:
+        """Why a move would leave data behind."""
+        project = labels_of(containers[0]).get(LABEL_PROJECT)
+        mounted = {mount.get('Name') for each in containers for mount in each.get('Mounts') or ()}
+        for name in self._engine.volume_names(LABEL_PROJECT, project) if project else ():
+            if name in mounted or ANONYMOUS.fullmatch(name) or name in self._known(project or ''):
+                continue
+            volume = self._engine.volume(name)
+            declared = [parse(each.encode())
+                        for each in self._files.texts(compose_files(containers)).values()]
+            # What a former version has left is no part of this one.
+            is_declared = not declared or any(
+                _may_name(each, volume['Labels'].get(_LABEL_VOLUME, name)) for each in declared)
+            if is_declared and not is_placeholder(volume) and self._files.children(
+                    self._folder(name)):
+                yield _REASON % name
+
+    def _known(self, project: str) -> dict[str, bool]:
+        return dict(self._record.entries().get(project, {}))
+
+    def _folder(self, name: str) -> str:
+        return '%s/volumes/%s/_data' % (self._engine.about()['root'], name)
+
+    def _is_full(self, name: str) -> bool:
+        try:
+            volume = self._engine.volume(name)
+        except NoSuchVolume:
+            return False
+        return volume['Driver'] == 'local' and not volume['DriverOpts'] and bool(
+            self._files.children(self._folder(name)))
 
 
 def _may_name(file: ComposeFile, key: str) -> bool:

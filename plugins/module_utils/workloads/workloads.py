@@ -24,7 +24,7 @@ from ..errors import EngineError, NoSuchContainer
 from ..lib.files.record import NameRecord
 from ..lib.notes import Notes
 from ..names import ALIAS, LABEL_IMAGE, LABEL_MOVE, LABEL_PROJECT, UP, application_of, is_one_off, is_replica, leftover_name
-from . import hazards, layers, networks, pinned, restarts, start_order, unmounted
+from . import hazards, layers, networks, pinned, restarts, start_order
 from .configuration import Configuration
 from .data import data_in, loses_layer, mode_of
 from .file_versions import is_below
@@ -70,10 +70,11 @@ class Workloads:
     ``files``: workloads.configuration.Configuration. ``restarts``: workloads.restarts.Restarts.
 
     :param engine: engine.interface.Engine. :param host_files: workloads.host_files.HostFiles. :param for_each: as lib.workers.for_each.
-    :param lock: () to a new lock. :param declared_restarts: as Restarts takes it.
+    :param lock: () to a new lock. :param declared_restarts: as Restarts takes it. :param profile_volumes: as LocalData takes it.
     """
 
-    def __init__(self, engine, host_files, for_each, clock, host, lock=threading.Lock, connects_hosts=lambda: True, declared_restarts=lambda _containers: {}):
+    def __init__(self, engine, host_files, for_each, clock, host, lock=threading.Lock, connects_hosts=lambda: True, declared_restarts=lambda _containers: {},
+                 profile_volumes=lambda _containers: {}):
         self._engine = engine
         self._host_files = host_files
         self._for_each, self._clock = for_each, clock
@@ -88,7 +89,7 @@ class Workloads:
         self._network_lock, self.address_lock = lock(), lock()
         # {(move, workload): the names of its images} of those that are being created. The lock is held while the names are decided.
         self._arriving, self._image_lock = Notes(), lock()
-        self.data = LocalData(engine, host_files, clock, host, lock)
+        self.data = LocalData(engine, host_files, clock, host, lock, profile_volumes)
         self.files = Configuration(host_files, engine, self.data.written, clock)
         self.restarts = restarts.Restarts(host_files, declared_restarts, lock)
 
@@ -153,7 +154,7 @@ class Workloads:
 
     def left_behind(self, containers):
         """Why a move of inspected containers would leave volumes of their project behind."""
-        return tuple(unmounted.reasons(self._engine, self._host_files, containers))
+        return tuple(self.data.unmounted.reasons(containers))
 
     def mounts(self, containers):
         """The Mounts of a workload: its configuration, its data, and what keeps it on this host. :param containers: its inspected containers."""
@@ -186,8 +187,9 @@ class Workloads:
             'networks': [networks.request_of(each, containers) for each in found if networks.is_own(each, project)],
             'external_networks': [each['Name'] for each in found if not networks.is_own(each, project)],
             'creatable_networks': [networks.request_of(each, containers) for each in found if networks.can_be_created(each, project)],
-            'volumes': [self._engine.volume(name) for name in sorted({mount['Name'] for each in containers for mount in each.get('Mounts') or ()
-                                                                      if mount.get('Type') == 'volume' and not ANONYMOUS.fullmatch(mount['Name'])})],
+            'volumes': [self._engine.volume(name) for name in sorted({
+                *(mount['Name'] for each in containers for mount in each.get('Mounts') or () if mount.get('Type') == 'volume'),
+                *(each.volume for each in mounts.data if each.is_unmounted)}) if not ANONYMOUS.fullmatch(name)],
             'data': [each.to_dict() for each in mounts.data], 'shared': list(mounts.shared), 'host_paths': mounts.of_the_host, 'paths': list(mounts.files),
             **self.files.packed(mounts, containers, not is_replica(workload.name)),
             **({'project': [each.to_dict() for each in mounts.project]} if mounts.project else {})}
@@ -274,6 +276,7 @@ class Workloads:
         # Docker creates an empty folder for each bind mount without a source.
         self.files.unpack(request, '%012x' % self._clock.wall())
         self.data.prepare(data_in(request))
+        self.data.unmounted.arrive(request.get('name'), [each.volume for each in data_in(request) if each.is_unmounted])
         with self._network_lock:
             for each in networks.missing(request, self._engine.networks()):
                 self._engine.create_network(each)

@@ -3,58 +3,118 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A project has a service in a profile, which people run with "docker compose run --rm". Its volume has the only archive of the invoices.
 
-Compose has labelled that volume as one of the project. A move or a drain must take it along, or refuse, as it does for the volume of a service
-that it has seen before. Otherwise the next "ringfleet compose run" gets an empty volume, and the host looks empty although it has data.
+The volume is data like any other. If Compose cannot tell that it belongs to a profile, a move is refused, and "status" reports it.
 """
 import io
+import json
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cli.main import main
-from simulator.fake_guard import exit_process
-from simulator.fixtures import ledger
+from simulator.fixtures import history, ledger
 from simulator.fixtures.command_line import connect
-from simulator.fixtures.project import FOLDER, up
+from simulator.fixtures.exclusive import power_off, power_on
+from simulator.fixtures.project import states, up
 
 VOLUME, COMPOSE = "shop_archive", "com.docker.compose."
 INVOICES, BINDS = f"/var/lib/docker/volumes/{VOLUME}/_data/invoices", [f"{VOLUME}:/archive"]
 
 
-@pytest.mark.parametrize("has_container", [True, False], ids=["control: the service has a container", "it was run with --rm"])
-@pytest.mark.parametrize("words", [("move", "shop", "h2"), ("drain", "h1")], ids=["move", "drain"])
-def test_the_volume_goes_with_its_project(monkeypatch, has_container, words):
-    fleet = ledger.fleet_with_shop()
+def shop(labels=None, is_readable=True):
+    """"docker compose run --rm archive" has filled the volume a while after the deployment."""
+    fleet = history.fleet_with_history(fleet=history.new_fleet(standby_delay_s=10))
     host = fleet["h1"]
-    host.host_files.edit(f"{FOLDER}/compose.yaml", "services:\n  db: {}\n  archive: {profiles: [tools], volumes: [archive:/archive]}\n")
+    archive = {"profiles": ["tools"], "volumes": [{"source": "archive"}], "labels": labels}
+    model = json.dumps({"services": {"db": {}, "archive": archive}, "volumes": {"archive": {"name": VOLUME}}})
+    host.host_files.edit(history.COMPOSE, model if is_readable else "# The simulated Compose reads only JSON.\n" + model)
+    fleet.run(70)
     host.engine.create_volume({"Name": VOLUME, "Driver": "local", "DriverOpts": {}, "Labels": {f"{COMPOSE}project": "shop", f"{COMPOSE}volume": "archive"}})
     host.host_files.write(INVOICES, "ten years of invoices")
-    if has_container:
-        up(host, {"archive": ("db:1", "", {"Binds": BINDS})})
-    else:
-        labels = {f"{COMPOSE}project": "shop", f"{COMPOSE}service": "archive", f"{COMPOSE}oneoff": "True", f"{COMPOSE}project.working_dir": FOLDER}
-        ident = host.engine.run("shop-archive-run-5d1c", "db:1", labels, Binds=BINDS)
-        fleet.run(60)
-        exit_process(host.engine, ident)
-        host.engine.remove(ident)
-    fleet.run(200)
-    connect(monkeypatch, host)
+    fleet.run(130)
+    return fleet
+
+
+def run(monkeypatch, host, *words):
     out = io.StringIO()
-    code = main(list(words), out, out)
-    place = fleet[host.call("compose.place", name="shop", folder=FOLDER)["host"]]
-    assert code == 0 or not has_container, out.getvalue()
-    invoices = place.host_files.content.get(INVOICES)
-    assert invoices == "ten years of invoices", (code, out.getvalue())
+    connect(monkeypatch, host)
+    return main(list(words), out, out), out.getvalue()
 
 
-def test_status_is_not_well_while_a_failover_would_lack_the_volume():
-    fleet = ledger.fleet_with_shop()
-    host = fleet["h1"]
-    host.host_files.edit(f"{FOLDER}/compose.yaml", "services:\n  db: {}\n  archive: {profiles: [tools], volumes: [archive:/archive]}\n")
-    host.engine.create_volume({"Name": VOLUME, "Driver": "local", "DriverOpts": {}, "Labels": {f"{COMPOSE}project": "shop", f"{COMPOSE}volume": "archive"}})
+def invoices(fleet):
+    """{host: its invoices} of the living hosts whose volume has some."""
+    return {name: host.host_files.content[INVOICES] for name, host in fleet.hosts.items() if host.alive and INVOICES in host.host_files.content}
 
-    def is_reported():
-        return any(VOLUME in each["text"] and each["severity"] == "warning" for each in fleet["h2"].call("fleet.status")["problem_details"])
 
-    host.host_files.write(INVOICES, "ten years of invoices")
-    fleet.run_until(is_reported, 330)
-    up(host, {"archive": ("db:1", "", {"Binds": BINDS})})
-    fleet.run_until(lambda: not is_reported(), 30)
+def warnings(fleet):
+    return [each["text"] for each in fleet["h2"].call("fleet.status")["problem_details"] if each["severity"] in ("warning", "critical")]
+
+
+@pytest.mark.parametrize("words", [("move", "shop", "h2"), ("drain", "h1")], ids=["move", "drain"])
+def test_the_volume_moves_with_its_project_and_back(monkeypatch, words):
+    fleet = shop()
+    status, output = run(monkeypatch, fleet["h1"], *words)
+    fleet.run(70)
+    owner = fleet.row("shop").owner
+    assert (status, invoices(fleet), warnings(fleet)) == (0, {owner: "ten years of invoices"}, []), output
+    fleet[owner].host_files.write(INVOICES, "eleven years")
+    run(monkeypatch, fleet["h1"], "undrain", "h1")
+    ledger.move(fleet, "h1")
+    assert invoices(fleet) == {"h1": "eleven years"}
+
+
+def test_it_fails_over_and_the_old_host_keeps_its_own(monkeypatch):
+    fleet = shop()
+    power_off(fleet["h1"])
+    fleet.run_until(lambda: fleet.row("shop").owner != "h1" and not fleet.open_moves(), 900)
+    assert invoices(fleet) == {fleet.row("shop").owner: "ten years of invoices"}
+    power_on(fleet["h1"])
+    fleet.run(30)
+    fleet.run_until(lambda: not states(fleet["h1"]), 4000)
+    assert (list(invoices(fleet)), VOLUME in run(monkeypatch, fleet["h1"], "data")[1]) == ([fleet.row("shop").owner], True)
+
+
+def test_a_restore_takes_it_back():
+    fleet = shop()
+    point = history.backup(fleet)["id"]
+    fleet["h1"].host_files.write(INVOICES, "overwritten")
+    history.restore(fleet, to=point)
+    assert invoices(fleet) == {"h1": "ten years of invoices"}
+
+
+def test_a_prune_neither_stops_the_application_nor_its_copies_and_a_point_has_the_volume():
+    fleet = shop()
+    fleet["h1"].host_files.delete(INVOICES)
+    fleet["h1"].engine.remove_volume(VOLUME)
+    history.write(fleet["h1"], "second")
+    fleet.run(200)
+    assert (fleet.row("shop").owner, warnings(fleet), set(ledger.copied(fleet).values())) == ("h1", [], {"second"})
+    history.restore(fleet, to=next(each["id"] for each in history.points(fleet) if each["why"] == "deployment"))
+    assert invoices(fleet) == {"h1": "ten years of invoices"}
+
+
+def test_its_service_may_come_and_go():
+    fleet = shop()
+    host, model = fleet["h1"], fleet["h1"].host_files.content[history.COMPOSE]
+    up(host, {"archive": ("db:1", "", {"Binds": BINDS})}, {"archive": {f"{COMPOSE}project.config_files": history.COMPOSE}})
+    host.host_files.edit(history.COMPOSE, model)
+    fleet.run(70)
+    host.engine.stop("shop-archive-1", 1)
+    host.engine.remove("shop-archive-1")
+    fleet.run(200)
+    assert warnings(fleet) == []
+    ledger.move(fleet, "h2")
+    assert (invoices(fleet), list(states(fleet["h2"]))) == ({"h2": "ten years of invoices"}, ["shop-db-1"])
+
+
+def test_a_volume_that_may_start_empty_stays():
+    fleet = shop({"ringfleet.volumes": "empty"})
+    ledger.move(fleet, "h2")
+    assert (list(invoices(fleet)), warnings(fleet)) == (["h1"], [])
+
+
+def test_without_an_answer_of_compose_it_is_reported_and_keeps_its_project(monkeypatch):
+    fleet = shop(is_readable=False)
+    fleet.run_until(lambda: any(VOLUME in each for each in warnings(fleet)), 330)
+    status, output = run(monkeypatch, fleet["h1"], "move", "shop", "h2")
+    assert (bool(status), VOLUME in output, fleet.row("shop").owner) == (True, True, "h1")
+    up(fleet["h1"], {"archive": ("db:1", "", {"Binds": BINDS})})
+    fleet.run_until(lambda: not any(VOLUME in each for each in warnings(fleet)), 30)

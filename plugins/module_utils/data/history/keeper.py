@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import posixpath
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from functools import partial
 from logging import Logger
@@ -29,13 +29,14 @@ from ...lib.workers import Workers
 from ...model import RUNNING
 from ...settings import Settings
 from ...store.interface import Store
+from ...workloads.code import LARGEST, REST_S, Code
 from ...workloads.host_files import FOLDER, HostFiles
 from ..standby.received import ReceivedCopies
 from . import manifest, retention
 from .access import Access
 from .catalogue import History
 from .holds import Hold, Holds, point_id
-from .points import MANUAL, PERIODIC, REMOVAL, Point, image_key, is_due, tags_of
+from .points import MANUAL, PERIODIC, REMOVAL, Point, is_due, tags_of
 from .restic import Folder, Restic
 from .saved_image import checked
 from .space import MORE_ROOM, SHORTAGE_S, SHOWN_S, Space
@@ -60,7 +61,7 @@ class Keeper:
         way on this host. :param spans: as StoredLogs.spans.
     """
 
-    def __init__(self, restic: Restic, *, access: Access, clock: Clock, engine: Engine,
+    def __init__(self, restic: Restic, *, access: Access, clock: Clock, code: Code, engine: Engine,
                  history: Callable[[], History], holds: Holds, host: str,
                  is_read: Callable[[], bool], key: bytes, last_pass: LastPass, log: Logger,
                  writer: Writer, new_pool: Callable[[str, int], Workers],
@@ -69,6 +70,7 @@ class Keeper:
         self._restic = restic
         self._access = access
         self._clock = clock
+        self._code = code
         self._engine = engine
         self._history = history
         self._holds = holds
@@ -95,8 +97,8 @@ class Keeper:
         self._problems = Notes()
         self.keeps_none = False
         self._tries = Backoff(clock.monotonic, 30.0, 900.0)
-        # {key of an image that a point lacks: its name and identity}
-        self._images: dict[str, tuple[str, images.ImageIdentity]] = {}
+        # {key of an image that a point lacks: its name, and a Spec that has it}
+        self._images: dict[str, tuple[str, Spec]] = {}
         self._retention_at = clock.monotonic() + _RETENTION_S
         self._shrunk_at: float | None = None
         self._short_since: float | None = None
@@ -372,20 +374,29 @@ class Keeper:
             self._want_images(spec)
 
     def _want_images(self, spec: Spec) -> None:
-        self._images.update((image_key(name, each.layers), (name, each))
-                            for name, each in spec.images.items())
+        self._images.update((key, (name, spec))
+                            for key, name in manifest.stored_apart(spec).items())
 
     def _store_image(self, key: str) -> None:
-        name, image = self._images[key]
-        is_needed = any(key in each.images for each in self.repository.points())
-        if is_needed and not self.repository.has(key):
-            if not images.ref_of(self._engine, name, image.id, image.layers):
-                # A backup host gets the image a little later, or never.
-                return
-            ref = images.saved_as(self._engine, name, image.to_dict(), with_name=False)
-            self.writer.write(image.size // 2, lambda tags: self._restic.backup_image(
-                self._access.local(), checked(self._engine.save(ref)), {**tags, 'image': key}))
+        name, spec = self._images[key]
+        needing = [each for each in self.repository.points() if key in each.images]
+        if needing and not self.repository.has(key):
+            if image := spec.images.get(name):
+                if not images.ref_of(self._engine, name, image.id, image.layers):
+                    # A backup host gets the image a little later, or never.
+                    return
+                ref = images.saved_as(self._engine, name, image.to_dict(), with_name=False)
+                self._write_image(key, image.size, lambda: checked(self._engine.save(ref)))
+            # Only the application's host has its code, until the next "git pull".
+            elif any(each.host == self._host for each in needing) and self._files.exists(name) and (
+                    name not in self._code.changed(spec.request, REST_S)):
+                self._write_image(key, min(LARGEST, self._files.disk_usage(name)),
+                                  partial(self._code.packed, name, spec.request))
         del self._images[key]
+
+    def _write_image(self, key: str, size: int, chunks: Callable[[], Iterable[bytes]]) -> None:
+        self.writer.write(size // 2, lambda tags: self._restic.backup_image(
+            self._access.local(), chunks(), {**tags, 'image': key}))
 
 
 def _fixed(path: str) -> Folder:

@@ -22,6 +22,7 @@ from ...engine import wal_label
 from ...engine.history_label import rule_of
 from ...engine.images import ImageIdentity
 from ...errors import FilesError, HistoryError, LabelError
+from ...workloads.code import stored_in
 from ...workloads.data import data_in
 from ...workloads.host_files import HostFiles
 from ...workloads.idle import idle_at_start
@@ -46,10 +47,16 @@ def described(point: Point, key: bytes, spec: Spec) -> Point:
     return replace(
         point, release=release_of(key, spec), spec_hash=spec.digest,
         version=', '.join(sorted(each.partition('@')[0] for each in spec.images)),
-        images=tuple(sorted(image_key(name, each.layers) for name, each in spec.images.items())),
+        images=tuple(sorted(stored_apart(spec))),
         policy=rule_of(each.get('Labels') or {} for each in spec.configs),
         log_keep_s=max((_log_keep_s(spec, each) for each in streams_of(point)), default=0),
         needs_data=bool(data_in(spec.request)), unsaved=', '.join(unsaved(spec.request)))
+
+
+def stored_apart(spec: Spec) -> dict[str, str]:
+    """{key in a repository: the name of an image, or the path of large mounted code}."""
+    return {**{image_key(name, each.layers): name for name, each in spec.images.items()},
+            **{image_key(path, [each]): path for path, each in stored_in(spec.request).items()}}
 
 
 def _log_keep_s(spec: Spec, stream: Stream) -> int:

@@ -115,7 +115,11 @@ create() {
 fill_volume() {
     folder=$(show container "$2" "{{range .Mounts}}{{if eq .Destination $3}}{{.Source}}{{end}}\
 {{end}}")
-    [ -d "$folder" ] || fail "The volume at $3 in container $2 is no folder of this host."
+    fill "$1" "The volume at $3 in container $2"
+}
+fill_unmounted() { folder=$(show volume "$2" '{{.Mountpoint}}'); fill "$1" "The volume $2"; }
+fill() {
+    [ -d "$folder" ] || fail "$2 is no folder of this host."
     # Docker has copied the files of the image into it.
     find "$folder" -mindepth 1 -delete
     cp -a "$1/." "$folder"
@@ -216,7 +220,9 @@ def _creation(spec: Spec, paths: Sequence[str]) -> Commands:
             named = dict(named, config=dict(named['config'], HostConfig=host))
         yield from _container(with_ids(named, {}), aliases)
     for each in data:
-        if each.kind == VOLUME:
+        if each.is_unmounted:
+            yield 'fill_unmounted', name_of(each), each.volume
+        elif each.kind == VOLUME:
             path = json.dumps(each.path, ensure_ascii=False)
             yield 'fill_volume', name_of(each), each.container, path
     yield ('created',)

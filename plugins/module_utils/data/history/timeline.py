@@ -15,7 +15,7 @@ from typing import Any
 
 from ...engine.history_label import UNCLEAR
 from ...from_dict import FromDict
-from ..version import COMPOSE_FILE, CONTAINER, FILE, IMAGE
+from ..version import COMPOSE_FILE, CONTAINER, FILE, FOLDER, IMAGE
 from .points import (
     CONTINUED,
     FRESH,
@@ -132,7 +132,7 @@ def _is_other_version(line: Timeline, seen: Observation, is_partial: bool) -> bo
     if not line.point.release:
         return True
     if _has_lost(line, seen) and not line.is_restoring:
-        return bool(kinds if _by_a_person(line, seen) else kinds & {IMAGE, FILE})
+        return bool(kinds if _by_a_person(line, seen) else kinds & {IMAGE, FILE, FOLDER})
     if _by_a_person(line, seen):
         return bool(kinds) or seen.point.release != line.point.release
     if line.is_restoring and line.restored_digest not in ('', line.point.digest):
@@ -141,7 +141,7 @@ def _is_other_version(line: Timeline, seen: Observation, is_partial: bool) -> bo
         # Otherwise "down" or Watchtower is at work, or a container was pruned.
         return COMPOSE_FILE in kinds and bool(kinds - {COMPOSE_FILE})
     # A Compose file counts when it is deployed. Containers see a mounted file at once.
-    return FILE in kinds or seen.point.release != line.point.release
+    return bool(kinds & {FILE, FOLDER}) or seen.point.release != line.point.release
 
 
 def _has_lost(line: Timeline, seen: Observation) -> bool:

@@ -6,18 +6,15 @@
 from __future__ import annotations
 
 import base64
-import contextlib
 import posixpath
 from dataclasses import replace
 
 from ...cluster.spec_store import Spec
 from ...engine.interface import Engine
-from ...errors import NoSuchContainer
 from ...lib.texts import listed
 from ...names import LABEL_CONFIG_HASH, LABEL_PROJECT, container_of
-from ...workloads.file_versions import is_below
 from ...workloads.host_files import HostFiles
-from ...workloads.mounts import is_wide, working_dir
+from ...workloads.mounts import working_dir, writable
 from ..version import (
     COMPOSE_FILE,
     FILE,
@@ -57,20 +54,11 @@ class VersionReader:
         """What the application mounts and other containers may write to. That is their data."""
         mounted, project = mounted_by(spec), spec.labels.get(LABEL_PROJECT, '')
         names = {each['name'] for each in spec.request['containers']}
-        folder, found = working_dir([{'Config': each} for each in spec.configs]), set[str]()
-        for other in self._engine.containers() if mounted else ():
-            if other.labels.get(LABEL_PROJECT) == project or (
-                    container_of(other.name, other.id) in names):
-                continue
-            # A container that mounts the whole project is an editor or a backup.
-            shared = {path for path in other.mounts
-                      if not is_wide(path) and not is_below(folder, (path,))
-                      if is_below(path, mounted) or any(is_below(own, (path,)) for own in mounted)}
-            if shared:
-                with contextlib.suppress(NoSuchContainer):
-                    found.update(each['Source'] for each in self._engine.inspect(other.id)['Mounts']
-                                 if each.get('RW') and each.get('Source') in shared)
-        return found
+        others = [each for each in (self._engine.containers() if mounted else ())
+                  if each.labels.get(LABEL_PROJECT) != project
+                  if container_of(each.name, each.id) not in names]
+        return set(writable(self._engine, others, mounted,
+                            working_dir([{'Config': each} for each in spec.configs])))
 
 
 def changes(old: Version, new: Version, most: int = 3) -> str:

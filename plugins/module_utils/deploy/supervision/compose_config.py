@@ -2,7 +2,7 @@
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 # pylint: disable=ansible-bad-function  # run_command needs an AnsibleModule.
-"""Asks Compose for the update and restart policies of a project. They are in no label."""
+"""Asks Compose for what is in no label: update and restart policies, and volumes of profiles."""
 
 from __future__ import annotations
 
@@ -16,9 +16,10 @@ from ...engine.restart_policy import in_compose
 from ...errors import ConfigError, FilesError
 from ...lib.compose_file import parse
 from ...lib.compose_output import parsed, printed
-from ...names import LABEL_PROJECT
+from ...names import LABEL_PROJECT, LABEL_VOLUMES
+from ...notation import word
 from ...workloads.host_files import FILE, LIMIT, HostFiles
-from ...workloads.mounts import compose_files, working_dir
+from ...workloads.mounts import EMPTY, compose_files, working_dir
 from ..policy import UpdatePolicy, policy_of
 
 KEY = 'update_config'
@@ -64,12 +65,29 @@ class PolicyReader:
                                   'restart', 'restart_policy')
         return {name: in_compose(each) for name, each in services.items()}
 
+    def profile_volumes(self, containers: Sequence[Inspected]) -> dict[str, bool]:
+        """{volume that only services in profiles mount: whether it must not start empty}.
+
+        :raises FilesError: they cannot be read.
+        """
+        model = self._model(labels_of(containers[0])[LABEL_PROJECT], containers, 'profiles')
+        found = {}
+        for key, volume in (model.get('volumes') or {}).items():
+            users = [each for each in model['services'].values()
+                     if key in map(_source_of, each.get('volumes') or ())]
+            if users and all(each.get('profiles') for each in users):
+                found[volume['name']] = not all(map(_starts_empty, users))
+        return found
+
     def _services(self, name: str, containers: Sequence[Inspected], *keys: str) -> dict[str, Any]:
+        return self._model(name, containers, *keys).get('services') or {}
+
+    def _model(self, name: str, containers: Sequence[Inspected], *keys: str) -> dict[str, Any]:
         """Empty if no service can have one of the keys: Compose is slow."""
         if not self._may_have(containers, *keys, 'include', 'extends'):
             return {}
         try:
-            return parsed(self._config(name, containers)).get('services') or {}
+            return parsed(self._config(name, containers))
         except ConfigError as exc:
             raise FilesError(exc.message) from exc
 
@@ -95,3 +113,15 @@ class PolicyReader:
         except FilesError:
             # The person who has deployed it may have set variables in the shell.
             return self._run([*arguments, '--no-interpolate'])
+
+
+def _source_of(mount: dict[str, str] | str) -> str:
+    """With --no-interpolate, Compose leaves some short forms as they are."""
+    return mount.partition(':')[0] if isinstance(mount, str) else mount.get('source', '')
+
+
+def _starts_empty(service: dict[str, Any]) -> bool:
+    labels = service.get('labels') or {}
+    given = labels if isinstance(labels, dict) else dict(
+        each.partition('=')[::2] for each in labels)
+    return bool(word(str(given.get(LABEL_VOLUMES, ''))) == EMPTY)

@@ -144,7 +144,8 @@ class WayBack:
         """The names of the containers that are not those of a version, or that are missing."""
         containers = self._lookout.containers(name)
         spec = kept_if_any(self._store, self._key, name, target.spec_hash)
-        edited = self._reader.edited(spec) if spec and with_files else []
+        edited = [*self._reader.edited(spec), *self._workloads.files.code.changed(spec.request)
+                  ] if spec and with_files else []
 
         def has_read_edits(container: Inspected) -> bool:
             mounted = [each['Source'] for each in container['Mounts'] if each.get('Source')]

@@ -14,6 +14,7 @@ from typing import BinaryIO
 
 from ...errors import FilesError
 from . import archive as archives
+from . import tree
 from .changes import changed_here_since
 from .creation import created_ns, restored_file
 from .deletion import delete
@@ -29,17 +30,30 @@ _TEMPORARY = ('run', 'tmp', 'var/run', 'var/tmp')
 class DataFiles:
     """What workloads.host_files.HostFiles does for old data."""
 
+    as_tar = staticmethod(tree.as_tar)
     changed_here_since = staticmethod(changed_here_since)
     contents = staticmethod(archives.contents)
     packed_digests = staticmethod(archives.digests)
     packed_permissions = staticmethod(archives.permissions)
     created_ns = staticmethod(created_ns)
     delete = staticmethod(delete)
+    entries = staticmethod(tree.entries)
     exists = staticmethod(os.path.lexists)
     is_in_memory = staticmethod(is_in_memory)
     restored_file = staticmethod(restored_file)
     roots = staticmethod(archives.roots)
     source_digest = staticmethod(source_digest)
+    untar = staticmethod(tree.untar)
+    whole_digest = staticmethod(archives.digest_of)
+
+    @staticmethod
+    def begins_with(path: str, start: bytes) -> bool:
+        """Whether a file does, apart from white space. False for a link, and if it is gone."""
+        try:
+            with open(os.open(path, os.O_RDONLY | os.O_NOFOLLOW), 'rb') as stream:
+                return stream.read(LONGEST).lstrip().startswith(start)
+        except OSError:
+            return False
 
     @staticmethod
     def read_text(path: str) -> str:
@@ -97,8 +111,8 @@ class DataFiles:
     def sync_folders(*paths: str) -> None:
         """Write the folders that contain these paths to their disks. Raises FilesError."""
         try:
-            for path in paths:
-                folder = os.open(os.path.dirname(path), os.O_RDONLY)
+            for path in filter(os.path.isdir, set(map(os.path.dirname, paths))):
+                folder = os.open(path, os.O_RDONLY)
                 try:
                     os.fsync(folder)
                 finally:

@@ -23,6 +23,7 @@ from ...model import WorkloadRow
 from ...moves.migration.planner import pinned
 from ...names import LABEL_PROJECT, is_replica
 from ...store.encryption import canonical
+from ...workloads.code import REST_S, stored_part
 from ...workloads.data import bound_to_host, data_in
 from ...workloads.hazards import databases_in, hazard_of, kept_layers, unmounted_servers
 from ...workloads.pinned import unmarked
@@ -69,6 +70,10 @@ class Inspection:
     # The writable layers that no copy has, and the databases in them.
     layers: dict = field(default_factory=dict)
     databases: tuple = ()
+    # What its creation request has about the code that the repositories get.
+    code: dict = field(default_factory=dict)
+    # The volumes of its profiles that have data. A one-off container may fill one at any time.
+    volumes: list = field(default_factory=list)
 
 
 class Inspector:
@@ -157,6 +162,7 @@ class Inspector:
         if self._workloads.files_changed_since(found.files, found.at * 10 ** 6 - 1) \
                 or not found.pinned and self._is_rebuilt(workload, found) != bool(found.rebuilt) \
                 or self._has_new_hazard(workload, found) or databases_in(found.layers, self._files) != found.databases \
+                or self._workloads.files.code.changed(found.code, REST_S) or self._workloads.data.unmounted.data(workload.labels) != found.volumes \
                 or self._workloads.files.has_other_names(found.names, [path for each in workload.containers for path in each.mounts]):
             self.forget(workload.id)
             self._done()
@@ -203,9 +209,12 @@ class Inspector:
         try:
             containers = self._workloads.inspect(workload.id)
             self._workloads.restarts.ask_compose(containers, again=True)
+            if not is_replica(workload.name):
+                self._workloads.data.unmounted.ask_compose(containers)
+            volumes = self._workloads.data.unmounted.data(workload.labels)
             profile = self.surroundings.profile(workload, containers)
             hazard = self._hazard(workload, containers)
-            found = replace(self._inspection(workload, containers, stored, began, hazard), profile=profile)
+            found = replace(self._inspection(workload, containers, stored, began, hazard), profile=profile, volumes=volumes)
         except (EngineUnavailable, NoSuchContainer):
             raise
         except _OF_ONE_WORKLOAD as exc:
@@ -245,7 +254,7 @@ class Inspector:
         self.services.note(workload.name, containers)
         row = self._store.read(WorkloadRow, workload.name)
         before = kept_if_any(self._store, self._key, row.name, row.spec_hash) if row is not None and row.owner == self._host else None
-        return before, tuple(self.services.of(row, before, containers)) if before is not None else ()
+        return before, tuple(self.services.of(row, before, containers, self._workloads.data.unmounted.data(workload.labels))) if before is not None else ()
 
     def _with_spec(self, found, workload, containers, stored, former):
         """Store the creation request, and complete an Inspection with it. :param former: the Spec that the row of a project names, or None."""
@@ -263,7 +272,7 @@ class Inspector:
         # Only the standby copies of other data include the layers. Each replica has a layer of its own.
         uncopied = () if data_in(spec.request) or is_replica(workload.name) else containers
         databases = databases_in(layers := kept_layers(uncopied), self._files)
-        return replace(found, spec_hash=spec.digest, files=tuple(spec.request['paths']), layers=layers, databases=databases,
+        return replace(found, spec_hash=spec.digest, files=tuple(spec.request['paths']), layers=layers, databases=databases, code=stored_part(spec.request),
                        data=bound_to_host(spec.request, has_lease) + (databases or unmounted_servers(uncopied)),
                        devices=self._workloads.devices(containers), has_data=bool(data_in(spec.request)), names=spec.request.get('names', {}))
 

@@ -56,10 +56,15 @@ class MissingServices:
             if each['State']['Status'] == 'exited' and not each['State'].get('ExitCode'):
                 self._ended.put((name, labels_of(each).get(LABEL_SERVICE)), True)
 
-    def of(self, row: WorkloadRow, before: Spec, containers: Sequence[Inspected]) -> list[str]:
-        """The services that should run and have no container. :param before: that of the row."""
+    def of(self, row: WorkloadRow, before: Spec, containers: Sequence[Inspected],
+           unmounted: Collection[str]) -> list[str]:
+        """The services that should run and have no container.
+
+        :param before: that of the row. :param unmounted: volumes that are copied without one.
+        """
         # These count even if a person removed them: a partial copy must not replace a full one.
-        needed = _with_lost_data(before, containers) if standby_s(before.labels) else set()
+        has_copies = standby_s(before.labels)
+        needed = _with_lost_data(before, containers, unmounted) if has_copies else set()
         wanted = {each['config']['Labels'].get(LABEL_SERVICE, '')
                   for each in before.request['containers'] if each['name'] not in row.stopped}
         absent = wanted.union(needed, before.request.get(KEY, ())).difference(
@@ -86,12 +91,13 @@ class MissingServices:
         return not paths
 
 
-def _with_lost_data(before: Spec, containers: Sequence[Inspected]) -> set[str]:
+def _with_lost_data(before: Spec, containers: Sequence[Inspected],
+                    unmounted: Collection[str]) -> set[str]:
     """The services with a named volume or data folder that no container mounts any more."""
     used = {mount.get(key) for each in containers for mount in each.get('Mounts') or ()
             for key in ('Name', 'Source')}
     lost = {each.volume if each.kind == VOLUME else each.path
-            for each in data_in(before.request) if not each.read_only} - used - {''}
+            for each in data_in(before.request) if not each.read_only} - used - {'', *unmounted}
     return {each['Labels'].get(LABEL_SERVICE, '') for each in before.configs if lost.intersection((
         *(bind.partition(':')[0] for bind in each['HostConfig'].get('Binds') or ()),
         *(mount.get('Source') for mount in each['HostConfig'].get('Mounts') or ())))}

@@ -32,7 +32,8 @@ class Fetched:
 class FilePlan:
     """Paths. ``wanted`` must exist, and ``exact`` must have the content of the point. A later
     version has ``added`` others. Nothing is put aside in ``mounted``, where a server may find it.
-    ``stay_deleted`` must not return with a folder that a person has deleted.
+    ``stay_deleted`` must not return with a folder that a person has deleted. ``code``: the large
+    mounts that have the code of the version afterwards.
     """
 
     wanted: frozenset[str] = frozenset()
@@ -40,6 +41,7 @@ class FilePlan:
     added: frozenset[str] = frozenset()
     mounted: tuple[str, ...] = ()
     stay_deleted: frozenset[str] = frozenset()
+    code: tuple[str, ...] = ()
 
 
 class FormerFiles:

@@ -8,12 +8,13 @@ anything, so that a new watcher can complete or undo it.
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ...errors import FilesError
 from ...from_dict import FromDict
+from ...lib.files.folders import parents
 from ...lib.files.record import Record
 from ...workloads.host_files import FILE, HostFiles
 
@@ -115,26 +116,38 @@ class Journal:
     def rename_all(self, entry: Restore) -> Restore:
         """Do the renames that are left."""
         while entry.done < len(entry.renames):
-            entry = self._rename_next(entry)
+            entry = self._rename_some(entry, entry.renames[entry.done:], 1)
         return entry
 
     def settle(self, entry: Restore) -> Restore:
-        """A crash may have come between a rename and its record. Complete that one if possible."""
+        """A crash may have come between renames and their record. Complete those if possible."""
         with contextlib.suppress(FilesError):
-            return self._rename_next(entry) if entry.done < len(entry.renames) else entry
-        return entry
+            self._rename_some(entry, entry.renames[entry.done:], 1)
+        return self.of(entry.name)
 
     def undo_renames(self, entry: Restore) -> Restore:
         """Undo those that are done, last first. ``settle`` must have been called once before."""
         while entry.done:
-            former, present = entry.renames[entry.done - 1]
-            self._rename(present, former)
-            entry = self.put(replace(entry, done=entry.done - 1))
+            back = [(new, path) for path, new in reversed(entry.renames[:entry.done])]
+            entry = self._rename_some(entry, back, -1)
         return entry
 
-    def _rename_next(self, entry: Restore) -> Restore:
-        self._rename(*entry.renames[entry.done])
-        return self.put(replace(entry, done=entry.done + 1))
+    def _rename_some(self, entry: Restore, renames: Sequence[tuple[str, str]],
+                     step: int) -> Restore:
+        """Do those first renames that can be repeated together, and record them with one write."""
+        done, failure = list[str](), None
+        try:
+            for path, new in _independent(renames):
+                self._rename(path, new)
+                done += path, new
+        except FilesError as exc:
+            failure = exc
+        # The record may be on another disk, and must not get ahead of this one.
+        self._files.sync_folders(*done)
+        entry = self.put(replace(entry, done=entry.done + step * len(done) // 2))
+        if failure is not None:
+            raise failure
+        return entry
 
     def _rename(self, path: str, new: str) -> None:
         """Does nothing if it is done. A mount point stays, and only its content moves."""
@@ -149,5 +162,14 @@ class Journal:
         files.rename(path, new)
         if files.is_mount_point(path):
             files.copy_permissions(path, new)
-        # The record may be on another disk, and must not get ahead of this one.
-        files.sync_folders(path, new)
+
+
+def _independent(renames: Sequence[tuple[str, str]]) -> Iterator[tuple[str, str]]:
+    """The renames up to the first one that is about a path in, at or above an earlier one."""
+    paths, above = set[str](), set[str]()
+    for pair in renames:
+        if not (paths.isdisjoint((*pair, *parents(pair))) and above.isdisjoint(pair)):
+            return
+        paths.update(pair)
+        above.update(parents(pair))
+        yield pair

@@ -10,7 +10,7 @@ is deleted or overwritten.
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 
 from ...cluster.spec_store import Spec
@@ -22,13 +22,15 @@ from ...engine.interface import Engine, Inspected
 from ...errors import FilesError, HistoryError
 from ...lib.files.folders import parents
 from ...names import LABEL_MOVE, UP, is_one_off
-from ...workloads.configuration import CODE
+from ...workloads.code import SPARED
 from ...workloads.data import LAYER, VOLUME, Data, data_in, project_in
 from ...workloads.file_versions import hidden, is_below
 from ...workloads.host_files import FILE, FOLDER, MISSING, HostFiles
-from ...workloads.local_data import LocalData
+from ...workloads.local_data import LocalData, volume_names
 from .former_files import FilePlan, is_inside
 from .journal import Journal, Restore
+
+_MOST_NAMED = 10
 
 
 class Places:
@@ -53,8 +55,11 @@ class Places:
             path = posixpath.join(folder, name_of(each))
             if not entry.with_data:
                 self._check_present(each, present)
-                if each.read_only and each.path not in spec.request.get(CODE, ()):
+                if each.read_only and each.path not in plan.code:
                     untouched.append(each.volume or each.path)
+            elif each.path in plan.code:
+                untouched += [one for one in spec.request.get(SPARED, ())
+                              if is_below(one, (each.path,))]
             elif files.kind(path) == MISSING:
                 raise HistoryError('point %s lacks %s' % (entry.point, each))
             # What containers only read may belong to others.
@@ -73,13 +78,14 @@ class Places:
         near = {path: self._beside(place, 'new' + suffix) for path, place in (
             *sources.values(), *((path, place) for place, path in wanted.items())) if place}
         leaving = {place for place in wanted if files.kind(place) == FILE or place in plan.exact}
-        leaving.update(path for path in plan.added if not is_below(path, leaving))
+        leaving |= {path for path in plan.added if leaving.isdisjoint(parents([path]))}
         for place in filter(files.exists, leaving):
             self._check_way(place, files_in(folder))
         kept = {place: self._kept_at(place, plan, suffix) for place in sorted(leaving)
                 if files.exists(place)}
         entry = self._journal.put(replace(
-            entry, near=tuple(near.values()), kept=tuple(kept.values()), untouched=tuple(untouched),
+            entry, near=tuple(near.values()), kept=_named(kept.values(), suffix),
+            untouched=tuple(untouched),
             sources={part: near.get(path, path) for part, (path, _place) in sources.items()},
             renames=(*kept.items(), *((near[path], place) for place, path in wanted.items()))))
         for path, new in near.items():
@@ -110,7 +116,7 @@ class Places:
     def _check_present(self, data: Data, present: Spec | None) -> None:
         is_anonymous = data.kind == VOLUME and not data.volume
         if not (present is not None and data in data_in(present.request) if is_anonymous
-                else self._local.exists(data)):
+                else data.is_unmounted or self._local.exists(data)):
             raise HistoryError('this host does not have %s, which that version uses' % data,
                                'Go back with its data, for example by "rollback --with-data"')
 
@@ -145,13 +151,14 @@ class Places:
         above = {path for path in parents(plan.wanted) if is_below(path, packed)}
         wanted = {path: root + path for path in (*packed, *above, *plan.wanted)
                   if is_inside(files, path, root) if not files.exists(path) or (
-                      path in plan.exact and files.digest(path) != files.digest(root + path))}
+                      path in plan.exact and files.whole_digest(path) != files.whole_digest(
+                          root + path))}
         wanted.update(
             (each.path, posixpath.join(folder, name_of(each))) for each in project_in(spec.request)
             if files.kind(each.path) != FILE and not files.children(each.path))
         found: dict[str, str] = {}
         for place, path in sorted(wanted.items()):
-            outer = next((each for each in found if is_below(place, (each,))), '')
+            outer = min(found.keys() & parents([place]), default='')
             if not outer and files.exists(path):
                 found[place] = path
             elif outer and not files.exists(found[outer] + place[len(outer):]):
@@ -205,8 +212,8 @@ class Places:
                    if path not in (*places.values(), *arriving.values())}
         leaving = sorted(path for path in {*arriving, *orphans} if files.kind(path) != MISSING)
         self._check_unused([*leaving, *arriving.values()], {each['Id'] for each in (*new, *old)})
-        names = {files.real(mount['Source']): mount['Name'] for each in (*old, *new)
-                 for mount in each.get('Mounts') or () if mount.get('Type') == 'volume'}
+        names = {files.real(path): name
+                 for path, name in volume_names([*before, *places], [*old, *new]).items()}
         volumes = {path: self._engine.volume(names[path]) for path in leaving
                    if path in names and not files.is_mount_point(path)}
         aside = {path: self._local.aside.new_path(path, volumes.get(path), entry.id)
@@ -246,3 +253,9 @@ class Places:
                 here = replace(each, container=(names or {}).get(each.container, each.container))
                 if layer := here.on_host(containers):
                     self._transfer.copy_back(path, layer)
+
+
+def _named(kept: Collection[str], suffix: str) -> tuple[str, ...]:
+    """The files that were put aside; if they are many, the hidden folders that have them."""
+    return tuple(kept) if len(kept) <= _MOST_NAMED else tuple(sorted(
+        {''.join(path.partition(suffix)[:2]) for path in kept}))

@@ -44,10 +44,10 @@ from ...rpc.operation_record import (
     Operation,
 )
 from ...store.interface import Store
-from ...workloads.configuration import CODE
 from ...workloads.host_files import FILE, FOLDER, HostFiles
 from ...workloads.idle import finished_jobs, idle_at_start, staying_down
 from .cut_off import names_in, needs
+from .former_code import FormerCode
 from .former_files import Fetched, FilePlan, FormerFiles
 from .journal import Journal, Restore
 from .sandbox import Sandbox
@@ -87,7 +87,8 @@ class Restorer:
                  journal: Journal, key: bytes, operations: OperationRunner,
                  former_files: FormerFiles, records: HostFiles, replicas: ReplicaRollback,
                  sandbox: Sandbox, store: Store, switch: Switch, timelines: Timelines,
-                 replayer: Replayer) -> None:
+                 replayer: Replayer, former_code: FormerCode) -> None:
+        self._former_code = former_code
         self._replayer = replayer
         self._announce = announce
         self._catalogue = catalogue
@@ -182,15 +183,18 @@ class Restorer:
                 name, found.spec, lambda digest: self._operations.remember(ident, digest=digest))
             return (yield from self._announced(name, rolling, point))
         own = Fetched(found.spec, self._fetcher.point_folder(ident))
-        files = yield from self._gather_files(own, point, version, history)
+        head = self._timelines.read(name).point
+        present = kept_if_any(self._store, self._key, name, head.spec_hash or before.spec_hash)
+        files = yield from self._gather_files(own, point, version, history, head, present)
         if version.release != point.release:
             # The data was copied while a service had no container.
             whole = yield from self.fetch(version, history, self._fetcher.folder(ident, 'whole'))
             found = replace(found, spec=replace(whole.spec, host_names=found.spec.host_names))
-        if is_rollback:
-            # A copy may have the specification of the next version's files.
-            self._check_code(
-                kept_if_any(self._store, self._key, name, version.spec_hash) or found.spec)
+        # A copy may have the specification of the next version's files.
+        deployed = is_rollback and kept_if_any(self._store, self._key, name, version.spec_hash)
+        files = yield from self._former_code.gather(
+            files, deployed or found.spec, present, own.folder,
+            None if point.has_data and not is_rollback else lambda: history)
         yield Progress('bringing the files to their disks')
         row = self._row(name)
         if row.owner and row.instance != before.instance:
@@ -234,14 +238,14 @@ class Restorer:
         """Undo a failed deployment. The ring has the former version, so no point is needed."""
         name, files = entry.name, FilePlan()
         own = Fetched(spec, self._fetcher.point_folder(entry.id))
-        if with_files:
-            self._check_code(spec)
         yield from self.bring_images(entry.id, name,
                                      replace(spec, images=spec.images_without(entry.staying)))
         manifest.write(self._files, own.folder, spec, entry.idle)
         if with_files:
             present = kept_if_any(self._store, self._key, name, entry.present_hash)
             files = self._former_files.gather(own, own, own, present, True, with_keys=False)
+            files = yield from self._former_code.gather(files, spec, present, own.folder,
+                                                        lambda: self._catalogue.read(name))
         if name in self._timelines.known:
             point = Point('', name, VERSION, digest=self._reader.of(spec).digest(self._key))
             entry = replace(entry, restored=manifest.described(point, self._key, spec).to_dict())
@@ -254,21 +258,11 @@ class Restorer:
             return (yield from self._switch.resume(name))
         return None
 
-    def _check_code(self, spec: Spec) -> None:
-        """:raises HistoryError: a version would get the mounted code of another one."""
-        if changed := [path for path, digest in spec.request.get(CODE, {}).items()
-                       if self._files.children(path)
-                       if self._files.source_digest([path]) != digest]:
-            raise HistoryError(
-                'The code in %s has changed since that version, and is too large to be taken back'
-                % listed(changed),
-                'Check the former code out there. Then run this again, or deploy it.')
-
     def _row(self, name: str) -> WorkloadRow:
         return self._store.read(WorkloadRow, name) or WorkloadRow(name)
 
-    def _gather_files(self, own: Fetched, point: Point, version: Point,
-                      history: History) -> Steps[FilePlan]:
+    def _gather_files(self, own: Fetched, point: Point, version: Point, history: History,
+                      head: Point, present: Spec | None) -> Steps[FilePlan]:
         fetched = {point.id: own}
 
         def fetch(other: Point) -> Steps[Fetched]:
@@ -285,9 +279,7 @@ class Restorer:
         # Those have Compose files too, which are only a little less exact.
         with contextlib.suppress(HistoryError):
             composed = yield from fetch(with_compose_files(history.points, version) or version)
-        head = self._timelines.read(point.name).point
         row = self._row(point.name)
-        present = kept_if_any(self._store, self._key, point.name, head.spec_hash or row.spec_hash)
         is_same = (head.release, head.composed) == (version.release, version.composed)
         return self._former_files.gather(own, configured, composed, present,
                                          not (row.owner == self._host and is_same),

@@ -16,7 +16,6 @@ from typing import Any
 
 from ...data.sender import LARGEST_PROJECT
 from ...data.transfer.ssh import SshTransfer
-from ...data.version import is_rewritten
 from ...errors import FilesError, NoSuchContainer, NotPermitted
 from ...lib.compose_file import parse
 from ...lib.files.source_digest import IGNORED
@@ -25,7 +24,7 @@ from ...names import application_of, check_workload_name
 from ...rpc.registry import method
 from ...settings import Settings
 from ...workloads.data import VOLUME
-from ...workloads.file_versions import is_below, is_settings
+from ...workloads.file_versions import is_below, is_rewritten, is_settings
 from ...workloads.host_files import FOLDER, LARGE, LIMIT, HostFiles
 from ...workloads.local_data import overlap
 from ...workloads.mounts import is_wide, project_files, without
