@@ -8,24 +8,20 @@ In containerd's image store, a new build removes the old image, while containers
 
 from __future__ import annotations
 
-from typing import Any, Iterator, Protocol
+from typing import Any, Iterator
 
 from ..errors import EngineError, NoSuchImage
 from .create_request import image_name, name_of
 from .images import ImageIdentity, identity_of
+from .interface import Engine
 
 _IMAGE = 'image'
-
-
-class _Engine(Protocol):
-    def image(self, ref: str) -> dict[str, Any]:
-        """The engine's inspect of an image."""
 
 
 class UsedImages:
     """Remembers the images of the containers of one host, because they do not change."""
 
-    def __init__(self, engine: _Engine) -> None:
+    def __init__(self, engine: Engine) -> None:
         self._engine = engine
         # {id of an image: the engine's inspect}
         self._seen: dict[str, dict[str, Any]] = {}

@@ -12,12 +12,13 @@ would start its old copy beside the new one on another host.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable
-from typing import Any, Protocol
+from collections.abc import Callable, Collection
+from typing import Any
 
 from ...engine.create_request import name_of
 from ...engine.failover_label import has_lease
 from ...errors import EngineError
+from ...guard.processes import Processes
 from ...lib.clock import Clock
 from ...lib.time_slice import TimeSlice
 from ...lib.workers import Lock, Workers
@@ -37,13 +38,6 @@ _LAYERS = 'layers'
 RUNS = 'it runs without Docker'
 
 
-class Processes(Protocol):
-    """What this file needs of guard.processes.Processes."""
-
-    def of(self, idents: Iterable[str]) -> dict[str, Any]:
-        """{container id: its process ids} of those that have processes."""
-
-
 class WithoutDocker:
     """The containers of this host's workloads. Any thread may call."""
 
@@ -60,7 +54,7 @@ class WithoutDocker:
         self._workloads = workloads
         self._jobs = new_pool('layers', 1)
         self._fencing = fencing
-        self._processes: Processes = processes
+        self._processes = processes
         self._time = TimeSlice(clock)
         # Held from the read of a row until the guard has its orders, so that a container that is
         # given away is not released at the same time.

@@ -14,14 +14,14 @@ import logging
 import math
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
-from typing import Protocol
 
 from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
 from ...lib.texts import listed
 from . import splits
-from .node import Node
-from .own_view import Gossip, OwnView
+from .node import SystemdNode
+from .own_view import OwnView
+from .peers import Guards
 from .splits import Report, Reports
 from .view import View, canonical
 
@@ -35,22 +35,6 @@ _FIRST_PAUSE_S, _LONGEST_PAUSE_S = 120.0, 6 * 3600.0
 _CLAIM_S = 600.0
 # A node that stops or a busy host can fail a read or two.
 _FAILURES = 3
-
-
-class Peers(Protocol):
-    """The other hosts. See peers.Guards."""
-
-    def gossip(self) -> Gossip | None:
-        """What this host hears of their ring nodes, or None."""
-
-    def is_asked(self) -> bool:
-        """Whether another host may be waiting for the report of this one."""
-
-    def reports(self, addresses: Iterable[str]) -> dict[str, Report | None]:
-        """Ask these hosts now. Those that do not answer are missing."""
-
-    def name(self, address: str) -> str:
-        """What to call a host in a message."""
 
 
 @dataclass(frozen=True)
@@ -79,7 +63,7 @@ class Monitor:
     :param publish: puts a Report into the notice, or removes it. Raises OSError.
     """
 
-    def __init__(self, ports: Ports, node: Node, peers: Peers,
+    def __init__(self, ports: Ports, node: SystemdNode, peers: Guards,
                  publish: Callable[[Report | None], None], monotonic: Callable[[], float],
                  log: logging.Logger, apart: Apart) -> None:
         self._ports, self._node, self._peers = ports, node, peers

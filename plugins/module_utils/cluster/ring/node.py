@@ -8,7 +8,6 @@ from __future__ import annotations
 import os
 import socket
 from pathlib import Path
-from typing import Protocol
 
 from ...errors import StoreUnavailable
 from ...lib.commands import execute
@@ -24,30 +23,14 @@ _CONNECT_S = 2.0
 _COMMAND_S = 120.0
 
 
-class Node(Protocol):
-    """What the watcher needs from its ring node."""
-
-    def view(self) -> View | None:
-        """The ring as the node sees it, or None if it does not say. Takes seconds of CPU time."""
-
-    def accepts(self, address: str, port: int) -> bool:
-        """Whether a port of this or another node accepts connections."""
-
-    def restart(self) -> None:
-        """Begin a restart, unless the node is stopped. :raises StoreUnavailable: that failed."""
-
-    def complete_at(self) -> int:
-        """The wall-clock millisecond at which the node was last repaired or joined, or 0."""
-
-
 class SystemdNode:
-    """The Node that the role member installs."""
+    """The node that the role member installs."""
 
     def __init__(self, repaired_file: str) -> None:
         self._repaired_file = repaired_file
 
     def view(self) -> View | None:
-        """See Node."""
+        """The ring as the node sees it, or None if it does not say. Takes seconds of CPU time."""
         _VIEW_FILE.unlink(missing_ok=True)
         if _systemctl('start', _VIEW_UNIT):
             # The watcher reports this. A failed unit would alert the host's monitoring for good.
@@ -60,7 +43,7 @@ class SystemdNode:
             return None
 
     def accepts(self, address: str, port: int) -> bool:
-        """See Node."""
+        """Whether a port of this or another node accepts connections."""
         try:
             socket.create_connection((address, port), _CONNECT_S).close()
         except OSError:
@@ -68,13 +51,13 @@ class SystemdNode:
         return True
 
     def restart(self) -> None:
-        """See Node."""
+        """Begin a restart, unless the node is stopped. :raises StoreUnavailable: that failed."""
         if failure := _systemctl('try-restart', '--no-block', _UNIT):
             raise StoreUnavailable('The ring node cannot be restarted: systemctl %s' % failure,
                                    'Run "systemctl restart ringfleet-node".')
 
     def complete_at(self) -> int:
-        """See Node."""
+        """The wall-clock millisecond at which the node was last repaired or joined, or 0."""
         joined_s = os.path.getmtime(_JOINED_FILE) if os.path.exists(_JOINED_FILE) else 0
         return max(int(repaired_at(self._repaired_file)), int(joined_s * 1000))
 

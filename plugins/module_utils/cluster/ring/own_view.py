@@ -9,7 +9,7 @@ import math
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 
-from .node import Node
+from .node import SystemdNode
 from .view import View
 
 # After news in the gossip, the node gets this time to agree with it. A failover gets the CPU first.
@@ -33,7 +33,7 @@ class OwnView:
     ``failures``: the number of reads without an answer since the last good one.
     """
 
-    def __init__(self, node: Node, monotonic: Callable[[], float]) -> None:
+    def __init__(self, node: SystemdNode, monotonic: Callable[[], float]) -> None:
         self._node, self._monotonic = node, monotonic
         self.view: View | None = None
         self.read_at, self.failures = -math.inf, 0

@@ -26,7 +26,7 @@ KEY = 'ring'
 
 
 class Guards:
-    """The monitor.Peers of a watcher."""
+    """The other hosts."""
 
     def __init__(self, *, detector: FailureDetector, for_each: ForEach, heartbeats: Heartbeats,
                  host: str, key: bytes, members: Membership, probe: Callable[[str, int], Probe],
@@ -44,7 +44,7 @@ class Guards:
         self._names: dict[str, str] = {}
 
     def gossip(self) -> Gossip | None:
-        """See monitor.Peers."""
+        """What this host hears of their ring nodes, or None."""
         if self._detector.detector_suspended() or not self._members.hosts():
             return None
         known = [(row, each) for row in self._others()
@@ -54,14 +54,15 @@ class Guards:
                                 if GOSSIP in self._heartbeats.stalled(row.host)))
 
     def is_asked(self) -> bool:
-        """See monitor.Peers. The probes of the failure detector bring the notices."""
+        """Whether another host may be waiting for the report of this one. The probes of the
+        failure detector bring the notices."""
         reports = (self._report(row.host, self._routes.answers_of(row.host).notice)
                    for row in self._others())
         return not self._members.hosts() or any(
             each.doubted or each.claims for each in reports if each)
 
     def reports(self, addresses: Iterable[str]) -> dict[str, Report | None]:
-        """See monitor.Peers."""
+        """Ask these hosts now. Those that do not answer are missing."""
         found = {}
 
         def ask(address: str) -> None:
@@ -74,7 +75,7 @@ class Guards:
         return found
 
     def name(self, address: str) -> str:
-        """See monitor.Peers."""
+        """What to call a host in a message."""
         return self._names.get(address, address)
 
     def _others(self) -> list[Any]:

@@ -10,7 +10,9 @@ The watcher sees no device files, so it looks at what the kernel says about them
 from __future__ import annotations
 
 import os
-from typing import Any, Iterable, Protocol
+from typing import Any, Iterable
+
+from ..interface import Engine
 
 # {device: its name in /sys/class/misc}
 _MISC = {'/dev/net/tun': 'tun', '/dev/fuse': 'fuse', '/dev/kvm': 'kvm'}
@@ -19,11 +21,6 @@ _DRI = '/dev/dri'
 _NVIDIA = 'nvidia'
 # systemd creates these devices at boot. Their drivers are loaded at the first use.
 _STATIC = 'run/tmpfiles.d/static-nodes.conf'
-
-
-class _Engine(Protocol):
-    def about(self) -> dict[str, Any]:
-        """Facts of the engine and its host, among them ``devices``, as returned by ``present``."""
 
 
 def _is_common(path: str) -> bool:
@@ -111,13 +108,13 @@ def with_drivers(devices: Iterable[str], here: Iterable[str]) -> tuple[str, ...]
     return tuple(sorted(found))
 
 
-def needed(engine: _Engine, containers: list[dict[str, Any]]) -> tuple[str, ...]:
+def needed(engine: Engine, containers: list[dict[str, Any]]) -> tuple[str, ...]:
     """The devices that another host must have for inspected containers of this one."""
     found = wanted(each['HostConfig'] for each in containers)
     return with_drivers(found, engine.about().get('devices', ())) if found else ()
 
 
-def missing(engine: _Engine, requests: list[dict[str, Any]]) -> list[str]:
+def missing(engine: Engine, requests: list[dict[str, Any]]) -> list[str]:
     """The devices that containers need and the host of an engine lacks.
 
     :param requests: creation requests of the containers.

@@ -8,40 +8,19 @@ Such a host may still have its certificate. The playbook exit stores its address
 """
 from __future__ import annotations
 
-from collections.abc import Iterable
-from typing import Any, Protocol
-
 from ...cluster.host_states import LEFT
+from ...cluster.membership import Membership
+from ...network.mesh.netfilter import Netfilter
 from ...network.mesh.node_filter import REMOVE, rules
 from ...model import FleetRow
+from ...store.interface import Store
 from ...store.schema import BLOCKED_KEY
-
-
-class Store(Protocol):
-    """What this file needs from the store."""
-
-    def scan(self, kind: type[FleetRow]) -> Iterable[FleetRow]:
-        """All rows of a table."""
-
-
-class Members(Protocol):
-    """What this file needs from cluster.membership.Membership."""
-
-    def hosts(self) -> Iterable[Any]:
-        """The HostRows as last read."""
-
-
-class Filter(Protocol):
-    """What this file needs from network.mesh.netfilter.Netfilter."""
-
-    def block_nodes(self, text: str) -> None:
-        """Load the rules of mesh.node_filter."""
 
 
 class BlockedNodes:
     """The rules of one host. :param me: its address. :param ports: storage and native port."""
 
-    def __init__(self, store: Store, members: Members, netfilter: Filter,
+    def __init__(self, store: Store, members: Membership, netfilter: Netfilter,
                  me: str, ports: tuple[int, int]) -> None:
         self._store = store
         self._members = members

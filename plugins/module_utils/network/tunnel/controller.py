@@ -9,16 +9,17 @@ address.
 """
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable
 from dataclasses import replace
 from ipaddress import ip_address
-from typing import Any, Protocol
+from typing import Any
 
 from ...errors import NetworkError
 from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
 from ...lib.texts import listed
 from ...model import HostRow
+from .fleet import KnownFleet
 from .paths import Path, after, with_new_key
 from .peers import DEVICE, Peer, peers
 from .ruleset import Plan
@@ -42,28 +43,6 @@ _OF_CONTAINERS = ('bridge', 'veth')
 OWN_PROBLEM = 'the tunnel to the other hosts'
 
 
-class Fleet(Protocol):
-    """What the other parts of the watcher know."""
-
-    def hosts(self) -> Iterable[HostRow]:
-        """The other hosts."""
-
-    def ports(self) -> Collection[str] | None:
-        """The published ports, such as ``8080/tcp``. None before they are known."""
-
-    def bypassed(self) -> Mapping[str, Collection[str]] | None:
-        """{port: the interfaces whose rules for it the tunnel lacks}. None before that is known."""
-
-    def sources(self) -> Mapping[str, Collection[str]]:
-        """{other host: further addresses that its connections may have}."""
-
-    def keys(self) -> Mapping[str, str]:
-        """{other host: its public key, '' if it does not encrypt}. Only those that are known."""
-
-    def troubled(self) -> Collection[str]:
-        """Hosts that are silent, or report problems with the tunnel themselves."""
-
-
 def _present_mtu(device: Any) -> int:
     """Gateways must not shrink their packets because the watcher has restarted."""
     try:
@@ -80,7 +59,8 @@ class Tunnel:
     :param device: network.tunnel.device.Device.
     """
 
-    def __init__(self, me: HostRow, settings: Any, fleet: Fleet, clock: Any, device: Any) -> None:
+    def __init__(self, me: HostRow, settings: Any, fleet: KnownFleet, clock: Any,
+                 device: Any) -> None:
         self._me = me
         self._own = (me.address, *me.more_addresses)
         self._port: int = settings.tunnel_port
@@ -108,7 +88,7 @@ class Tunnel:
         self._keys: dict[str, str] = {}
         # Why this host cannot encrypt.
         self._plain = ''
-        # Fleet.bypassed for the published ports. They do not come through the tunnel.
+        # KnownFleet.bypassed for the published ports. They do not come through the tunnel.
         self._guarded: dict[str, Collection[str]] = {}
         # Addresses that connections of this host may have, besides those in its row.
         self.addresses: tuple[str, ...] = ()

@@ -21,7 +21,7 @@ from ..surroundings.controller import Surroundings
 
 
 class KnownFleet:
-    """As controller.Fleet."""
+    """What the other parts of the watcher know."""
 
     def __init__(self, *, detector: FailureDetector, heartbeats: Heartbeats, host: str,
                  last_pass: LastPass, members: Membership, settings: Settings,
@@ -32,25 +32,31 @@ class KnownFleet:
         self._last_pass = last_pass
         self._members = members
         self._settings = settings
+        # () to {port: the interfaces whose rules for it the tunnel lacks}, None until it is known.
         self.bypassed = surroundings.bypassed_ports
 
     def hosts(self) -> list[HostRow]:
+        """The other hosts."""
         return [row for row in self._members.hosts()
                 if row.host != self._host and row.state != LEFT]
 
     def ports(self) -> Collection[str] | None:
+        """The published ports, such as ``8080/tcp``. None before they are known."""
         last_pass, rows = self._last_pass, self._last_pass.view.rows.values()
         if last_pass.last_run_at is None and not rows or not self._members.hosts():
             return None
         return {port for row in rows for port in row.ports if self._settings.mesh_sources}
 
     def sources(self) -> Mapping[str, Collection[str]]:
+        """{other host: further addresses that its connections may have}."""
         return {host: heartbeat.load.addresses for host, heartbeat in self._reports()}
 
     def keys(self) -> Mapping[str, str]:
+        """{other host: its public key, '' if it does not encrypt}. Only those that are known."""
         return {host: heartbeat.load.tunnel_key for host, heartbeat in self._reports()}
 
     def troubled(self) -> Collection[str]:
+        """Hosts that are silent, or report problems with the tunnel themselves."""
         silent = (row.host for row in self.hosts() if not self._detector.judgement(row).alive)
         loads = ((host, heartbeat.load) for host, heartbeat in self._reports())
         return {*silent, *(host for host, load in loads if any(
