@@ -15,7 +15,7 @@ from logging import Logger
 from ..cluster.detector.probes import Probe
 from ..cluster.hints.udp import Datagrams
 from ..cluster.load.cgroup import Cgroups
-from ..cluster.ring.node import Node
+from ..cluster.ring.node import SystemdNode
 from ..data.history.access import Offsite
 from ..data.history.restic import Restic
 from ..data.transfer.ssh import SshTransfer
@@ -74,7 +74,7 @@ class Outside:
     datagrams: Datagrams
     execute: Callable[[Sequence[str], str, Mapping[str, str], float], tuple[int | None, str]]
     fence: Mapping[str, object] | None
-    ring_node: Node
+    ring_node: SystemdNode
     local_host: Host
     freezer: Freezer
     new_id: Callable[[Clock], str] = ids.new_id
