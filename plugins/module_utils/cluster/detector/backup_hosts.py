@@ -70,12 +70,10 @@ class _Walks:
         if first is None:
             return ()
         other_racks = self._racks - {self._places[host].rack, self._places[first].rack}
-        second = None
         for name in others:
             if not other_racks or self._places[name].rack in other_racks:
                 return (first, name)
-            second = second or name
-        return (first,) if second is None else (first, second)
+        return (first,)
 
     def _others(self, host):
         """Yields the other living hosts in ring order, then those without tokens."""

@@ -63,7 +63,6 @@ class Heartbeats:
         if self._news != before:
             self._hints.broadcast(NEWS)
             self._hints.send(self._host, NEWS)
-        return heartbeat
 
     def announce(self):
         """Write a heartbeat with news, and ask the other hosts to read it now."""
@@ -86,7 +85,6 @@ class Heartbeats:
         if reports or self.shared:
             self._store.put_loads(self._host, reports, sorted(self.shared.keys() - by_name))
         self.shared = by_name
-        return reports
 
     def skip(self):
         """Note a round without ``receive``."""

@@ -107,10 +107,6 @@ class Routes:
         """{host: smoothed milliseconds} of every host that has ever answered, rounded to microseconds."""
         return {host: round(time_ms, 3) for host, time_ms in sorted(self._times.copy().items())}
 
-    def of(self, host):
-        """The smoothed route time in milliseconds, or None if the host never answered."""
-        return self._times.get(host)
-
     def answers_of(self, host):
         """The Answers of a host."""
         return self._answers.get(host, Answers())

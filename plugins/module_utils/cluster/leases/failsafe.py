@@ -16,11 +16,8 @@ from __future__ import annotations
 
 from ..host_states import LEFT
 from ...errors import EngineError
-from ..hints.notice import signed, verified
+from ..hints.notice import verified
 from . import lease_rules
-
-# Other programs import the two functions from here.
-__all__ = ('Failsafe', 'signed', 'verified')
 
 _POLL_S = 1.0
 # Read the notice of a host directly once this share of its lease has passed without a renewal. The rows of the hosts are read every 5 s.

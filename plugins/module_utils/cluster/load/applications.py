@@ -15,6 +15,7 @@ from ...lib.problems.problem import Problem
 from ...lib.texts import age
 from ...model import RUNNING as WANTED
 from ...names import LABEL_MOVE
+from ..workload_status import OURS
 from .condition import (
     CRASHES,
     CREATED,
@@ -31,8 +32,6 @@ from .condition import (
     worst,
 )
 
-# As in cluster/workload_status.py.
-_OURS = 'ours'
 # Heartbeats must stay small.
 _MOST_STATES = 100
 # For Compose to replace containers, and for their inspection.
@@ -85,7 +84,7 @@ class Applications:
         conditions: dict[str, Condition] = {}
         for workload in view.managed:
             row = view.rows.get(workload.name)
-            if row is None or view.statuses.get(workload.name) != _OURS:
+            if row is None or view.statuses.get(workload.name) != OURS:
                 continue
             containers = [each for each in workload.containers
                           if row.desired_state == WANTED or each.name in row.failed]

@@ -72,14 +72,9 @@ class Evacuation:
     after: dict
 
     @property
-    def staying(self):
-        """The Departures that have no target."""
-        return tuple(each for each in self.departures if not each.target and not each.ends)
-
-    @property
     def without_room(self):
         """The Departures for which no host has room."""
-        return tuple(each for each in self.staying if not each.pinned)
+        return tuple(each for each in self.departures if not (each.target or each.ends or each.pinned))
 
 
 def order(leaver):

@@ -78,11 +78,11 @@ def test_backups_probe_a_guard_often_and_other_hosts_rarely(fleet, blocks_udp, l
 
 def test_only_periodic_probes_count_for_the_latency_of_a_route(fleet):
     backup, times = backups(fleet, 'h1')[0], iter([100.0] * 5 + [0.5] * 100)
-    before = backup.watcher.routes.of('h1')
+    before = backup.watcher.routes.all()['h1']
     backup.watcher.routes._send_probe = lambda address, port: replace(fleet.probe(address, port), connect_ms=next(times))
     for _time in range(5):
         backup.watcher.routes.ask(fleet.tables.rows[HostRow]['h1'])
-    assert backup.watcher.routes.of('h1') == before == 0.5
+    assert backup.watcher.routes.all()['h1'] == before == 0.5
 
 
 def test_a_backup_that_does_not_suspect_the_host_has_a_veto(fleet):

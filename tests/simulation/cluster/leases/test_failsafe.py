@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.cluster.leases.failsafe import signed, verified
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.hints.notice import signed, verified
 from simulator.fixtures.exclusive import adopted, cut_off, reconnect
 
 KEY = b'k' * 32

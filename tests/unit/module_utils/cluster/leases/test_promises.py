@@ -11,9 +11,9 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector.probes import Answers
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
-from ansible_collections.ringfleet.core.plugins.module_utils.cluster.hints.notice import Notice
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.hints.notice import Notice, signed, verified
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.leases.expiry_watch import ExpiryWatch
-from ansible_collections.ringfleet.core.plugins.module_utils.cluster.leases.failsafe import Failsafe, signed, verified
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.leases.failsafe import Failsafe
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
 from simulator.fleet import KEY, InlineJobs
 
