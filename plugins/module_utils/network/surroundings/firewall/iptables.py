@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from . import rules
@@ -74,13 +74,8 @@ def parse(text: str, sets: Mapping[str, str] | None = None) -> Firewall:
 
     :param sets: {name: the output of "ipset save"} for ``needed_sets``.
     """
-    chains = set(re.findall(r'(?m)^:(\S+)', text))
-
-    def read(table: str, words: list[str]) -> Iterable[Rule]:
-        return _strict_rules(table, words, chains, sets or {})
-
     try:
-        return _parse(text, read)
+        return _parse(text, sets or {})
     except (LookupError, ValueError):
         return rules.unreadable('iptables', re.sub(r'(?m)^#.*|\[\d+:\d+\]', '', text))
 
@@ -112,7 +107,8 @@ def _prefixed(prefix: str, found: Firewall) -> Firewall:
         for name, its in found.chains.items()})
 
 
-def _parse(text: str, read: Callable[[str, list[str]], Iterable[Rule]]) -> Firewall:
+def _parse(text: str, sets: Mapping[str, str]) -> Firewall:
+    targets = set(re.findall(r'(?m)^:(\S+)', text))
     table, hooks, is_accepted = '', [], False
     chains: dict[str, list[Rule]] = {}
     for line in text.splitlines():
@@ -132,7 +128,7 @@ def _parse(text: str, read: Callable[[str, list[str]], Iterable[Rule]]) -> Firew
                 chains[name].extend(() if is_accepted else [_TO_DOCKER])
                 is_accepted = True
             elif not _OF_DOCKER.search(line):
-                chains.setdefault(name, []).extend(read(table, words[2:]))
+                chains.setdefault(name, []).extend(_strict_rules(table, words[2:], targets, sets))
     return Firewall(tuple(hooks), {name: tuple(each) for name, each in chains.items()})
 
 

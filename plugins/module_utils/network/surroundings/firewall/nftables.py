@@ -55,7 +55,7 @@ def filtering_tables(listing: Iterable[Item], family: str = 'ip') -> list[tuple[
     """(family, name) of the tables with which people filter, in a listing of chains."""
     return sorted({(each['family'], each['table']) for each in _all(listing, 'chain')
                    if each['family'] in (family, 'inet', 'netdev')
-                   if _any_stage(each) and not _OF_IPTABLES.fullmatch(_name(each))
+                   if _stage(each) and not _OF_IPTABLES.fullmatch(_name(each))
                    if not each['table'].startswith(('ringfleet', 'docker-bridges'))})
 
 
@@ -236,9 +236,9 @@ def _first_packet(left: Item, operator: str, values: list[Any]) -> Match | None:
 
 
 def _firewall(listing: list[Item], chains: Mapping[str, list[Rule]]) -> Firewall:
-    hooks = (Hook(_any_stage(each), _name(each),
+    hooks = (Hook(_stage(each), _name(each),
                   rules.DROP if each.get('policy') == 'drop' else rules.ACCEPT)
-             for each in _all(listing, 'chain') if _any_stage(each))
+             for each in _all(listing, 'chain') if _stage(each))
     return Firewall(tuple(hooks), {name: tuple(each) for name, each in chains.items()})
 
 
@@ -251,31 +251,19 @@ def _name(chain: Item) -> str:
 
 
 def _stage(chain: Item) -> str:
-    if chain.get('type') != 'filter' or chain['family'] not in ('ip', 'ip6', 'inet', 'netdev'):
+    """Where a chain sees packets, also one that is not meant for filtering but can drop."""
+    if chain['family'] not in ('ip', 'ip6', 'inet', 'netdev'):
         return ''
     hook = chain.get('hook', '')
     if hook == 'prerouting':
-        return rules.ARRIVING if int(chain.get('prio', 0)) < _DSTNAT else rules.FORWARD
-    return {'ingress': rules.ARRIVING, 'forward': rules.FORWARD, 'input': rules.INPUT}.get(hook, '')
-
-
-def _any_stage(chain: Item) -> str:
-    """The same, also for chains that are not meant for filtering but can drop."""
-    hook = chain.get('hook')
-    if chain.get('type') == 'nat' and hook == 'prerouting':
-        hook = 'ingress'
-    return _stage({**chain, 'type': 'filter', 'hook': 'forward' if hook == 'postrouting' else hook})
+        is_early = chain.get('type') == 'nat' or int(chain.get('prio', 0)) < _DSTNAT
+        return rules.ARRIVING if is_early else rules.FORWARD
+    return {'ingress': rules.ARRIVING, 'forward': rules.FORWARD, 'postrouting': rules.FORWARD,
+            'input': rules.INPUT}.get(hook, '')
 
 
 def _matches(left: Any, operator: str, right: Any, sets: Item) -> Iterator[Match]:
     kind, body = next(iter(left.items() if isinstance(left, dict) else ()), ('', None))
-    if kind == 'concat' and operator != '!=':
-        rows = [each['concat'] for each in _elements(right, sets)
-                if isinstance(each, dict) and 'concat' in each]
-        if rows:
-            for part, column in zip(left['concat'], zip(*rows)):
-                yield from _matches(part, operator, list(column), sets)
-            return
     fields = body if isinstance(body, dict) else {}
     name = ' '.join([kind, *(fields[each] for each in ('dir', 'key', 'field', 'result')
                              if each in fields)])
@@ -291,11 +279,6 @@ def _matches(left: Any, operator: str, right: Any, sets: Item) -> Iterator[Match
         yield Match(rules.PORT, ('0-%d' % last,), operator[0] == '>')
     elif name in _KEYS and operator in ('==', '!=', 'in') and protocol != 'ether':
         yield Match(_KEYS[name], values, operator == '!=')
-    elif '"maxseg"' in json.dumps(left):
-        # Only odd packets have an unusual size.
-        yield Match(rules.OTHER, (name,))
-    elif '"flags"' in json.dumps(left) and '"tcp"' in json.dumps(left):
-        yield Match(rules.STATE, ('new',), (operator == '!=') == (values == ('syn',)))
     else:
         yield Match(rules.OTHER, (json.dumps([left, values], sort_keys=True),), operator == '!=')
 
