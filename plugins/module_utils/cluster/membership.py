@@ -215,3 +215,7 @@ class Membership:
     def hosts(self):
         """All HostRows as last read, by name."""
         return list(self._hosts.values())
+
+    def others(self):
+        """The same without this host, and without those that have left."""
+        return [row for row in self.hosts() if row.host != self._me.host and row.state != LEFT]

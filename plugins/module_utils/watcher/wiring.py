@@ -31,7 +31,7 @@ from ..cluster.hints.message import HEARTBEATS, HOSTS, MOVES, NEWS, WORKLOADS
 from ..cluster.hints.notice import Content, Notice, verified
 from ..cluster.hints.store import HintingStore
 from ..cluster.host_attributes import HostAttributes
-from ..cluster.host_states import LEFT, MEMBERS, NORMAL
+from ..cluster.host_states import MEMBERS, NORMAL
 from ..cluster.last_pass import LastPass
 from ..cluster.leases.expiry_watch import ExpiryWatch
 from ..cluster.leases.failsafe import Failsafe
@@ -404,7 +404,7 @@ class Watcher:
             ports, outside.ring_node,
             Guards(
                 probe=outside.probe, detector=self.detector, for_each=self.for_each,
-                heartbeats=self.heartbeats, host=self.host, key=self.key, members=self.members,
+                heartbeats=self.heartbeats, key=self.key, members=self.members,
                 routes=self.routes, settings=self.settings),
             self._publish_ring, self.clock.monotonic, self.log, apart)
         self.sampler = Sampler(self.engine, outside.cgroups, self.clock, self.host)
@@ -463,7 +463,7 @@ class Watcher:
             self.store, self.last_pass, self.workloads, self.clock, self.surroundings.is_recorded,
             partial(self.hints.broadcast, WORKLOADS))
         known = KnownFleet(
-            detector=self.detector, heartbeats=self.heartbeats, host=self.host,
+            detector=self.detector, heartbeats=self.heartbeats,
             last_pass=self.last_pass, members=self.members, settings=self.settings,
             surroundings=self.surroundings)
         self.tunnel = Tunnel(
@@ -1681,8 +1681,7 @@ class Watcher:
             return None
         contact_s, renewal_s = short_terms(self.settings)
         return ContactTerms(start + renewal_s, contact_s, tuple(
-            row.address for row in self.members.hosts()
-            if row.host != self.host and row.state != LEFT))
+            row.address for row in self.members.others()))
 
     def _observations(self) -> dict[str, object]:
         """The fields of the heartbeat about the other hosts."""

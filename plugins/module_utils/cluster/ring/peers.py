@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from typing import Any
 
 from ...lib.workers import ForEach
 from ...settings import Settings
@@ -15,7 +14,6 @@ from ..detector.heartbeats import Heartbeats
 from ..detector.liveness import GOSSIP
 from ..detector.probes import Probe, Routes
 from ..hints.notice import verified
-from ..host_states import LEFT
 from ..membership import Membership
 from .own_view import Gossip
 from .splits import Report
@@ -29,12 +27,11 @@ class Guards:
     """The other hosts."""
 
     def __init__(self, *, detector: FailureDetector, for_each: ForEach, heartbeats: Heartbeats,
-                 host: str, key: bytes, members: Membership, probe: Callable[[str, int], Probe],
+                 key: bytes, members: Membership, probe: Callable[[str, int], Probe],
                  routes: Routes, settings: Settings) -> None:
         self._detector = detector
         self._for_each = for_each
         self._heartbeats = heartbeats
-        self._host = host
         self._key = key
         self._members = members
         self._probe = probe
@@ -47,7 +44,7 @@ class Guards:
         """What this host hears of their ring nodes, or None."""
         if self._detector.detector_suspended() or not self._members.hosts():
             return None
-        known = [(row, each) for row in self._others()
+        known = [(row, each) for row in self._members.others()
                  if (each := self._heartbeats.endpoint_of(row.address)) is not None]
         return Gossip({canonical(row.address): each.generation for row, each in known},
                       frozenset(canonical(row.address) for row, _each in known
@@ -57,7 +54,7 @@ class Guards:
         """Whether another host may be waiting for the report of this one. The probes of the
         failure detector bring the notices."""
         reports = (self._report(row.host, self._routes.answers_of(row.host).notice)
-                   for row in self._others())
+                   for row in self._members.others())
         return not self._members.hosts() or any(
             each.doubted or each.claims for each in reports if each)
 
@@ -77,10 +74,6 @@ class Guards:
     def name(self, address: str) -> str:
         """What to call a host in a message."""
         return self._names.get(address, address)
-
-    def _others(self) -> list[Any]:
-        return [row for row in self._members.hosts()
-                if row.state != LEFT and row.host != self._host]
 
     def _report(self, host: str, notice: object) -> Report | None:
         found = verified(self._key, host, notice).get(KEY) if notice else None

@@ -15,14 +15,12 @@ from logging import Logger
 
 from ...cluster.detector.probes import Routes
 from ...cluster.hints.notice import Notice, verified
-from ...cluster.host_states import LEFT
 from ...cluster.membership import Membership
 from ...from_dict import FromDict
 from ...lib.clock import Clock
 from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
 from ...lib.workers import ForEach
-from ...model import HostRow
 from ...names import WITNESS
 from ...settings import Settings
 from .keepalived import CLAIM_UNIT, Keepalived
@@ -65,7 +63,7 @@ class VirtualAddress:
 
     def follow_members(self) -> None:
         """Give keepalived the present members as its peers. Raises as Keepalived does."""
-        peers = sorted(row.address for row in self._others() if WITNESS not in row.facts)
+        peers = sorted(row.address for row in self._members.others() if WITNESS not in row.facts)
         if self._members.hosts() and peers != self._peers:
             self._keepalived.set_peers(self._settings.address, peers)
             self._peers = peers
@@ -122,15 +120,12 @@ class VirtualAddress:
                        'Read its error there: journalctl -n 200 | grep ' + CLAIM_UNIT)
 
     def _reaches_majority(self) -> bool:
-        others, answers = self._others(), [True]
+        others, answers = self._members.others(), [True]
         self._for_each(lambda row: answers.append(self._routes.ask(row).host == row.host), others)
         return bool(self._members.hosts()) and 2 * sum(answers) > len(answers)
 
-    def _others(self) -> list[HostRow]:
-        return [row for row in self._members.hosts()
-                if row.state != LEFT and row.host != self._settings.host]
-
     def _states(self) -> dict[str, _State]:
-        notices = {row.host: self._routes.answers_of(row.host).notice for row in self._others()}
+        notices = {row.host: self._routes.answers_of(row.host).notice
+                   for row in self._members.others()}
         return {host: _State.from_dict(verified(self._key, host, notice).get(_KEY, {}))
                 for host, notice in sorted(notices.items())}

@@ -9,7 +9,6 @@ from collections.abc import Collection, Iterable, Mapping
 
 from ...cluster.detector.detector import FailureDetector
 from ...cluster.detector.heartbeats import Heartbeats
-from ...cluster.host_states import LEFT
 from ...cluster.last_pass import LastPass
 from ...cluster.membership import Membership
 from ...lib.problems import kinds
@@ -23,12 +22,11 @@ from ..surroundings.controller import Surroundings
 class KnownFleet:
     """What the other parts of the watcher know."""
 
-    def __init__(self, *, detector: FailureDetector, heartbeats: Heartbeats, host: str,
+    def __init__(self, *, detector: FailureDetector, heartbeats: Heartbeats,
                  last_pass: LastPass, members: Membership, settings: Settings,
                  surroundings: Surroundings) -> None:
         self._detector = detector
         self._heartbeats = heartbeats
-        self._host = host
         self._last_pass = last_pass
         self._members = members
         self._settings = settings
@@ -37,8 +35,7 @@ class KnownFleet:
 
     def hosts(self) -> list[HostRow]:
         """The other hosts."""
-        return [row for row in self._members.hosts()
-                if row.host != self._host and row.state != LEFT]
+        return self._members.others()
 
     def ports(self) -> Collection[str] | None:
         """The published ports, such as ``8080/tcp``. None before they are known."""
