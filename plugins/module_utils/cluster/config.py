@@ -40,7 +40,8 @@ class ClusterConfig:
 
     def __init__(self, store):
         self._store = store
-        self._pause = Pause()
+        # The Pause as last read.
+        self.known_pause = Pause()
 
     def weights(self):
         """The Weights of the fleet; 1, 1, 1 by default."""
@@ -58,13 +59,8 @@ class ClusterConfig:
 
     def pause(self):
         """The current Pause."""
-        self._pause = value_at(self._store, PAUSE, Pause)
-        return self._pause
-
-    @property
-    def known_pause(self):
-        """The Pause as last read."""
-        return self._pause
+        self.known_pause = value_at(self._store, PAUSE, Pause)
+        return self.known_pause
 
     def set_pause(self, pause):
         """Pause the fleet, or resume it with an empty reason. Returns whether that changed anything; the same reason again does not."""

@@ -813,7 +813,7 @@ class Watcher:
             ledger=self.ledger, log=self.log, reconciler=self.reconciler, settings=self.settings,
             starter=self.starter, store=self.store, workloads=self.workloads)
         self.unhealthy = Unhealthy(
-            self._view, self.load.health, self.new_pool('restarts', 2), clock=self.clock,
+            self._view, self.sampler.health, self.new_pool('restarts', 2), clock=self.clock,
             config=self.config, host=self.host, log=self.log, records=self.records,
             starter=self.starter, stops=self.stops, store=self.store, workloads=self.workloads,
             restarted=self.load.restarted)

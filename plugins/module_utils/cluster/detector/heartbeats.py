@@ -44,7 +44,7 @@ class Heartbeats:
         self._heartbeats = {}
         self._endpoints = {}
         longest_gap_s = max(OVERRUN_S, 2 * settings.heartbeat_s)
-        self._reads = Reads(longest_gap_s)
+        self.reads = Reads(longest_gap_s)
         self._skews = Skews(longest_gap_s)
         # From the last good read to the last round that was skipped since.
         self._skipped_s = 0.0
@@ -89,8 +89,8 @@ class Heartbeats:
     def skip(self):
         """Note a round without ``receive``."""
         now = self._clock.monotonic()
-        self._skipped_s += now - self._reads.last
-        self._reads = self._reads.skipped(now)
+        self._skipped_s += now - self.reads.last
+        self.reads = self.reads.skipped(now)
 
     def receive(self, hosts):
         """Read the heartbeats of all hosts and the gossip of the local ring node.
@@ -103,7 +103,7 @@ class Heartbeats:
             # Read the clocks first: time that passes after the answer would count as delay of the heartbeats.
             reading = Reading(now, self._clock.monotonic(), self._clock.wall(), self._skipped_s)
         except StoreUnavailable:
-            self._reads = self._reads.failed(now, 'the heartbeats could not be read')
+            self.reads = self.reads.failed(now, 'the heartbeats could not be read')
             raise
         # The last heartbeat of a host that has left stays in the table, because only the host itself writes there. Ignore it.
         gone = {row.host for row in hosts if row.state == LEFT}
@@ -126,7 +126,7 @@ class Heartbeats:
             self._endpoints = {each.address: each for each in self._store.gossip()}
         except StoreUnavailable:
             # The heartbeats came from other ring nodes. Without the local one the gossip only looks silent, so it must not count against any host.
-            self._reads = self._reads.failed(now, 'the ring node of this host does not answer')
+            self.reads = self.reads.failed(now, 'the ring node of this host does not answer')
             return
         for row in hosts:
             endpoint, signs = self._endpoints.get(row.address), self._signs[row.host]
@@ -135,7 +135,7 @@ class Heartbeats:
                 self._signs[row.host] = replace(signs, gossip=seen)
         advanced = sum(1 for host, signs in self._signs.items()
                        if host != self._host and now - self._skipped_s in (signs.heartbeat.advanced, signs.gossip.advanced))
-        self._reads, self._skipped_s = self._reads.succeeded(now, advanced), 0.0
+        self.reads, self._skipped_s = self.reads.succeeded(now, advanced), 0.0
 
     def heartbeat_of(self, host):
         """The last heartbeat of a host, or None."""
@@ -179,11 +179,6 @@ class Heartbeats:
     def clocks_off(self):
         """Names of the hosts whose clocks differ too much from this one, sorted."""
         return tuple(sorted(host for host in self._skews.hosts if is_off(self.clock_ahead_s(host))))
-
-    @property
-    def reads(self):
-        """The Reads of this host so far."""
-        return self._reads
 
 
 def _is_later(heartbeat, other):

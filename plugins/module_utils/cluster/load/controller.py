@@ -115,10 +115,6 @@ class LoadMonitor:
         """Note an event of the engine."""
         self._events.append(event)
 
-    def health(self, ident):
-        """The last known Health of the container with an id, or None."""
-        return self._sampler.health(ident)
-
     def host(self):
         """HostLoad of the last sample."""
         return self._host

@@ -33,18 +33,14 @@ class PrefetchSender:
         self._is_busy = is_busy
         # {ids of the containers of a workload: its Images}
         self._known = {}
-        self._missing = ()
+        # (image name, backup, reason or '') of every image that a backup did not have at the last pass.
+        self.missing = ()
         self.sending = False
-
-    @property
-    def missing(self):
-        """(image name, backup, reason or '') of every image that a backup did not have at the last pass."""
-        return self._missing
 
     @property
     def under_way(self):
         """Whether a backup has yet to answer or to receive an image."""
-        return any(not why for _name, _backup, why in self._missing)
+        return any(not why for _name, _backup, why in self.missing)
 
     def run(self, backups):
         """Offer the images to these HostRows and send what they request. Raises as the store does."""
@@ -59,7 +55,7 @@ class PrefetchSender:
             wanted = [each for each in images if each.key == answer.wants]
             if wanted and sent(move)[0] != answer.turn and not self._is_busy():
                 self._send(row, move, wanted[0], answer)
-        self._missing = tuple(missing)
+        self.missing = tuple(missing)
 
     def _images(self):
         """The Images of the workloads, sorted by name. Each workload is inspected only once."""

@@ -70,7 +70,8 @@ class MigrationController:
         self._log = log
         self._source = source
         self._target = target
-        self._open = ()
+        # Ids of this host's open moves, as of the last poll.
+        self.open = ()
         self._listed, self._listed_at = {}, -math.inf
         self.requests = ()
         self._waiting = Notes()
@@ -88,14 +89,9 @@ class MigrationController:
         self._subjects, self._hints = {}, Notes()
 
     @property
-    def open(self):
-        """Ids of this host's open moves, as of the last poll."""
-        return self._open
-
-    @property
     def active(self):
         """Ids of the open moves that took a step on this host within the last three minutes."""
-        return tuple(ident for ident in self._open if not self.stuck(ident))
+        return tuple(ident for ident in self.open if not self.stuck(ident))
 
     def plain_drains(self):
         """{id of a move: its workload} of those without data or lease that a drain moves from or to this host."""
@@ -161,16 +157,16 @@ class MigrationController:
             for ident in self._source.stops.moves:
                 self._jobs.start('move ' + ident, lambda ident=ident: self._start_again(ident))
             raise
-        self._open = tuple(each for each in listed if not is_request(each))
+        self.open = tuple(each for each in listed if not is_request(each))
         self.requests = tuple(each for each in listed if is_request(each))
-        self._subjects = {subject_of(ident): ident for ident in self._open}
+        self._subjects = {subject_of(ident): ident for ident in self.open}
         for each in (self._waiting, self._acted, self._seen, self._checked, self._hints, self._plans, self._target.settles_at, self._store,
                      self._source.stops, self._source.changes.untouched):
-            each.retain(self._open)
+            each.retain(self.open)
         self._turns_ended = self._source.turns.ended
-        for ident in self._open:
+        for ident in self.open:
             self._check(ident, listed[ident])
-        return self._open
+        return self.open
 
     def _check(self, ident, entry):
         """Start a job for a move if it may be able to take a step. :param entry: its OpenMove."""
