@@ -12,7 +12,7 @@ from typing import Any, Iterator
 
 from ..errors import EngineError, NoSuchImage
 from .create_request import image_name, name_of
-from .images import ImageIdentity, identity_of
+from .images import ImageIdentity, identity_of, is_free
 from .interface import Engine
 
 _IMAGE = 'image'
@@ -47,15 +47,8 @@ class UsedImages:
 
     def forgotten(self, containers: list[dict[str, Any]]) -> str:
         """The names of the images that containers use and the engine has forgotten, or ''."""
-        names = {image_name(each) for each in containers if not self._has(each)}
+        names = {image_name(each) for each in containers if is_free(self._engine, each['Image'])}
         return ', '.join(sorted(names))
-
-    def _has(self, container: dict[str, Any]) -> bool:
-        try:
-            self._engine.image(container['Image'])
-        except NoSuchImage:
-            return False
-        return True
 
     def identities(self, containers: list[dict[str, Any]]) -> dict[str, ImageIdentity]:
         """{name: identity} of the images that inspected containers were created from, or mount.

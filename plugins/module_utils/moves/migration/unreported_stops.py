@@ -7,9 +7,8 @@ They are noted on the disk, so that this host can start them again while the rin
 """
 from __future__ import annotations
 
-import threading
-
 from ...errors import EngineError, NoSuchContainer
+from ...lib.files.record import Record
 from ...lib.outcome import Step
 
 _RECORD = 'unreported-stops'
@@ -25,26 +24,22 @@ class UnreportedStops:
     def __init__(self, workloads, starter, records):
         self._starter = starter
         self._workloads = workloads
-        self._records = records
-        self._lock = threading.Lock()
-        self._known = records.read_record(_RECORD)
+        self._record = Record(records, _RECORD)
 
     @property
     def moves(self):
         """Ids of the moves that have stopped a workload without reporting it."""
-        return tuple(self._known)
+        return tuple(self._record.entries())
 
     def add(self, plan, request):
         """Note a workload before it is stopped. :param request: its creation request. :raises FilesError: the note cannot be written."""
         note = {'name': plan.name, 'instance': plan.instance, 'idle': list(plan.idle), 'policies': self._workloads.restart_policies(request)}
-        with self._lock:
-            self._write(dict(self._known, **{plan.id: note}))
+        self._record.put(plan.id, note)
 
     def retain(self, moves):
         """Forget all but these moves."""
-        with self._lock:
-            if set(self._known) - set(moves):
-                self._write({ident: each for ident, each in self._known.items() if ident in moves})
+        for ident in set(self.moves).difference(moves):
+            self.drop(ident)
 
     def restart(self, name, instance, policies, idle):
         """Start a workload that a move has stopped, with its own restart policies. :raises EngineError: that fails, or its data is gone."""
@@ -55,7 +50,7 @@ class UnreportedStops:
 
     def start_again(self, ident):
         """Start the workload of a move again, if it is noted. Raises as the engine does."""
-        known = self._known.get(ident)
+        known = self._record.entries().get(ident)
         if known is not None:
             try:
                 # Notes of older versions have no name.
@@ -67,10 +62,4 @@ class UnreportedStops:
 
     def drop(self, ident):
         """Forget a move: its stop will be reported now, or the workload runs again."""
-        with self._lock:
-            if ident in self._known:
-                self._write({other: each for other, each in self._known.items() if other != ident})
-
-    def _write(self, known):
-        self._records.write_record(_RECORD, known)
-        self._known = known
+        self._record.drop(ident)

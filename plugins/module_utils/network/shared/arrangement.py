@@ -15,11 +15,11 @@ from typing import Any
 from ...engine.interface import Summary, architecture_of
 from ...errors import NoSuchImage
 from ...names import LABEL_HELPER, REHEARSAL, REPLAY, TWIN, UP
+from ...workloads.workloads import NO_RESTART
 from .endpoints import address_of
 from .image import archive
 from .way import Rules
 
-_NO_RESTART = {'Name': 'no', 'MaximumRetryCount': 0}
 # Most containers that are created to get a certain address.
 _MOST_GAPS = 8
 # Helpers that one change creates. Each takes half a second, in which moves wait.
@@ -169,7 +169,7 @@ class Arrangement:
             image = self._engine.image(request['config']['Image'])
         # With the name of the image, Docker would look it up again in each listing of containers.
         config = dict(request['config'], Image=image['Id'])
-        ident = self._engine.create(dict(request, config=config), '', _NO_RESTART)
+        ident = self._engine.create(dict(request, config=config), '', NO_RESTART)
         self._engine.start(ident)
         return self._engine.inspect(ident)
 
