@@ -25,8 +25,9 @@ from .containers import ServiceContainers, running_ids
 from .handover import Handover, Starts
 from .plan import Plan
 from .policy import policy_of
+from .supervision.baseline import Baseline
 from .supervision.failure import ComposeEnd, Failure
-from .supervision.supervisor import Supervisor
+from .supervision.supervisor import Deployed, Supervisor
 
 # A command that is silent for so long has lost its host.
 _SILENT_S = 30.0
@@ -83,6 +84,7 @@ class Deployment:
         self._operations = operations
         self._supervisor = supervisor
         self._plan = Plan.from_dict(record.plan)
+        self._before = Baseline.from_dict(record.before)
         self._policies = {name: policy_of(each) for name, each in record.update_configs.items()}
         self._report, self._heard_at = record.report, clock.monotonic()
         self._ended_at: float | None = None
@@ -125,9 +127,9 @@ class Deployment:
         end = ComposeEnd.FAILED if failure else ComposeEnd(self._report)
         unreached = () if self.record.turn == protocol.RUN_COMPOSE else self._plan.twins
         try:
-            ending = yield from self._supervisor.conclude(
-                self._ident, self._name, record.before, self._policies, end, failure,
-                self._take_traffic, unreached)
+            ending = yield from self._supervisor.supervise(Deployed(
+                self._ident, self._name, self._before, self._policies, self._take_traffic, end,
+                failure, unreached=unreached))
         except Cancelled:
             if not self.has_successor:
                 self._supervisor.end_watch(self._name)
@@ -187,7 +189,7 @@ class Deployment:
         # The real container is monitored in any case.
         policies = {name: policy_of({'monitor': '0s', **each})
                     for name, each in self.record.update_configs.items()}
-        watching = self._supervisor.watch(twins, self.record.before, policies)
+        watching = self._supervisor.watch(twins, self._before, policies)
         try:
             while not self._has_ended():
                 if isinstance(step := next(watching), Wait):
@@ -240,7 +242,7 @@ class Deployment:
             yield Wait()
 
     def _is_ready(self, service: str, container: str) -> bool:
-        return self._supervisor.is_ready(service, container, self.record.before,
+        return self._supervisor.is_ready(service, container, self._before,
                                          self._policies.get(service))
 
     def _has_ended(self) -> bool:

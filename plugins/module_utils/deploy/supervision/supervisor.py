@@ -82,7 +82,7 @@ class Deployed:
 
 
 class Supervisor:
-    """``before`` is what the method of that name has returned."""
+    """``before`` is the Baseline that the method of that name has returned."""
 
     def __init__(self, *, clock: Clock, engine: Engine, host: str, journal: Journal,
                  lookout: Lookout, operations: OperationRunner, present: Present,
@@ -186,31 +186,24 @@ class Supervisor:
         self._standings.change(name, seen=tuple(each['Id'] for each in containers),
                                moves=tuple(sorted(moves)), fingerprints=fingerprints_of(containers))
 
-    def is_ready(self, service: str, ident: str, before: Mapping[str, Any],
+    def is_ready(self, service: str, ident: str, before: Baseline,
                  policy: UpdatePolicy | None) -> bool:
         """Whether a container accepts connections. With a policy, it must also be healthy."""
         try:
-            return self._lookout.is_ready(service, self._engine.inspect(ident),
-                                          Baseline.from_dict(dict(before)), policy is not None)
+            return self._lookout.is_ready(service, self._engine.inspect(ident), before,
+                                          policy is not None)
         except NoSuchContainer:
             return False
 
-    def watch(self, containers: Mapping[str, Sequence[str]], before: Mapping[str, Any],
+    def watch(self, containers: Mapping[str, Sequence[str]], before: Baseline,
               policies: Mapping[str, UpdatePolicy]) -> Steps[Failure | None]:
         """Wait until containers, by service, are ready and ``monitor`` is over."""
-        return self._lookout.watch(containers, Baseline.from_dict(dict(before)), policies)
+        return self._lookout.watch(containers, before, policies)
 
     def log_of(self, ident: str) -> str:
         """The last lines of the container that has failed in an operation, or ''."""
         return next((each.failure.log for each in self._standings.known.values()
                      if each.operation == ident and each.failure), '')
-
-    def conclude(self, ident: str, name: str, before: Mapping[str, Any],
-                 policies: Mapping[str, UpdatePolicy], end: ComposeEnd, failure: Failure | None,
-                 stopping: Stopping, unreached: Sequence[str] = ()) -> Steps[Ending]:
-        """``supervise`` for the command. :param failure: that of a twin."""
-        return self.supervise(Deployed(ident, name, Baseline.from_dict(dict(before)), policies,
-                                       stopping, end, failure, unreached=unreached))
 
     def supervise(self, deployed: Deployed) -> Steps[Ending]:
         """Watch the new containers, and take a bad version back if that is allowed. Can be
