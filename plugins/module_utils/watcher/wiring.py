@@ -530,6 +530,8 @@ class Watcher:
             lock=self.new_lock(), transfers=self.sender.transfers.all, clock=self.clock,
             host=self.host, hurry=self.hurry, log=self.log, new_pool=self.new_pool,
             records=self.records, store=self.store)
+        self.waiting = Waiting(
+            clock=self.clock, hurry=self.hurry, new_id=self.new_id, store=self.store)
         self.replayer = Replayer(engine=self.engine, lock=self.new_lock(), new_id=self.new_id,
                                  records=self.records, wal_logs=self.wal_logs)
         self.received = ReceivedCopies(
@@ -651,10 +653,7 @@ class Watcher:
             received=self.received, records=self.records, requests=self.requests,
             workloads=self.workloads)
         source = Source(
-            store=store, ended=self._move_ended,
-            watch=Watch(
-                clock=self.clock, engine=self.engine, giving_away=self.giving_away, host=self.host,
-                settings=self.settings, workloads=self.workloads),
+            store=store, ended=self._move_ended, watch=self._new_watch(),
             planner=Planner(
                 store=store, report=self.load.report, clock=self.clock, last_pass=self.last_pass,
                 protocol=self.protocol,
@@ -680,10 +679,7 @@ class Watcher:
             clock=self.clock, engine=self.engine, key=self.key, records=self.records,
             machine=outside.local_host, version=self.version, workloads=self.workloads)
         target = Target(
-            store=store, start_refusal=self.creations.reason_against_move,
-            watch=Watch(
-                clock=self.clock, engine=self.engine, giving_away=self.giving_away, host=self.host,
-                settings=self.settings, workloads=self.workloads),
+            store=store, start_refusal=self.creations.reason_against_move, watch=self._new_watch(),
             target_record=Recorder(
                 'target', store=store, clock=self.clock, host=self.host, members=self.members),
             admission=self._new_admission(self.engine, self.workloads),
@@ -747,6 +743,11 @@ class Watcher:
         self.blocked_nodes = BlockedNodes(
             self.store, self.members, self.netfilter, self.settings.address,
             (self.settings.storage_port, self.settings.native_port))
+
+    def _new_watch(self) -> Watch:
+        return Watch(
+            clock=self.clock, engine=self.engine, giving_away=self.giving_away, host=self.host,
+            settings=self.settings, workloads=self.workloads)
 
     def _new_admission(self, engine: Engine, workloads: Workloads) -> Admission:
         return Admission(
@@ -954,9 +955,7 @@ class Watcher:
         self.drills = Drills(
             self.participant,
             new_script=lambda hosts, port: Script(
-                hosts, port,
-                wait=Waiting(
-                    clock=self.clock, hurry=self.hurry, new_id=self.new_id, store=self.store),
+                hosts, port, wait=self.waiting,
                 new_tour=lambda wait, facts, port: Tour(
                     wait, facts, port, api=self.api, config=self.config, detector=self.detector,
                     members=self.members, new_id=self.new_id, store=self.store),
@@ -984,10 +983,7 @@ class Watcher:
 
     def _build_restores(self) -> None:
         first_start = self.first_start = FirstStart(
-            watch=Watch(
-                clock=self.clock, engine=self.engine, giving_away=self.giving_away, host=self.host,
-                settings=self.settings, workloads=self.workloads),
-            clock=self.clock, settings=self.settings, starter=self.starter,
+            watch=self._new_watch(), clock=self.clock, settings=self.settings, starter=self.starter,
             workloads=self.workloads)
         places = Places(
             local=self.workloads.data, engine=self.engine, journal=self.journal,
@@ -1060,8 +1056,7 @@ class Watcher:
             lookout=lookout, reader=self.version_reader, reconciler=self.reconciler,
             recorder=self.recorder, restorer=self.restorer, rollback=self.rollback,
             stops=self.stops, store=self.store, workloads=self.workloads, files=self.records,
-            waiting=Waiting(clock=self.clock, hurry=self.hurry, new_id=self.new_id,
-                            store=self.store))
+            waiting=self.waiting)
         self.supervisor = Supervisor(
             clock=self.clock, engine=self.engine, host=self.host, journal=self.journal,
             lookout=lookout, operations=self.operations, present=self.present,
@@ -1082,8 +1077,7 @@ class Watcher:
         self.deployments = Deployments(
             containers=ServiceContainers(engine=self.engine, workloads=self.workloads),
             fresh_copy=FreshCopy(
-                waiting=Waiting(
-                    clock=self.clock, hurry=self.hurry, new_id=self.new_id, store=self.store),
+                waiting=self.waiting,
                 hurry=self.hurry, last_pass=self.last_pass, pause_gate=self.pause_gate,
                 present=self.present, settings=self.settings, standby=self.standby,
                 store=self.store, clock=self.clock),
@@ -1372,25 +1366,19 @@ class Watcher:
             FleetApi(
                 arming=self.arming, clock=self.clock, config=self.config, lookups=self.lookups,
                 pending_workloads=self.pending_workloads, settings=self.settings))
-        for each in (self.garbage, self.renewed, self.compose, self.drills, self.page, self.logs,
-                     self.history, self.arrivals, self.notify_api):
+        for each in (self.garbage, self.renewed, self.compose, self.drills, self.page,
+                     self.job_api):
             register(each)
         operations = OperationApi(
             self.operations, replicated=lambda: list(self.sets.known), api=self.api,
             heartbeats=self.heartbeats, host=self.host, members=self.members, store=self.store,
             transfer=self.transfer)
-        register(operations)
-        self.peer_api.register(operations)
         deployments = DeploymentApi(self.deployments, host=self.host, members=self.members,
                                     pause_gate=self.pause_gate, transfer=self.transfer)
-        register(deployments)
-        self.peer_api.register(deployments)
-        register(self.job_api)
-        self.peer_api.register(self.run_hosts)
-        self.peer_api.register(self.logs)
-        self.peer_api.register(self.last_hour)
-        register(self.supervision_api)
-        self.peer_api.register(self.supervision_api)
+        for both in (operations, deployments, self.supervision_api, self.logs, self.history,
+                     self.arrivals, self.notify_api):
+            register(both)
+            self.peer_api.register(both)
         self.api.add('history.password', self.history.password)
         self.api.add(
             'stream.behind', lambda: self.streamer.behind() if self.settings.docker_url else [])
@@ -1399,9 +1387,8 @@ class Watcher:
             'load.reports', lambda: self.load.reports_to_share(self.heartbeats.shared or {}))
         for part in (
                 self.adopt_release, self.peer_pull, self.deletion, self.preparation,
-                self.project_files, self.participant, self.shelf, self.fetcher, self.history,
-                self.arrivals, self.notify_api, self.migrations, self.replenisher, self.offsite,
-                self.log_handover):
+                self.project_files, self.participant, self.shelf, self.fetcher, self.run_hosts,
+                self.last_hour, self.migrations, self.replenisher, self.offsite, self.log_handover):
             self.peer_api.register(part)
         self.peer_api.add(
             UNCOPIED, lambda name: self.lookups.changed_files(self.lookups.row_of(name)),
