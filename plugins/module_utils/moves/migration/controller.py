@@ -71,7 +71,7 @@ class MigrationController:
         self._source = source
         self._target = target
         # Ids of this host's open moves, as of the last poll.
-        self.open = ()
+        self.open: tuple[str, ...] = ()
         self._listed, self._listed_at = {}, -math.inf
         self.requests = ()
         self._waiting = Notes()
