@@ -1403,7 +1403,11 @@ releases:
         - The volume of a service in a profile is data, also without a container. Without
           ``ringfleet.standby``, its application waits for a failed host. If it is
           only a cache, give that service the label ``ringfleet.volumes=empty``.
+        - '``rollback`` refuses if a read-only mount of over 1 GiB in the project''s
+          folder has changed. Mount media from another folder, or use ``restore``.'
       bugfixes:
+        - A restore left data as it was if that was inside a large read-only mount.
+          Such a folder is now restored and moved as a whole.
         - An application stays down if its host fails seconds after ``docker stop``
           or ``docker rm -f``.
         - A host without the group of ``deploy_group`` reports that, and its other

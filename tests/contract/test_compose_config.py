@@ -100,9 +100,9 @@ def test_an_unknown_failure_action_is_refused_before_anything_changes() -> None:
 def test_the_volumes_of_profiles_are_found(folder: Path, variable: str) -> None:
     (folder / "tools.yaml").write_text(f"""
 services:
-  archive: {{image: a, profiles: [tools], volumes: ["archive:/a", "db:/db", "named:/n{variable}", "./folder:/f", /anonymous]}}
+  archive: {{image: a, profiles: [tools], volumes: ["archive:/a", "db:/db", "named:/n{variable}", "./folder:/f", "blog:/b:ro", /anonymous]}}
   build: {{image: a, profiles: [tools], volumes: ["cache:/c"], labels: [ringfleet.volumes=empty]}}
-volumes: {{archive: , cache: , db: , unused: , named: {{name: invoices}}}}
+volumes: {{archive: , cache: , db: , unused: , blog: {{external: true}}, named: {{name: invoices}}}}
 """)
     (folder / "compose.yaml").write_text("include: [tools.yaml]\nservices: {db: {image: a, volumes: ['db:/db']}}")
     labels = {"com.docker.compose.project": "shop", "com.docker.compose.project.working_dir": str(folder),

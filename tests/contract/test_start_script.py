@@ -101,6 +101,7 @@ def test_everything_returns(name, tmp_path, has_compose):
                                  "--network", "none", f"{name}:1"))
     before = run("docker", "exec", container, "sh", "-ec", f"for each in /named /anonymous /folder /; do echo $each > $each/rows; done; rm /bin/nc; {STATE}")
     archive = ("docker", "run", "--rm", "--network", "none", "-v", f"{name}_archive:/archive", "--entrypoint", "sh", web.NAME, "-c")
+    run("docker", "volume", "create", "--label", f"com.docker.compose.project={name}", f"{name}_archive")
     run(*archive, "echo invoices > /archive/all")
     # Docker refuses to pull this digest, so no registry is asked.
     store(name if has_compose else container, tmp_path, "" if has_compose else f"{name}@sha256:0")

@@ -375,8 +375,9 @@ class DockerEngine(Engine):
             for each in startup.without_cleanup(self._listener.until_shutdown(stream)):
                 attributes = (each.get('Actor') or {}).get('Attributes') or {}
                 action, _colon, health = each.get('Action', '').partition(': ')
+                is_before_shutdown = action == 'stop' and self._listener.is_known and not shutdown.is_host_stopping()
                 yield Event(action, (each.get('Actor') or {}).get('ID', ''), attributes.get('name', ''), attributes, each.get('timeNano', 0) // 10**6, health,
-                            self._listener.is_known)
+                            is_before_shutdown)
 
     def about(self):
         with _translated():

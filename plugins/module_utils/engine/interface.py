@@ -80,7 +80,7 @@ class Event:
     """An event of a container: one of LIFE or STATE. ``at_ms`` is in Unix milliseconds. ``health``: the new status, if its health has changed.
 
     The event of a prune comes at its end and has neither name nor id. Other events are left out: every health check causes three (exec_*).
-    ``is_before_shutdown``: Docker certainly was not shutting down, so a stop is not its own.
+    ``is_before_shutdown``: it is a stop, and neither Docker nor its host was shutting down.
     """
     action: str
     id: str

@@ -133,6 +133,7 @@ class Stops:
         run, now = self._runs.setdefault(event.id, _Run()), self._clock.boottime()
         if event.action in _STOP_FOLLOWS_S:
             run.stopping_until = now + _STOP_FOLLOWS_S[event.action]
+        was_told = run.has_stop_signal
         if event.action == 'kill':
             run.has_stop_signal = event.labels.get('signal') not in _RELOADS
             run.is_killed = event.labels.get('signal') == '9'
@@ -140,7 +141,7 @@ class Stops:
             run.ended_at = None if event.id in self._own else now
             run.seen = self._seen.pop(event.id, None)
         elif event.id not in self._own:
-            run.is_meant |= event.action == 'stop' or run.is_killed and not run.is_signalled
+            run.is_meant |= event.action == 'stop' or run.is_killed and not was_told
             run.is_signalled = True
             # A stop overrules the start before it.
             run.is_unrecorded = run.is_unrecorded and event.action != 'stop'

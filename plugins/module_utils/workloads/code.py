@@ -20,12 +20,11 @@ from ..engine.interface import Engine
 from ..errors import FilesError
 from ..lib.clock import Clock
 from ..lib.files.tree import Entry
-from ..names import NOT_DATA
-from .data import VOLUME
-from .file_versions import KEY_BEGIN, is_below, is_rewritten
+from ..names import NOT_DATA, is_one_off
+from .data import VOLUME, data_in
+from .file_versions import KEY_BEGIN, KEYS, STAY_DELETED, is_below
 from .host_files import HostFiles
-from .local_data import overlap
-from .mounts import Mounts, is_wide, working_dir, writable
+from .mounts import Mounts, is_wide, real_path, working_dir, writable
 from .tracking.written import Written
 
 # Keys of a request: {path: its digest}, and the paths in them to which containers write.
@@ -48,40 +47,49 @@ class Code:
         self._engine = engine
         self._written = written
         self._clock = clock
-        # {path: (the nanosecond before it was read, what was spared, its digest)}
-        self._digests: dict[str, tuple[int, Collection[str], Digest]] = {}
+        # {path: (the nanosecond before it was read, (its real path, what was spared), its digest)}
+        self._digests: dict[str, tuple[int, object, Digest]] = {}
 
     def for_request(self, mounts: Mounts, folder: str) -> dict[str, Any]:
         """The keys of a request. :param folder: that of the project."""
-        paths = [each.path for each in mounts.data if each.read_only and each.kind != VOLUME
-                 if is_below(each.path, (folder,)) and not is_wide(folder)]
-        spared = self._spared(paths, folder)
+        paths = [each for each in mounts.only_read
+                 if is_below(each, (folder,)) and not is_wide(folder)]
+        # A one-off container, such as that of a package manager, comes and goes.
+        spared = self._spared(paths, folder, with_one_offs=False) if paths else []
         return {SPARED: spared, CODE: {path: self.digest(path, spared) for path in paths
                                        if not is_below(path, spared)}}
 
-    def _spared(self, paths: Collection[str], folder: str) -> list[str]:
-        if not paths:
-            return []
-        found = {*writable(self._engine, self._engine.containers(), paths, folder),
-                 *self._written.by_containers(), *self._files.storage_below(folder)}
-        return sorted(each for each in found if any(overlap(each, path) for path in paths))
+    def _spared(self, paths: Collection[str], folder: str, with_one_offs: bool) -> list[str]:
+        real_folder, listed = self._files.locally_real(folder), self._engine.containers()
+
+        def located(source: str) -> str:
+            real: str = real_path(source, self._files, self._engine)
+            return folder + real[len(real_folder):] if is_below(real, (real_folder,)) else source
+
+        def of(are_one_offs: bool) -> set[str]:
+            others = [each for each in listed if is_one_off(each.labels) == are_one_offs]
+            return set(writable(self._engine, others, paths, folder, located))
+
+        inner = {*self._written.by_containers(), *self._files.storage_below(folder),
+                 *(of(True) if with_one_offs else ())}
+        return sorted(of(False).union(each for each in inner.difference(paths)
+                                      if is_below(each, paths)))
 
     def digest(self, path: str, spared: Collection[str], rest_s: float = 0.0) -> Digest:
         """That of the code in a path. :param rest_s: it is not read more often."""
-        now_ns = self._clock.wall() * 10**6 - 1
+        now_ns, root = self._clock.wall() * 10**6 - 1, self._files.real(path)
         at_ns, known, found = self._digests.get(path, (0, (), {}))
         is_resting = 0 <= now_ns - at_ns < rest_s * 10**9
-        if not at_ns or known != spared or (
-                not is_resting and self._files.changed_since(self._files.real(path), at_ns)):
-            found = self.digest_in(self._files.real(path), path, spared)
-            self._digests[path] = now_ns, spared, found
+        if known != (root, spared) or not is_resting and self._files.changed_since(root, at_ns):
+            found = self.digest_in(root, path, spared)
+            self._digests[path] = now_ns, (root, spared), found
         return found
 
     def digest_in(self, root: str, path: str, spared: Collection[str]) -> Digest:
         """The same without memory. Arguments as for ``names``."""
         size, found, real = 0, hashlib.sha256(), self._files.real
         for each in self._entries(root, path, spared):
-            if not each.is_folder:
+            if not (each.is_folder or KEYS.search(path + each.path[len(root):])):
                 size += max(each.size, _BLOCK)
                 found.update(os.fsencode(
                     '%s %d %d\0' % (each.path[len(root):], each.size, each.modified)))
@@ -94,21 +102,26 @@ class Code:
             found.update(os.fsencode('%s %s\0' % (name, self._files.whole_digest(root + name))))
         return {_CONTENT: found.hexdigest()}
 
-    def names(self, root: str, path: str, spared: Collection[str],
-              with_folders: bool = True) -> Iterator[str]:
+    def names(self, root: str, path: str, spared: Collection[str], with_folders: bool = True,
+              with_keys: bool = False) -> Iterator[str]:
         """What follows ``root`` in the paths of the code.
 
         :param root: has what is mounted from ``path``, or a former state of it.
+        :param with_keys: also keys and certificates. They are no code, but a library may need them.
         """
         for each in self._entries(root, path, spared):
-            is_key = each.size <= _LARGEST_KEY and self._files.begins_with(each.path, KEY_BEGIN)
-            if with_folders if each.is_folder else not is_key:
-                yield each.path[len(root):]
+            name = each.path[len(root):]
+            if with_folders if each.is_folder else with_keys or not self._is_key(path + name, each):
+                yield name
+
+    def _is_key(self, place: str, entry: Entry) -> bool:
+        return bool(KEYS.search(place)) or entry.size <= _LARGEST_KEY and self._files.begins_with(
+            entry.path, KEY_BEGIN)
 
     def _entries(self, root: str, path: str, spared: Collection[str]) -> Iterator[Entry]:
         def is_code(each: str) -> bool:
             name, place = posixpath.basename(each), path + each[len(root):]
-            return name != '.git' and not (place in spared or is_rewritten(place) or any(
+            return name != '.git' and not (place in spared or STAY_DELETED.search(place) or any(
                 fnmatch(name, pattern) for pattern in NOT_DATA))
 
         return self._files.entries(root, is_code)
@@ -118,17 +131,20 @@ class Code:
         return [path for path, digest in request.get(CODE, {}).items() if self._files.exists(path)
                 if self.digest(path, request.get(SPARED, []), rest_s) != digest]
 
-    def spared_now(self, request: Request, path: str) -> set[str]:
-        """What is no code in a path, in the version of a request or in the present one."""
+    def spared_now(self, path: str, request: Request, present: Request) -> set[str]:
+        """What is no code in, at or above a path, in a former version or in the present one."""
         folder = working_dir([{'Config': each['config']} for each in request['containers']])
-        return {*request.get(SPARED, ()), *self._spared([path], folder)}
+        data = {each.path for each in (data_in(present) if present else ())
+                if each.kind != VOLUME and not each.read_only}
+        return {*request.get(SPARED, ()), *present.get(SPARED, ()),
+                *data.difference(present.get(CODE, ())), *self._spared([path], folder, True)}
 
     def packed(self, path: str, request: Request) -> Iterator[bytes]:
         """The code in a path as a tar file. Raises at its end unless that is the request's."""
         root = self._files.real(path)
         folder, name = posixpath.split(root)
-        yield from self._files.as_tar(
-            folder, (name + each for each in self.names(root, path, request.get(SPARED, ()))))
+        found = self.names(root, path, request.get(SPARED, ()), with_keys=True)
+        yield from self._files.as_tar(folder, (name + each for each in found))
         if path in self.changed(request):
             raise FilesError('%s has changed while it was read' % path)
 

@@ -69,6 +69,13 @@ def data_in(request):
     return tuple(Data.from_dict(each) for each in request['data'])
 
 
+def with_unmounted(request, other):
+    """A request that also has the volumes without a container of another one."""
+    names = {each.volume for each in data_in(other) if each.is_unmounted} - {each['Name'] for each in request['volumes']}
+    return dict(request, data=[*request['data'], *(each.to_dict() for each in data_in(other) if each.volume in names)],
+                volumes=[*request['volumes'], *(each for each in other['volumes'] if each['Name'] in names)])
+
+
 def project_in(request):
     """The Data in a project folder that is too large for configuration. A move copies it at its end. Its numbers follow those of ``moved_with``."""
     return tuple(Data.from_dict(each) for each in request.get('project', ()))

@@ -8,7 +8,7 @@ import posixpath
 import re
 from collections.abc import Callable, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from typing import Any
 
@@ -66,6 +66,8 @@ class Mounts:
     gaps: tuple = ()
     # The names of the volumes on network storage.
     shared_volumes: tuple = ()
+    # The paths among the data that no container mounts writable as a whole.
+    only_read: tuple = ()
 
 
 def sort_mounts(containers, host_files, volume, may_be_data, recorded):
@@ -75,7 +77,7 @@ def sort_mounts(containers, host_files, volume, may_be_data, recorded):
     :param may_be_data: as workloads.tracking.written.Written.is_data. :param recorded: {path: network storage that belongs there}.
     """
     files, of_the_host, shared, data, reasons, bypassed = set(), {}, set(), {}, [], set()
-    wide, faults, gaps, shared_volumes = set(), [], [], set()
+    wide, faults, gaps, shared_volumes, written = set(), [], [], set(), set()
     is_agent = any(replica_count(labels_of(each).get(LABEL_REPLICAS, '')) == ALL for each in containers)
     for each in containers:
         for mount in each.get('Mounts') or ():
@@ -102,6 +104,7 @@ def sort_mounts(containers, host_files, volume, may_be_data, recorded):
                 is_gone = bool(reason) and not is_wide(path) and host_files.kind(path) == MISSING
                 (faults if is_gone else reasons).extend([reason] if reason else ())
                 wide.update([path] if reason and not is_gone else ())
+                written.update([host_files.locally_real(path)] if mount.get('RW') and not reason else ())
                 gaps.extend('bind mount %s contains the network storage at %s' % (path, point) for point in points if not reason)
                 if not reason and (points or host_files.size(path) > LIMIT or mount.get('RW') and may_be_data(each, mount)):
                     is_written = mount.get('RW') or path in data and not data[path].read_only
@@ -115,9 +118,14 @@ def sort_mounts(containers, host_files, volume, may_be_data, recorded):
                 if is_below(path, (outer,)) and not is_below(host_files.real(path), (host_files.real(outer),)))
     files = {found for path in files | set(small) for found in without(path, folders, host_files)}
     found = [each for each in data.values() if each is not None and not (each.kind != VOLUME and is_below(each.path, folders - {each.path}))]
+    only_read = [each.path for each in found if each.read_only]
+    # Otherwise a restore would leave the database in a read-only folder as it is, and a move would leave it usable behind.
+    found = [replace(each, read_only=False) if each.read_only and any(is_below(path, (host_files.locally_real(each.path),)) for path in written) else each
+             for each in found]
     return Mounts(tuple(sorted(files)), tuple(sorted(found, key=str)), of_the_host, tuple(sorted(shared)),
                   tuple(dict.fromkeys(reasons + faults + gaps)), tuple(Data(host_files.kind(each), each, read_only=True) for each in project),
-                  tuple(sorted(bypassed)), tuple(sorted(wide)), tuple(dict.fromkeys(faults)), tuple(dict.fromkeys(gaps)), tuple(sorted(shared_volumes)))
+                  tuple(sorted(bypassed)), tuple(sorted(wide)), tuple(dict.fromkeys(faults)), tuple(dict.fromkeys(gaps)), tuple(sorted(shared_volumes)),
+                  tuple(sorted(only_read)))
 
 
 def _is_bypassed(container, mount, host_files):
@@ -244,18 +252,19 @@ def mounted_paths(container):
     return [mount['Source'] for mount in container.get('Mounts') or () if mount.get('Type') == 'bind' and mount.get('Source')]
 
 
-def writable(engine, others, mounted, folder):
+def writable(engine, others, mounted, folder, located=str):
     """The paths in, at or above mounted ones to which other containers may write. That is their data.
 
     :param others: Summaries. :param folder: that of the project. A container that mounts all of it is an editor or a backup, and does not count.
+    :param located: gives the source of a mount the name that it has in the project.
     """
     found = set()
     for other in others:
-        shared = {path for path in other.mounts if not is_wide(path) and not is_below(folder, (path,))
+        shared = {source: path for source in other.mounts if not is_wide(path := located(source)) and not is_below(folder, (path,))
                   if is_below(path, mounted) or any(is_below(own, (path,)) for own in mounted)}
         if shared:
             with suppress(NoSuchContainer):
-                found.update(each['Source'] for each in engine.inspect(other.id)['Mounts'] if each.get('RW') and each.get('Source') in shared)
+                found.update(shared[each['Source']] for each in engine.inspect(other.id)['Mounts'] if each.get('RW') and each.get('Source') in shared)
     return found
 
 

@@ -16,7 +16,7 @@ from ..lib.compose_file import ComposeFile, parse
 from ..lib.files.record import Record
 from ..names import LABEL_PROJECT, is_one_off
 from .host_files import HostFiles
-from .mounts import ANONYMOUS, compose_files
+from .mounts import ANONYMOUS, compose_files, real_path
 from .placeholders import is_placeholder
 
 _LABEL_VOLUME = 'com.docker.compose.volume'
@@ -43,13 +43,8 @@ class Unmounted:
         project = labels_of(containers[0]).get(LABEL_PROJECT, '')
         # ``reasons`` reports a volume that the record lacks.
         with suppress(FilesError):
-            found, known = self._declared(containers) if project else {}, self._known(project)
-            others = {path for each in (self._engine.containers() if found else ())
-                      if each.labels.get(LABEL_PROJECT) != project for path in each.mounts}
-            # The volume of another application moves with that one.
-            found = {name: is_data and (known.get(name) or self._folder(name) not in others)
-                     for name, is_data in found.items()}
-            if found != known:
+            found = self._declared(containers) if project else {}
+            if found != self._known(project):
                 self._record.put(project, found)
 
     def arrive(self, project: str, names: Sequence[str]) -> None:
@@ -59,15 +54,18 @@ class Unmounted:
 
     def data(self, labels: Mapping[str, str]) -> list[str]:
         """The volumes of the profiles of a container's project that have data, mounted or not."""
-        known = {} if is_one_off(labels) else self._known(labels.get(LABEL_PROJECT, ''))
-        return [name for name, is_data in sorted(known.items()) if is_data and self._is_full(name)]
+        project = '' if is_one_off(labels) else labels.get(LABEL_PROJECT, '')
+        return [name for name, is_data in sorted(self._known(project).items())
+                if is_data and self._has_data(name, project)]
 
     def reasons(self, containers: Sequence[Inspected]) -> Iterator[str]:
         """Why a move would leave data behind."""
         project = labels_of(containers[0]).get(LABEL_PROJECT)
         mounted = {mount.get('Name') for each in containers for mount in each.get('Mounts') or ()}
+        known, carried = self._known(project or ''), self.data(labels_of(containers[0]))
         for name in self._engine.volume_names(LABEL_PROJECT, project) if project else ():
-            if name in mounted or ANONYMOUS.fullmatch(name) or name in self._known(project or ''):
+            if name in mounted or ANONYMOUS.fullmatch(name) or name in carried or not known.get(
+                    name, True):
                 continue
             volume = self._engine.volume(name)
             declared = [parse(each.encode())
@@ -76,7 +74,7 @@ class Unmounted:
             is_declared = not declared or any(
                 _may_name(each, volume['Labels'].get(_LABEL_VOLUME, name)) for each in declared)
             if is_declared and not is_placeholder(volume) and self._files.children(
-                    self._folder(name)):
+                    real_path(self._folder(name), self._files, self._engine)):
                 yield _REASON % name
 
     def _known(self, project: str) -> dict[str, bool]:
@@ -85,12 +83,14 @@ class Unmounted:
     def _folder(self, name: str) -> str:
         return '%s/volumes/%s/_data' % (self._engine.about()['root'], name)
 
-    def _is_full(self, name: str) -> bool:
+    def _has_data(self, name: str, project: str) -> bool:
         try:
             volume = self._engine.volume(name)
         except NoSuchVolume:
             return False
-        return volume['Driver'] == 'local' and not volume['DriverOpts'] and bool(
+        # With other variables than root has, a name may be that of another project's volume.
+        is_own = volume['Labels'].get(LABEL_PROJECT) == project
+        return is_own and volume['Driver'] == 'local' and not volume['DriverOpts'] and bool(
             self._files.children(self._folder(name)))
 
 

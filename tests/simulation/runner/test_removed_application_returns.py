@@ -10,6 +10,7 @@ from simulator.fake_guard import exit_process
 from simulator.fixtures import ledger
 from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.exclusive import power_off, power_on
+from simulator.fixtures.project import fleet_with_project, states
 
 WAITS = pytest.mark.parametrize("wait_s", [40, 20], ids=["control: 40 s later", "20 s later"])
 
@@ -53,8 +54,11 @@ def test_it_stays_down_after_a_reboot(wait_s):
 @pytest.mark.parametrize("end", [lambda engine: engine.stop("shop-db-1", 1), lambda engine: engine.remove_running("shop-db-1")], ids=["stop", "rm -f"])
 def test_it_stays_down_if_its_host_dies_two_seconds_later(end):
     fleet = ledger.fleet_with_shop({"db": {"ringfleet.standby": "15m"}}, "old rows")
+    engine = fleet["h1"].engine
+    # As logrotate does.
+    engine._emit("kill", engine._box("shop-db-1"), signal="1")
     fleet.run(60)
-    end(fleet["h1"].engine)
+    end(engine)
     fleet.run(2)
     power_off(fleet["h1"])
     fleet.run(900)
@@ -74,3 +78,14 @@ def test_what_watchtower_has_removed_still_fails_over(signals):
     fleet.run(8)
     power_off(fleet["h1"])
     fleet.run_until(lambda: served(fleet), 900)
+
+
+def test_a_service_that_compose_stops_on_its_way_still_fails_over():
+    """Compose stops all that depend on a service before it creates that again, and one of them is slow."""
+    fleet = fleet_with_project()
+    engine, (first, second, *_others) = fleet["h1"].engine, states(fleet["h1"])
+    fleet.run(30)
+    engine._emit("kill", engine._box(second), signal="15")
+    engine.stop(first, 1)
+    fleet.run(5)
+    assert fleet.row("shop").stopped == ()

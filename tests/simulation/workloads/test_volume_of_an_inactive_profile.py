@@ -19,7 +19,7 @@ VOLUME, COMPOSE = "shop_archive", "com.docker.compose."
 INVOICES, BINDS = f"/var/lib/docker/volumes/{VOLUME}/_data/invoices", [f"{VOLUME}:/archive"]
 
 
-def shop(labels=None, is_readable=True):
+def shop(labels=None, is_readable=True, project="shop"):
     """"docker compose run --rm archive" has filled the volume a while after the deployment."""
     fleet = history.fleet_with_history(fleet=history.new_fleet(standby_delay_s=10))
     host = fleet["h1"]
@@ -27,7 +27,7 @@ def shop(labels=None, is_readable=True):
     model = json.dumps({"services": {"db": {}, "archive": archive}, "volumes": {"archive": {"name": VOLUME}}})
     host.host_files.edit(history.COMPOSE, model if is_readable else "# The simulated Compose reads only JSON.\n" + model)
     fleet.run(70)
-    host.engine.create_volume({"Name": VOLUME, "Driver": "local", "DriverOpts": {}, "Labels": {f"{COMPOSE}project": "shop", f"{COMPOSE}volume": "archive"}})
+    host.engine.create_volume({"Name": VOLUME, "Driver": "local", "DriverOpts": {}, "Labels": {f"{COMPOSE}project": project, f"{COMPOSE}volume": "archive"}})
     host.host_files.write(INVOICES, "ten years of invoices")
     fleet.run(130)
     return fleet
@@ -105,8 +105,9 @@ def test_its_service_may_come_and_go():
     assert (invoices(fleet), list(states(fleet["h2"]))) == ({"h2": "ten years of invoices"}, ["shop-db-1"])
 
 
-def test_a_volume_that_may_start_empty_stays():
-    fleet = shop({"ringfleet.volumes": "empty"})
+@pytest.mark.parametrize("options", [{"labels": {"ringfleet.volumes": "empty"}}, {"project": "blog"}], ids=["it may start empty", "it is another project's"])
+def test_a_volume_that_is_not_its_data_stays(options):
+    fleet = shop(**options)
     ledger.move(fleet, "h2")
     assert (list(invoices(fleet)), warnings(fleet)) == (["h1"], [])
 

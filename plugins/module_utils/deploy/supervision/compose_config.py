@@ -19,7 +19,7 @@ from ...lib.compose_output import parsed, printed
 from ...names import LABEL_PROJECT, LABEL_VOLUMES
 from ...notation import word
 from ...workloads.host_files import FILE, LIMIT, HostFiles
-from ...workloads.mounts import EMPTY, compose_files, working_dir
+from ...workloads.mounts import EMPTY, compose_files, may_exist, working_dir
 from ..policy import UpdatePolicy, policy_of
 
 KEY = 'update_config'
@@ -70,12 +70,14 @@ class PolicyReader:
 
         :raises FilesError: they cannot be read.
         """
+        if not all(may_exist(path, self._files) for path in compose_files(containers)):
+            raise FilesError('A Compose file is missing')
         model = self._model(labels_of(containers[0])[LABEL_PROJECT], containers, 'profiles')
         found = {}
         for key, volume in (model.get('volumes') or {}).items():
             users = [each for each in model['services'].values()
                      if key in map(_source_of, each.get('volumes') or ())]
-            if users and all(each.get('profiles') for each in users):
+            if users and all(each.get('profiles') for each in users) and not volume.get('external'):
                 found[volume['name']] = not all(map(_starts_empty, users))
         return found
 

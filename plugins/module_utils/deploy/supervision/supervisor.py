@@ -443,6 +443,8 @@ class Supervisor:
             any(LABEL_STANDBY in labels_of(each) for each in containers))]
         if kept:
             lines.append('The replaced files are kept as %s.' % ', '.join(kept))
+        if untouched := ending.result.get('untouched'):
+            lines.append('Not taken back: %s.' % ', '.join(untouched))
         pinned = pinned_in(recreated) if deployed.may_repeat else []
         if pinned:
             lines.append(texts.TAG_KEPT)

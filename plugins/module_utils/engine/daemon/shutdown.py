@@ -1,11 +1,13 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
+# pylint: disable=ansible-bad-function  # run_command needs an AnsibleModule.
 """Keeps requests away from a Docker that stops or has stopped. They would start it again."""
 
 from __future__ import annotations
 
 import os
+import subprocess
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Any
@@ -25,6 +27,7 @@ _PID_FILE = 'run/docker.pid'
 _RUNNING = ('run/systemd/units/invocation:docker.service', _PID_FILE)
 # The flags of a listening socket in /proc/net/unix.
 _LISTENING = '00010000'
+_UP = ('starting', 'running', 'degraded')
 
 
 def check_not_stopped(url: str, root: str = '/') -> None:
@@ -43,6 +46,15 @@ def check_not_stopped(url: str, root: str = '/') -> None:
         raise EngineUnavailable(
             'The Docker engine is stopped on this host', 'Run "systemctl start docker".'
         )
+
+
+def is_host_stopping() -> bool:
+    """Whether systemd may be stopping units. Those of users stop containers while Docker runs."""
+    try:
+        return subprocess.run(('systemctl', 'is-system-running'), capture_output=True, text=True,
+                              timeout=5, check=False).stdout.strip() not in _UP
+    except (OSError, subprocess.SubprocessError):
+        return True
 
 
 class Listener:

@@ -50,7 +50,8 @@ class DataFiles:
     def begins_with(path: str, start: bytes) -> bool:
         """Whether a file does, apart from white space. False for a link, and if it is gone."""
         try:
-            with open(os.open(path, os.O_RDONLY | os.O_NOFOLLOW), 'rb') as stream:
+            with open(path, 'rb',
+                      opener=lambda name, flags: os.open(name, flags | os.O_NOFOLLOW)) as stream:
                 return stream.read(LONGEST).lstrip().startswith(start)
         except OSError:
             return False

@@ -102,8 +102,20 @@ def _recent_storage(_second: int) -> list[Mount]:
 def is_mount_point(path: str) -> bool:
     """Whether a path is a disk of its own or a bind mount, so that it cannot be renamed."""
     parent, name = os.path.split(path)
+    if not os.path.isdir(path):
+        # A rollback asks for thousands of files while its application is down.
+        return os.path.isfile(path) and not os.path.islink(path) and (
+            _mount_id(path) != _mount_id(parent))
     real = os.path.join(os.path.realpath(parent), name)
     return os.path.ismount(path) or real in mounted_below(real)
+
+
+def _mount_id(path: str) -> int:
+    file = os.open(path, os.O_PATH)
+    try:
+        return mount_of(file)
+    finally:
+        os.close(file)
 
 
 def is_automount(path: str) -> bool:

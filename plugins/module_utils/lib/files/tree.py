@@ -14,6 +14,8 @@ from typing import NamedTuple
 
 from ...errors import FilesError
 
+_EXACT = ('--numeric-owner', '--acls', '--xattrs', '--xattrs-include=*')
+
 
 class Entry(NamedTuple):
     """A folder, file or link. ``modified``: second since the epoch."""
@@ -45,9 +47,10 @@ def as_tar(folder: str, paths: Iterable[str]) -> Iterator[bytes]:
         names.writelines(os.fsencode(each) + b'\0' for each in paths)
         names.seek(0)
         with subprocess.Popen(
-                ['tar', '--create', '--numeric-owner', '--directory', folder, '--no-recursion',
-                 '--null', '--files-from=-'], stdin=names, stdout=subprocess.PIPE,
-                stderr=subprocess.DEVNULL) as tar:
+                # With these times, restic would store unchanged files again.
+                ['tar', '--create', *_EXACT, '--pax-option=delete=atime,delete=ctime',
+                 '--directory', folder, '--no-recursion', '--null', '--files-from=-'],
+                stdin=names, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as tar:
             yield from iter(lambda: tar.stdout.read(1 << 20) if tar.stdout else b'', b'')
     if tar.returncode:
         raise FilesError('%s has changed while it was read' % folder)
@@ -55,7 +58,7 @@ def as_tar(folder: str, paths: Iterable[str]) -> Iterator[bytes]:
 
 def untar(path: str, folder: str) -> None:
     """Write the content of a tar file into an empty folder."""
-    done = subprocess.run(['tar', '--extract', '--numeric-owner', '--file', path, '--directory',
-                           folder], capture_output=True, text=True, errors='replace', check=False)
+    done = subprocess.run(['tar', '--extract', *_EXACT, '--file', path, '--directory', folder],
+                          capture_output=True, text=True, errors='replace', check=False)
     if done.returncode:
         raise FilesError('%s cannot be written: %s' % (folder, done.stderr.partition('\n')[0]))

@@ -116,7 +116,9 @@ class Reconciler:
         if event.action in ('start', 'update', 'rename'):
             self._inspector.forget(event.id)
         elif event.action == 'destroy' and known:
-            self._pending_removals.destroyed(event.id, name, by_hand, is_meant)
+            # Docker sends no signal to a container that waits for its restart, and only force removes that.
+            is_forced = any(one.id == event.id and one.state == 'restarting' for each in self._last_pass.view.managed for one in each.containers)
+            self._pending_removals.destroyed(event.id, name, by_hand, is_meant or is_forced and not by_hand)
             self._inspector.forget(event.id)
         elif event.action == 'prune':
             self._pending_removals.pruned()
@@ -468,13 +470,16 @@ class Reconciler:
             if not self.time.take():
                 break
             workload, container = there.get(name, (None, None))
-            if container is not None and container.id == ident and (workload.is_changing or workload.name in self._deploying() or (
-                    # Compose stops the services that depend on a replaced one, and soon starts them again.
-                    rows.get(workload.name, WorkloadRow('')).change and self._stops.is_listed_late(ident))):
+            if container is not None and container.id == ident and self._may_start_again(workload, ident, rows.get(workload.name, WorkloadRow(''))):
                 continue
             if container is None or container.id != ident or container.state in UP or self._desired_state.write(
                     rows, workload, (name,), self._dependents(), (name,) if ident in self._abandoned else rows.get(workload.name, WorkloadRow('')).failed):
                 self._stops.recorded(name)
+
+    def _may_start_again(self, workload, ident, row):
+        """Whether Compose may still be at work on a stopped container. It stops the services that depend on one before it replaces that."""
+        is_at_work = row.change or any(self._stops.is_being_stopped(each.id) for each in workload.containers)
+        return workload.is_changing or self._is_replaced(workload.name) or bool(is_at_work) and self._stops.is_listed_late(ident)
 
     def _confirm_removals(self, rows, names):
         for name, removal in self._pending_removals.removals():

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from dataclasses import replace
 
 from ...cluster.spec_store import Spec
@@ -20,7 +20,7 @@ from ...data.version import mounted_by
 from ...errors import HistoryError
 from ...operations.steps import Steps
 from ...workloads.code import CODE, SPARED, Code, Request, stored_in
-from ...workloads.data import data_in
+from ...workloads.data import VOLUME, data_in
 from ...workloads.file_versions import is_below
 from ...workloads.host_files import FILE, FOLDER, HostFiles
 from .former_files import FilePlan, is_inside
@@ -37,34 +37,44 @@ class FormerCode:
         self._files = files
 
     def gather(self, plan: FilePlan, spec: Spec, present: Spec | None, folder: str,
-               history: Callable[[], History] | None) -> Steps[FilePlan]:
+               history: Callable[[], History], is_rollback: bool = False) -> Steps[FilePlan]:
         """Let the folder of a point have the code of a version.
 
-        :param history: None takes the code from the point itself, as it was beside its data.
+        :param is_rollback: a person has asked for the version. Otherwise code that is too large to
+            be stored is only named, and the point's own serves if no repository has it.
         :raises HistoryError: the version would get the code of another one.
         """
-        request, files = spec.request, self._files
+        request, now, files = spec.request, present.request if present else {}, self._files
         for data in (each for each in data_in(request) if each.path in request.get(CODE, ())):
             path, part = data.path, posixpath.join(folder, name_of(data))
-            is_here = files.kind(path) == FILE or bool(files.children(path))
-            if history is None:
-                if is_here and path in stored_in(request):
-                    plan = self._planned(plan, request, path, part, folder)
-            elif is_here and path in self._code.changed(request):
-                former = yield from self._fetch(path, request, folder, history())
-                plan = self._planned(plan, request, path, former, folder)
-            elif is_here:
+            spared = self._code.spared_now(path, request, now)
+            if is_below(path, spared) or not (is_rollback or path in stored_in(request)):
+                continue
+            is_here, has_part = files.kind(path) == FILE or files.children(path), files.exists(part)
+            if is_here and not has_part and path not in self._code.changed(request):
                 plan = replace(plan, code=(*plan.code, path))
-            elif files.exists(part) and not self._has_code(part, path, request):
-                # This host gets all of it from a copy, which has the next version's code.
-                former = yield from self._fetch(path, request, folder, history())
-                self._overwrite(part, former, *self._compare(request, path, former, part))
+                continue
+            # A "git pull" may have come before the copy.
+            is_right = has_part and (self._has_code(part, path, request) or not (
+                is_rollback or _key_of(path, request) in history().places))
+            former = part if is_right else (
+                yield from self._fetch(path, request, folder, history()))
+            if not has_part or is_here and data.read_only:
+                plan = self._planned(plan, path, former, folder, spared,
+                                     with_keys=has_part and not is_rollback)
+            elif not is_right:
+                # All of the folder comes from the copy.
+                self._overwrite(part, former, *self._compare(path, former, part, spared))
         # It has outgrown the size of configuration since.
-        for path in present.request.get(CODE, ()) if present else ():
+        for path in mounted_by(spec).intersection(now.get(CODE, ())) - set(request.get(CODE, ())):
             former = files_in(folder) + files.real(path)
-            if path in mounted_by(spec) and path not in request.get(CODE, ()) and (
-                    is_below(path, request['paths']) and files.exists(former)):
-                plan = self._planned(plan, request, path, former, folder)
+            if any(is_below(each, (path,)) or is_below(path, (each,)) for each in request['paths']):
+                if path in stored_in(now) and files.exists(former):
+                    own = {each.path for each in data_in(request) if each.kind != VOLUME}
+                    plan = self._planned(plan, path, former, folder,
+                                         own | self._code.spared_now(path, request, now))
+                elif is_rollback:
+                    raise _unavailable(path, now)
         return plan
 
     def _has_code(self, root: str, path: str, request: Request) -> bool:
@@ -73,12 +83,9 @@ class FormerCode:
 
     def _fetch(self, path: str, request: Request, folder: str, history: History) -> Steps[str]:
         """Returns where the former code of a path is."""
-        key = image_key(path, [stored_in(request).get(path, '')])
+        key = _key_of(path, request)
         if key not in history.places:
-            why = 'no repository has it' if path in stored_in(request) else (
-                'it has over 1 GiB or is behind a link')
-            raise HistoryError(
-                'The code in %s has changed since that version, and %s' % (path, why), _REMEDY)
+            raise _unavailable(path, request)
         size, inside = history.image_sizes.get(key, 0), '%s %s' % (folder, key)
         self._fetcher.check_room(2 * size)
         yield from self._fetcher.bring(key, size, history.places[key], inside,
@@ -90,15 +97,20 @@ class FormerCode:
             raise HistoryError('The stored code of %s is not that of its version' % path, _REMEDY)
         return root
 
-    def _compare(self, request: Request, path: str, former: str,
-                 present: str) -> tuple[list[str], list[str]]:
+    def _compare(self, path: str, former: str, present: str, spared: Collection[str],
+                 with_keys: bool = False) -> tuple[list[str], list[str]]:
         """As Code.names: what differs in the former code, and the files that it lacks."""
         names, digest = self._code.names, self._files.whole_digest
-        spared = self._code.spared_now(request, path)
-        return ([name for name in names(former, path, spared)
-                 if digest(former + name) != digest(present + name)],
-                [name for name in names(present, path, spared, with_folders=False)
-                 if not self._files.exists(former + name)])
+        changed = {name for name in names(former, path, spared)
+                   if digest(former + name) != digest(present + name)}
+        # Without data, a key returns only beside code that returns, as a library's certificates.
+        missing = {name for name in names(former, path, spared, with_keys=True)
+                   if not self._files.exists(present + name)}
+        returning = set(map(posixpath.dirname, changed & missing))
+        changed.update(name for name in missing
+                       if with_keys or posixpath.dirname(name) in returning)
+        return sorted(changed), [name for name in names(present, path, spared, with_folders=False)
+                                 if not self._files.exists(former + name)]
 
     def _overwrite(self, part: str, former: str, changed: list[str], added: list[str]) -> None:
         for name in added:
@@ -108,13 +120,13 @@ class FormerCode:
             self._files.delete(part + name)
             self._files.rename(former + name, part + name)
 
-    def _planned(self, plan: FilePlan, request: Request, path: str, former: str,
-                 folder: str) -> FilePlan:
+    def _planned(self, plan: FilePlan, path: str, former: str, folder: str,
+                 spared: Collection[str], with_keys: bool = False) -> FilePlan:
         real, root = self._files.real(path), files_in(folder)
         if not is_inside(self._files, real, root):
             raise HistoryError('A link on the way to %s has changed since that version' % path,
                                'Set the link back.')
-        changed, added = self._compare(request, path, former, real)
+        changed, added = self._compare(path, former, real, spared, with_keys)
         if former != root + real:
             self._files.delete(root + real)
             self._files.rename(former, root + real)
@@ -122,3 +134,15 @@ class FormerCode:
         return replace(plan, wanted=plan.wanted | places, exact=plan.exact | places,
                        added=plan.added | {real + name for name in added},
                        mounted=(*plan.mounted, real), code=(*plan.code, path))
+
+
+def _key_of(path: str, request: Request) -> str:
+    return image_key(path, [stored_in(request).get(path, '')])
+
+
+def _unavailable(path: str, request: Request) -> HistoryError:
+    text = 'The code in %s has changed since that version, and ' % path
+    if path in stored_in(request):
+        return HistoryError(text + 'no repository has it', _REMEDY)
+    return HistoryError(text + 'has over 1 GiB or is behind a link',
+                        _REMEDY + ' To leave it as it is, use "ringfleet restore --to POINT".')

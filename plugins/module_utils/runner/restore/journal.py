@@ -121,8 +121,12 @@ class Journal:
 
     def settle(self, entry: Restore) -> Restore:
         """A crash may have come between renames and their record. Complete those if possible."""
+        begun = list(_independent(entry.renames[entry.done:]))
+        # Not all of them: the application may still run.
+        last = max((number for number, (path, _new) in enumerate(begun)
+                    if not self._files.exists(path)), default=-1)
         with contextlib.suppress(FilesError):
-            self._rename_some(entry, entry.renames[entry.done:], 1)
+            self._rename_some(entry, begun[:last + 2], 1)
         return self.of(entry.name)
 
     def undo_renames(self, entry: Restore) -> Restore:

@@ -22,7 +22,7 @@ from ...engine.interface import Engine, Inspected
 from ...errors import FilesError, HistoryError
 from ...lib.files.folders import parents
 from ...names import LABEL_MOVE, UP, is_one_off
-from ...workloads.code import SPARED
+from ...workloads.code import CODE
 from ...workloads.data import LAYER, VOLUME, Data, data_in, project_in
 from ...workloads.file_versions import hidden, is_below
 from ...workloads.host_files import FILE, FOLDER, MISSING, HostFiles
@@ -53,13 +53,13 @@ class Places:
         files, suffix, sources, untouched = self._files, entry.id[:12], {}, []
         for each in data_in(spec.request):
             path = posixpath.join(folder, name_of(each))
+            if each.read_only and each.path in plan.code:
+                continue
             if not entry.with_data:
                 self._check_present(each, present)
-                if each.read_only and each.path not in plan.code:
+                is_code = each.read_only or each.path in spec.request.get(CODE, ())
+                if is_code and each.path not in plan.code:
                     untouched.append(each.volume or each.path)
-            elif each.path in plan.code:
-                untouched += [one for one in spec.request.get(SPARED, ())
-                              if is_below(one, (each.path,))]
             elif files.kind(path) == MISSING:
                 raise HistoryError('point %s lacks %s' % (entry.point, each))
             # What containers only read may belong to others.
@@ -102,7 +102,8 @@ class Places:
         """The present data that was still configuration in a point."""
         return [each for each in data_in(present.request)
                 if each.kind != VOLUME and not each.read_only and each.path in mounted_by(spec)
-                if is_below(each.path, spec.request['paths']) and self._files.exists(each.path)]
+                if is_below(each.path, spec.request['paths']) and self._files.exists(each.path)
+                if each.path not in present.request.get(CODE, ())]
 
     def remains(self, spec: Spec) -> dict[str, str]:
         """{name of a part: its path} of the data that "docker compose down" has left, if that is

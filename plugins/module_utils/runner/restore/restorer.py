@@ -12,7 +12,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Protocol
 
-from ...cluster.spec_store import Spec, kept_if_any
+from ...cluster.spec_store import Spec, kept_if_any, new_spec
 from ...data.history import manifest
 from ...data.history.branches import with_compose_files
 from ...data.history.catalogue import Catalogue, History
@@ -44,6 +44,7 @@ from ...rpc.operation_record import (
     Operation,
 )
 from ...store.interface import Store
+from ...workloads.data import with_unmounted
 from ...workloads.host_files import FILE, FOLDER, HostFiles
 from ...workloads.idle import finished_jobs, idle_at_start, staying_down
 from .cut_off import names_in, needs
@@ -189,12 +190,13 @@ class Restorer:
         if version.release != point.release:
             # The data was copied while a service had no container.
             whole = yield from self.fetch(version, history, self._fetcher.folder(ident, 'whole'))
-            found = replace(found, spec=replace(whole.spec, host_names=found.spec.host_names))
+            found = replace(found, spec=new_spec(
+                self._key, with_unmounted(whole.spec.request, found.spec.request),
+                whole.spec.images, found.spec.host_names))
         # A copy may have the specification of the next version's files.
         deployed = is_rollback and kept_if_any(self._store, self._key, name, version.spec_hash)
         files = yield from self._former_code.gather(
-            files, deployed or found.spec, present, own.folder,
-            None if point.has_data and not is_rollback else lambda: history)
+            files, deployed or found.spec, present, own.folder, lambda: history, is_rollback)
         yield Progress('bringing the files to their disks')
         row = self._row(name)
         if row.owner and row.instance != before.instance:

@@ -187,7 +187,7 @@ class Switch:
             self._store.swap(row, free)
         ending = _ending(entry, self._host, row.owner, readers)
         if entry.is_partial:
-            ending = replace(ending, result={'kept': list(entry.kept),
+            ending = replace(ending, result={'kept': list(entry.kept), 'untouched': entry.untouched,
                                              'failure': entry.failure or ending.message})
         # Without the entry, a new watcher could not tell this restore from one that never began.
         # The runner writes it later if the disk is full.

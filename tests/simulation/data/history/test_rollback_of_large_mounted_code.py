@@ -147,3 +147,42 @@ def test_the_automatic_rollback_brings_it_back_too():
     pull(site.host, {CODE: "bad code"})
     site.deploy("broken:3", ComposeEnd.SUCCEEDED)
     assert (site.engine.inspect(WEB)["Config"]["Image"], site.host.host_files.content[CODE]) == ("web:2", "good code")
+
+
+def test_beyond_the_limit_the_automatic_rollback_names_it(monkeypatch):
+    """It may be a folder of films that grows every day."""
+    monkeypatch.setattr(code, "LARGEST", LARGE)
+    site = Shop(labels=ALLOWED, mounts=[{"Type": "bind", "Source": APP, "Target": "/app", "ReadOnly": True}])
+    pull(site.host, {CODE: "a film", LIBRARY: "x" * LARGE})
+    site.deploy("web:2", ComposeEnd.SUCCEEDED)
+    pull(site.host, {f"{APP}/another film": "new"})
+    assert f"Not taken back: {APP}." in site.deploy("broken:3", ComposeEnd.SUCCEEDED).message
+    assert site.engine.inspect(WEB)["Config"]["Image"] == "web:2"
+
+
+def test_a_small_folder_that_has_grown_beyond_the_limit_is_not_emptied(monkeypatch):
+    monkeypatch.setattr(code, "LARGEST", LARGE)
+    fleet = shop(SMALL)
+    deploy_bad(fleet, **{f"{APP}/film": "x" * LARGE})
+    status, output = run(monkeypatch, fleet["h1"], "rollback")
+    assert (bool(status), "/film" in code_on(fleet["h1"])) == (True, True), output
+
+
+def test_code_that_has_become_writable_is_data(monkeypatch):
+    fleet = shop()
+    deploy_bad(fleet, ["shop_db:/var/lib/db", f"{APP}:/app"])
+    fleet["h1"].host_files.write(f"{APP}/upload", "new")
+    _status, output = run(monkeypatch, fleet["h1"], "rollback")
+    assert ("/upload" in code_on(fleet["h1"]), f"Not taken back: {APP}" in output) == (True, True), output
+
+
+def test_a_volume_that_is_a_folder_in_the_code_stays(monkeypatch):
+    fleet, binds = new_fleet(prefetch_s=60, settle_s=5), [*BINDS, "shop_var:/var"]
+    host = fleet["h1"]
+    host.engine.create_volume({"Name": "shop_var", "Driver": "local", "DriverOpts": {"type": "none", "o": "bind", "device": f"{APP}/var"}, "Labels": {}})
+    pull(host, {CODE: "good code", LIBRARY: "x" * LARGE, f"{APP}/var/rows": "old" * LARGE})
+    fleet_with_history(fleet=fleet, Binds=binds)
+    fleet.run(70)
+    deploy_bad(fleet, binds, **{f"{APP}/var/rows": "new" * LARGE})
+    status, output = run(monkeypatch, host, "rollback")
+    assert (status, host.host_files.content[CODE], code_on(host)["/var/rows"][:3]) == (0, "good code", "new"), output

@@ -6,6 +6,8 @@
 from __future__ import annotations
 
 import os
+import shutil
+import struct
 from pathlib import Path
 from unittest.mock import Mock
 
@@ -47,8 +49,8 @@ class Project:
     def deploy(self):
         data = Data(FOLDER, str(self.app), read_only=True)
         config = {"HostConfig": {}, "Labels": {"com.docker.compose.project.working_dir": str(self.app.parent)}}
-        self.spec = Spec({"containers": [{"name": "web", "config": config}], "data": [data.to_dict()], "paths": [], "files": "",
-                          **self.code.for_request(Mounts(data=(data,)), str(self.app.parent))}, "", {})
+        self.spec = Spec({"containers": [{"name": "web", "config": config}], "data": [data.to_dict()], "paths": [], "volumes": [], "files": "",
+                          **self.code.for_request(Mounts(only_read=(data.path,)), str(self.app.parent))}, "", {})
         self.tar = b"".join(self.code.packed(str(self.app), self.spec.request))
 
     def _bring(self, _key, _size, _places, folder, _what):
@@ -59,7 +61,7 @@ class Project:
     def roll_back(self):
         point, history = str(self.home / "point"), History(places=dict.fromkeys(stored_apart(self.spec), ("h1",)))
         with pytest.raises(StopIteration) as end:
-            next(FormerCode(self.code, Mock(bring=self._bring), self.files).gather(FilePlan(), self.spec, None, point, lambda: history))
+            next(FormerCode(self.code, Mock(bring=self._bring), self.files).gather(FilePlan(), self.spec, None, point, lambda: history, True))
         places = Places(engine=None, journal=self.journal, local=Mock(), records=self.files, transfer=None)
         return self.journal.rename_all(places.prepare(Restore("a" * 12, "shop"), self.spec, point, None, end.value.value))
 
@@ -126,3 +128,72 @@ def test_no_release_behind_a_link_is_overwritten(project):
     project.write({"index.php": "release 2"})
     with pytest.raises(HistoryError, match="behind a link"):
         project.roll_back()
+
+
+def test_a_link_to_an_older_release_is_noticed(project):
+    project.app.rename(project.home / "release 2")
+    (project.home / "release 1").mkdir()
+    project.app.symlink_to(project.home / "release 2")
+    project.deploy()
+    project.app.unlink()
+    project.app.symlink_to(project.home / "release 1")
+    assert project.code.changed(project.spec.request) == [str(project.app)]
+
+
+def test_no_file_stays_open(project):
+    project.write({f"vendor/{number}/x.php": "1" for number in range(50)})
+    before = len(os.listdir("/proc/self/fd"))
+    project.deploy()
+    assert not project.files.begins_with(str(project.app), b"")
+    assert len(os.listdir("/proc/self/fd")) <= before
+
+
+def test_a_library_returns_with_its_certificates_and_a_deleted_key_does_not(project):
+    project.write({"certifi/core.py": "1", "certifi/cacert.pem": "all", "tls/revoked.pem": "key", "tls/README": "1"})
+    project.deploy()
+    for name in ("certifi/core.py", "certifi/cacert.pem", "tls/revoked.pem"):
+        (project.app / name).unlink()
+    project.roll_back()
+    assert [name for name in project.tree() if name.endswith(".pem")] == ["certifi/cacert.pem"]
+
+
+def test_a_file_returns_with_its_acl(project):
+    # The owner and the user 33 may read it, and its group may not.
+    acl = struct.pack("<I" + "HHi" * 5, 2, 1, 6, -1, 2, 4, 33, 4, 0, -1, 16, 4, -1, 32, 0, -1)
+    os.setxattr(project.app / "index.php", "system.posix_acl_access", acl)
+    project.deploy()
+    project.write({"index.php": "2"})
+    project.roll_back()
+    assert os.getxattr(project.app / "index.php", "system.posix_acl_access") == acl
+
+
+def test_a_failure_before_the_stop_leaves_the_files_of_a_running_application(project, monkeypatch):
+    project.write({f"vendor/{number}.php": "1" for number in range(9)})
+    project.deploy()
+    project.write({f"vendor/{number}.php": "2" for number in range(9)})
+    monkeypatch.setattr(project.journal, "rename_all", project.journal.settle)
+    assert project.roll_back().done == 1
+
+
+@pytest.mark.parametrize("is_empty", [False, True], ids=["control: one file is left", "empty"])
+def test_the_folder_that_a_failed_build_has_emptied_comes_back(project, is_empty):
+    project.deploy()
+    former = project.tree()
+    shutil.rmtree(project.app)
+    project.app.mkdir()
+    project.write({} if is_empty else {"x": "2"})
+    project.roll_back()
+    assert project.tree() == former
+
+
+@pytest.mark.parametrize("source", ["app/storage", "storage"], ids=["control: by its own path", "through a link"])
+def test_what_a_container_mounts_writable_stays(project, source):
+    (project.app.parent / "storage").symlink_to("app/storage")
+    path = str(project.app.parent / source)
+    engine = Mock(containers=lambda: [Mock(mounts=(path,), labels={})], inspect=lambda _id: {"Mounts": [{"Source": path, "RW": True}]})
+    project.code = Code(project.files, engine, Mock(by_containers=list), SystemClock())
+    project.write({"storage/rows": "old"})
+    project.deploy()
+    project.write({"index.php": "2", "storage/rows": "new"})
+    project.roll_back()
+    assert [(project.app / name).read_text() for name in ("index.php", "storage/rows")] == ["1", "new"]

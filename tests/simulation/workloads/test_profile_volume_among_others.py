@@ -1,0 +1,136 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The volume of a service in a profile meets other containers, other projects and former versions."""
+import io
+import json
+
+import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.cli.main import main
+from simulator.fake_images import image_of
+from simulator.fixtures import history
+from simulator.fixtures.command_line import connect
+from simulator.fixtures.exclusive import power_off
+
+VOLUME, COMPOSE = "shop_archive", "com.docker.compose."
+INVOICES = f"/var/lib/docker/volumes/{VOLUME}/_data/invoices"
+MODEL = json.dumps({"services": {"db": {}, "archive": {"profiles": ["tools"], "volumes": [{"source": "archive"}]}},
+                    "volumes": {"archive": {"name": VOLUME}}})
+MANUAL = {"ringfleet.standby.failover": "manual", "ringfleet.exclusive": "true"}
+pytestmark = pytest.mark.extended
+
+
+def shop(labels=None):
+    return history.fleet_with_history(labels, history.new_fleet(standby_delay_s=10, settle_s=5))
+
+
+def declare(fleet, model=MODEL):
+    fleet["h1"].host_files.edit(history.COMPOSE, model)
+    fleet.run(70)
+
+
+def fill(host, project="shop", options=None, path=INVOICES):
+    host.engine.create_volume({"Name": VOLUME, "Driver": "local", "DriverOpts": options or {},
+                               "Labels": {f"{COMPOSE}project": project, f"{COMPOSE}volume": "archive"}})
+    host.host_files.write(path, "invoices")
+
+
+def other(host, name, bind):
+    host.engine.add_image(image_of("other:1"))
+    host.engine.run(name, "other:1", Binds=[bind])
+
+
+def run(monkeypatch, host, *words):
+    out = io.StringIO()
+    connect(monkeypatch, host)
+    status = main(list(words), out, out)
+    return status
+
+
+def warnings(fleet):
+    found = [each["text"] for each in fleet["h2"].call("fleet.status")["problem_details"] if each["severity"] != "info"]
+    return found
+
+
+def on_owner(fleet, path=INVOICES):
+    return fleet[fleet.row("shop").owner].host_files.content.get(path)
+
+
+def fail_over(fleet):
+    power_off(fleet["h1"])
+    fleet.run(400)
+    return fleet.row("shop").owner != "h1"
+
+
+@pytest.mark.parametrize("has_reader", [False, True], ids=["control", "a backup container reads it"])
+@pytest.mark.parametrize("how", ["move", "failover"])
+def test_it_is_not_left_behind_in_silence(monkeypatch, how, has_reader):
+    fleet = shop()
+    fill(fleet["h1"])
+    if has_reader:
+        other(fleet["h1"], "backup", f"{VOLUME}:/backup/archive:ro")
+    declare(fleet)
+    fleet.run(330)
+    is_told = warnings(fleet)
+    has_left = not run(monkeypatch, fleet["h1"], "move", "shop", "h2") if how == "move" else fail_over(fleet)
+    assert is_told or not has_left or on_owner(fleet) == "invoices"
+
+
+@pytest.mark.parametrize("is_early", [True, False], ids=["control: filled before the former version", "filled since"])
+def test_a_rollback_without_the_host_has_it(monkeypatch, is_early):
+    fleet = shop(MANUAL)
+    host = fleet["h1"]
+    if is_early:
+        fill(host)
+    for image in ("db:2", "db:3"):
+        history.deploy(host, image, MANUAL)
+        declare(fleet)
+        fleet.run(130)
+    if not is_early:
+        fill(host)
+    fleet.run(200)
+    assert any(path.endswith("/invoices") for path in fleet["h2"].host_files.content)
+    power_off(host)
+    fleet.run(60)
+    assert (run(monkeypatch, fleet["h2"], "rollback", "shop", "--yes"), on_owner(fleet)) == (0, "invoices")
+
+
+@pytest.mark.parametrize("is_renamed", [False, True], ids=["control", "compose.yaml is renamed"])
+def test_it_stays_in_the_copies(is_renamed):
+    fleet = shop()
+    fill(fleet["h1"])
+    declare(fleet)
+    fleet.run(130)
+    if is_renamed:
+        fleet["h1"].host_files.rename(history.COMPOSE, "/srv/shop/docker-compose.yml")
+    fleet["h1"].engine.stop(history.CONTAINER, 1)
+    fleet["h1"].engine.start(history.CONTAINER)
+    fleet.run(130)
+    assert (fail_over(fleet), on_owner(fleet)) == (True, "invoices")
+
+
+EXTERNAL = MODEL.replace(f'"name": "{VOLUME}"', f'"name": "{VOLUME}", "external": true')
+
+
+@pytest.mark.parametrize("is_down", [False, True], ids=["control: its owner runs", "its owner is down"])
+def test_a_move_does_not_take_the_external_volume_of_another_project(monkeypatch, is_down):
+    fleet = shop()
+    host = fleet["h1"]
+    fill(host, "blog")
+    other(host, "blog", f"{VOLUME}:/data")
+    declare(fleet, EXTERNAL)
+    if is_down:
+        host.engine.remove_running("blog")
+    declare(fleet, EXTERNAL + "\n")
+    assert not run(monkeypatch, host, "move", "shop", "h2")
+    fleet.run(70)
+    assert host.host_files.content.get(INVOICES) == "invoices"
+
+
+@pytest.mark.parametrize("is_bound", [False, True], ids=["control", "driver_opts o=bind"])
+def test_a_volume_that_is_a_folder_moves_or_refuses(monkeypatch, is_bound):
+    fleet, path = shop(), "/data/archive/invoices" if is_bound else INVOICES
+    fill(fleet["h1"], options={"type": "none", "o": "bind", "device": "/data/archive"} if is_bound else {}, path=path)
+    declare(fleet)
+    fleet.run(330)
+    assert warnings(fleet) or run(monkeypatch, fleet["h1"], "move", "shop", "h2") or on_owner(fleet, path) == "invoices"
