@@ -63,7 +63,8 @@ class Observer:
         """What is left of the Data of an application whose containers are gone."""
         holding, parts = self.holdings.of(name) or Holding('', '', {}), set(map(str, data))
         places = {part: place for part, place in holding.places.items() if part in parts}
-        gone = {str(each): '' for each in data if not self._local.exists(each)}
+        gone = {str(each): '' for each in data
+                if not (each.is_unmounted or self._local.exists(each))}
         found = self._found(holding.instance, replace(
             holding, places={part: place for part, place in places.items() if part not in gone}))
         return replace(found, folders={**found.folders, **gone})

@@ -55,6 +55,8 @@ class _Run:
 
     started_at: float | None = None
     ended_at: float | None = None
+    # When Docker has reported a stop that is not the fleet's.
+    stopped_at: float | None = None
     # Until then, a stop may be under way.
     stopping_until: float = 0.0
     is_signalled: bool = False
@@ -146,6 +148,7 @@ class Stops:
             # A stop overrules the start before it.
             run.is_unrecorded = run.is_unrecorded and event.action != 'stop'
             if event.action == 'stop' and is_managed:
+                run.stopped_at = now
                 wait_s = _RESTART_S if event.is_before_shutdown else SETTLED_S
                 self._stopping[event.name] = (event.id, now + wait_s)
 
@@ -164,7 +167,7 @@ class Stops:
                         self._seen[ident] = run.seen
                     if run.ended_at > began - SETTLED_S:
                         run.ended_at = None
-                run.is_signalled = run.is_meant = False
+                run.is_signalled, run.is_meant, run.stopped_at = False, False, None
 
     def update(self, running: Collection[str], present: Collection[str]) -> None:
         """Note which containers run, and forget those that are not present. Raises like ``save``.
@@ -224,7 +227,7 @@ class Stops:
         """Who stopped an inspected container that is down. :param project: all of its project."""
         ident = container['Id']
         run, fenced = self._runs.get(ident, _Run()), self._fenced().get(ident)
-        if self.is_stopping(name_of(container)):
+        if self.is_stopping(name_of(container)) or self.was_just_stopped(ident):
             return Stopper.PERSON
         if self.was_running(container):
             return Stopper.SHUTDOWN
@@ -300,6 +303,11 @@ class Stops:
         """Whether a container has just ended. Docker may list it as running for a moment."""
         since = self._clock.boottime() - SETTLED_S
         return (self.ended_at(ident) or since) > since
+
+    def was_just_stopped(self, ident: str) -> bool:
+        """Whether somebody has just stopped a container. The listing may not show that yet."""
+        at = self._runs.get(ident, _Run()).stopped_at
+        return at is not None and self._clock.boottime() < at + SETTLED_S
 
     def is_killed(self, ident: str) -> bool:
         """Whether "docker kill" has ended a container. Docker does not restart it then."""

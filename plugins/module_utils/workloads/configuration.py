@@ -65,8 +65,10 @@ class Configuration:
     :param host_files: workloads.host_files.HostFiles. :param engine: engine.interface.Engine.
     """
 
-    def __init__(self, host_files: Any, engine: Any, written: Written, clock: Clock) -> None:
-        self.code = Code(host_files, engine, written, clock)
+    def __init__(self, host_files: Any, engine: Any, written: Written, clock: Clock,
+                 of_profiles: Callable[[], list[str]] = list) -> None:
+        self.code = Code(host_files, engine,
+                         lambda: [*written.by_containers(), *of_profiles()], clock)
         self._files = host_files
         self._engine = engine
         self._written = written

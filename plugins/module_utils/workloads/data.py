@@ -6,7 +6,7 @@ and the log of each container. Pure.
 """
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ..engine.create_request import name_of
 from ..engine.labels import wanted_mode
@@ -67,6 +67,21 @@ class Data(FromDict):
 def data_in(request):
     """The Data that a stored creation request names."""
     return tuple(Data.from_dict(each) for each in request['data'])
+
+
+def written_paths(data, inner):
+    """The paths of the host to which containers write. :param data: all Data. :param inner: as in workloads.mounts.Mounts."""
+    return [path for each in data if each.kind != VOLUME and not each.read_only for path in inner.get(each.path, [each.path])]
+
+
+def written_in(request):
+    """The same for a stored creation request."""
+    return written_paths(data_in(request), request.get('inner', {}))
+
+
+def as_written(request, present):
+    """The Data of a former request. A read-only folder is none if containers write inside it now: the request may not say that they did."""
+    return tuple(replace(each, read_only=False) if each.path in present.get('inner', ()) and each.kind != VOLUME else each for each in data_in(request))
 
 
 def with_unmounted(request, other):

@@ -68,6 +68,10 @@ class Mounts:
     shared_volumes: tuple = ()
     # The paths among the data that no container mounts writable as a whole.
     only_read: tuple = ()
+    # {one of these: the mounts in it to which containers have written}.
+    inner: dict = field(default_factory=dict)
+    # The files that are mounted writable, and to which no container has written.
+    unwritten: frozenset = frozenset()
 
 
 def sort_mounts(containers, host_files, volume, may_be_data, recorded):
@@ -77,7 +81,7 @@ def sort_mounts(containers, host_files, volume, may_be_data, recorded):
     :param may_be_data: as workloads.tracking.written.Written.is_data. :param recorded: {path: network storage that belongs there}.
     """
     files, of_the_host, shared, data, reasons, bypassed = set(), {}, set(), {}, [], set()
-    wide, faults, gaps, shared_volumes, written = set(), [], [], set(), set()
+    wide, faults, gaps, shared_volumes, unwritten = set(), [], [], set(), set()
     is_agent = any(replica_count(labels_of(each).get(LABEL_REPLICAS, '')) == ALL for each in containers)
     for each in containers:
         for mount in each.get('Mounts') or ():
@@ -104,13 +108,13 @@ def sort_mounts(containers, host_files, volume, may_be_data, recorded):
                 is_gone = bool(reason) and not is_wide(path) and host_files.kind(path) == MISSING
                 (faults if is_gone else reasons).extend([reason] if reason else ())
                 wide.update([path] if reason and not is_gone else ())
-                written.update([host_files.locally_real(path)] if mount.get('RW') and not reason else ())
                 gaps.extend('bind mount %s contains the network storage at %s' % (path, point) for point in points if not reason)
                 if not reason and (points or host_files.size(path) > LIMIT or mount.get('RW') and may_be_data(each, mount)):
                     is_written = mount.get('RW') or path in data and not data[path].read_only
                     data[path] = Data(FILE if host_files.kind(path) == FILE else FOLDER, path, read_only=not is_written)
                 elif not reason:
                     files.add(path)
+                    unwritten.update([path] if mount.get('RW') and host_files.kind(path) == FILE else ())
     folders = {each.path for each in data.values() if each is not None and each.kind != VOLUME}
     small, project = local_project_files(containers, host_files, folders.union(path for path, storage in of_the_host.items() if storage))
     gaps.extend('bind mount %s leads out of %s by a link, which a copy would not follow' % (path, outer)
@@ -119,13 +123,15 @@ def sort_mounts(containers, host_files, volume, may_be_data, recorded):
     files = {found for path in files | set(small) for found in without(path, folders, host_files)}
     found = [each for each in data.values() if each is not None and not (each.kind != VOLUME and is_below(each.path, folders - {each.path}))]
     only_read = [each.path for each in found if each.read_only]
+    written = [path for path in sorted(folders) if not data[path].read_only]
+    inner = {outer: paths for outer in only_read
+             if (paths := [path for path in written if is_below(host_files.locally_real(path), (host_files.locally_real(outer),))])}
     # Otherwise a restore would leave the database in a read-only folder as it is, and a move would leave it usable behind.
-    found = [replace(each, read_only=False) if each.read_only and any(is_below(path, (host_files.locally_real(each.path),)) for path in written) else each
-             for each in found]
+    found = [replace(each, read_only=False) if each.kind != VOLUME and each.path in inner else each for each in found]
     return Mounts(tuple(sorted(files)), tuple(sorted(found, key=str)), of_the_host, tuple(sorted(shared)),
                   tuple(dict.fromkeys(reasons + faults + gaps)), tuple(Data(host_files.kind(each), each, read_only=True) for each in project),
                   tuple(sorted(bypassed)), tuple(sorted(wide)), tuple(dict.fromkeys(faults)), tuple(dict.fromkeys(gaps)), tuple(sorted(shared_volumes)),
-                  tuple(sorted(only_read)))
+                  tuple(sorted(only_read)), inner, frozenset(unwritten.difference(written)))
 
 
 def _is_bypassed(container, mount, host_files):

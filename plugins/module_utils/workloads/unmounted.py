@@ -28,7 +28,7 @@ Declared = Callable[[Sequence[Inspected]], Mapping[str, bool]]
 class Unmounted:
     """Methods raise FilesError, and as the engine does.
 
-    :param declared: returns {volume of a service in a profile: whether it must not start empty}.
+    :param declared: as deploy.supervision.compose_config.PolicyReader.profile_volumes.
     """
 
     def __init__(self, engine: Engine, files: HostFiles, declared: Declared) -> None:
@@ -38,12 +38,13 @@ class Unmounted:
         # {project: as ``declared`` returns it}
         self._record = Record(files, 'profile-volumes')
 
-    def ask_compose(self, containers: Sequence[Inspected]) -> None:
+    def ask_compose(self, containers: Sequence[Inspected], is_replica: bool = False) -> None:
         """Record the volumes of the profiles of a project. Without an answer, the record stays."""
         project = labels_of(containers[0]).get(LABEL_PROJECT, '')
         # ``reasons`` reports a volume that the record lacks.
         with suppress(FilesError):
-            found = self._declared(containers) if project else {}
+            # Replicas have no data.
+            found = self._declared(containers) if project and not is_replica else {}
             if found != self._known(project):
                 self._record.put(project, found)
 
@@ -57,6 +58,10 @@ class Unmounted:
         project = '' if is_one_off(labels) else labels.get(LABEL_PROJECT, '')
         return [name for name, is_data in sorted(self._known(project).items())
                 if is_data and self._has_data(name, project)]
+
+    def paths(self) -> list[str]:
+        """The paths of this host to which services in profiles may write."""
+        return [name for each in self._record.entries().values() for name in each if name[0] == '/']
 
     def reasons(self, containers: Sequence[Inspected]) -> Iterator[str]:
         """Why a move would leave data behind."""

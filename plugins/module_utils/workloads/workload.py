@@ -81,13 +81,18 @@ class Workload:
 
     def is_stopped_by_compose(self, container):
         """Whether Compose is replacing the service of one of its Summaries, or one with which that restarts."""
-        needed = (each.split(':') for each in container.labels.get(LABEL_DEPENDS_ON, '').split(','))
-        return not self._changing().isdisjoint((container.labels.get(LABEL_SERVICE), *(each[0] for each in needed if each[-1] == 'true')))
+        return not self._changing().isdisjoint((container.labels.get(LABEL_SERVICE), *restarts_with(container)))
 
     @property
     def networks(self):
         """Names of the networks of its containers."""
         return {name for each in self.containers for name in each.networks}
+
+
+def restarts_with(container):
+    """The services whose replacement makes Compose stop a container, by its Summary."""
+    needed = (each.split(':') for each in container.labels.get(LABEL_DEPENDS_ON, '').split(','))
+    return [each[0] for each in needed if each[-1] == 'true']
 
 
 def group(summaries, replicated=(), host=''):

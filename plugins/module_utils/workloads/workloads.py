@@ -90,7 +90,7 @@ class Workloads:
         # {(move, workload): the names of its images} of those that are being created. The lock is held while the names are decided.
         self._arriving, self._image_lock = Notes(), lock()
         self.data = LocalData(engine, host_files, clock, host, lock, profile_volumes)
-        self.files = Configuration(host_files, engine, self.data.written, clock)
+        self.files = Configuration(host_files, engine, self.data.written, clock, self.data.unmounted.paths)
         self.restarts = restarts.Restarts(host_files, declared_restarts, lock)
 
     # -- questions --------------------------------------------------------------------------------------------------
@@ -192,7 +192,7 @@ class Workloads:
                 *(each.volume for each in mounts.data if each.is_unmounted)}) if not ANONYMOUS.fullmatch(name)],
             'data': [each.to_dict() for each in mounts.data], 'shared': list(mounts.shared), 'host_paths': mounts.of_the_host, 'paths': list(mounts.files),
             **self.files.packed(mounts, containers, not is_replica(workload.name)),
-            **({'project': [each.to_dict() for each in mounts.project]} if mounts.project else {})}
+            **({'project': [each.to_dict() for each in mounts.project]} if mounts.project else {}), **({'inner': mounts.inner} if mounts.inner else {})}
 
     def container_requests(self, containers):
         """The creation requests of inspected containers, in the order of their start."""
@@ -216,6 +216,10 @@ class Workloads:
     def files_differ(self, request):
         """Whether the files of this host are not those of a request any more."""
         return self.files.differ(request)
+
+    def has_new_volume(self, request):
+        """Whether the volume of a service in a profile has got its first data since a request was made."""
+        return not {each['Name'] for each in request['volumes']}.issuperset(self.data.unmounted.data(request['containers'][0]['config'].get('Labels') or {}))
 
     def devices(self, containers):
         """The devices that another host must have for inspected containers."""

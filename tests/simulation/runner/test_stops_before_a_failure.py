@@ -3,7 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Stops and removals shortly before a host dies."""
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.deploy.supervision.failure import ComposeEnd
+from ansible_collections.ringfleet.core.plugins.module_utils.deploy.supervision.failure import (
+    ComposeEnd,
+)
 from simulator.fake_images import image_of
 from simulator.fixtures import ledger
 from simulator.fixtures.exclusive import power_off
@@ -126,3 +128,29 @@ def test_the_stop_of_another_service_counts_during_a_deployment(how):
         site.engine.stop(DB, 1)
     site.fleet.run(30)
     assert (DB in after_its_death(site.fleet, 1)) == (how == "nothing")
+
+
+@pytest.mark.parametrize("is_building", [False, True], ids=["control: Compose has ended", "Compose builds or pulls"])
+def test_a_stop_counts_during_a_long_deployment(is_building):
+    site = Shop()
+    for host in site.fleet.hosts.values():
+        for image in ("db:1", "web:1"):
+            host.engine.add_image(image_of(image))
+    site.begin()
+    site.end = None if is_building else ComposeEnd.SUCCEEDED
+    site.fleet.run(20)
+    site.engine.stop(DB, 1)
+    site.fleet.run(120)
+    power_off(site.host)
+    site.fleet.run(400)
+    assert DB not in [name for host in ("h2", "h3") for name, state in states(site.fleet[host]).items() if state == "running"]
+
+
+def test_nothing_starts_what_was_stopped_during_the_watch_of_plain_compose():
+    site = Shop()
+    site.up("web:2")
+    site.fleet.run(3)
+    for name in (WEB, DB):
+        site.engine.stop(name, 1)
+    site.fleet.run(120)
+    assert set(states(site.host).values()) == {"exited"}

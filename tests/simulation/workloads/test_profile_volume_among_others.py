@@ -7,10 +7,13 @@ import json
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cli.main import main
+from ansible_collections.ringfleet.core.plugins.module_utils.data.verdict import judge
+from ansible_collections.ringfleet.core.plugins.module_utils.workloads import data
 from simulator.fake_images import image_of
-from simulator.fixtures import history
+from simulator.fixtures import history, ledger
 from simulator.fixtures.command_line import connect
 from simulator.fixtures.exclusive import power_off
+from simulator.fixtures.project import states
 
 VOLUME, COMPOSE = "shop_archive", "com.docker.compose."
 INVOICES = f"/var/lib/docker/volumes/{VOLUME}/_data/invoices"
@@ -134,3 +137,65 @@ def test_a_volume_that_is_a_folder_moves_or_refuses(monkeypatch, is_bound):
     declare(fleet)
     fleet.run(330)
     assert warnings(fleet) or run(monkeypatch, fleet["h1"], "move", "shop", "h2") or on_owner(fleet, path) == "invoices"
+
+
+def new_shop(has_data=True, **settings):
+    fleet = history.new_fleet(standby_delay_s=10, settle_s=5, **settings)
+    history.fleet_with_history(None, fleet) if has_data else history.deploy(fleet["h1"], has_data=False)
+    declare(fleet)
+    return fleet
+
+
+@pytest.mark.parametrize("is_during", [False, True], ids=["control: just before the move", "during the move"])
+def test_a_first_run_is_not_left_behind_in_silence(is_during):
+    fleet = new_shop(data_grace_s=200)
+    if not is_during:
+        fill(fleet["h1"])
+    fleet["h2"].call("move.ask", name="shop", target="h2")
+    if is_during:
+        fleet.run_until(lambda: states(fleet["h2"]))
+        assert states(fleet["h1"]) == {history.CONTAINER: "running"}
+        fill(fleet["h1"])
+    fleet.run(400)
+    assert on_owner(fleet) == "invoices" or warnings(fleet)
+
+
+@pytest.mark.parametrize("is_pruned", [False, True], ids=["control", "docker volume prune -a"])
+def test_the_last_copy_of_the_volume_is_not_deleted_after_a_move(is_pruned):
+    fleet = new_shop(has_data=False, data_grace_s=200)
+    fill(fleet["h1"])
+    fleet.run(130)
+    ledger.move(fleet, "h2")
+    fleet.run(30)
+    if is_pruned:
+        fleet["h2"].host_files.delete(INVOICES)
+        fleet["h2"].engine.remove_volume(VOLUME)
+    fleet.run(500)
+    assert any(path.endswith("/invoices") for host in fleet.hosts.values() for path in host.host_files.content)
+
+
+def test_a_backup_right_after_the_first_run_has_the_volume(monkeypatch):
+    fleet = new_shop()
+    fill(fleet["h1"])
+    run(monkeypatch, fleet["h1"], "backup", "shop")
+    point = next(each["id"] for each in history.points(fleet) if each["why"] == "manual")
+    fleet["h1"].host_files.write(INVOICES, "ruined by risky work")
+    fleet.run(70)
+    history.restore(fleet, to=point)
+    assert on_owner(fleet) == "invoices"
+
+
+@pytest.mark.parametrize("is_filled_again", [False, True], ids=["and the containers are pruned", "and a tool runs again"])
+def test_the_other_data_stays_right_if_it_is_removed(is_filled_again):
+    fleet = new_shop()
+    host = fleet["h1"]
+    fill(host)
+    fleet.run(130)
+    host.host_files.delete(f"/var/lib/docker/volumes/{VOLUME}")
+    host.engine.remove_volume(VOLUME)
+    book, instance = host.watcher.ledger, fleet.row("shop").instance
+    if is_filled_again:
+        fill(host)
+        assert book.check("shop", instance, host.watcher.workloads.inspect(instance)).is_right
+    else:
+        assert judge(book.observer.remains("shop", [data.Data(data.VOLUME, "", volume=VOLUME)]), None).may_start

@@ -189,10 +189,10 @@ def _runs_well(containers: list[dict[str, Any]]) -> bool:
 
 
 def _parts_of(known: dict[str, Any]) -> list[str]:
-    """The parts in an entry of Aside.listed. Entries of older versions name only their volumes."""
+    """The parts in an entry of Aside.listed. Its seal lacks the volumes without a container."""
     names = (each['Name'] for each in known['volumes'].values())
-    return list(known['sealed'].get('parts') or (
-        'volume ' + name for name in names if not ANONYMOUS.fullmatch(name)))
+    return sorted({*(known['sealed'].get('parts') or ()),
+                   *('volume ' + name for name in names if not ANONYMOUS.fullmatch(name))})
 
 
 def delete_at(settings: Any, known: dict[str, Any]) -> int:

@@ -66,14 +66,18 @@ class PolicyReader:
         return {name: in_compose(each) for name, each in services.items()}
 
     def profile_volumes(self, containers: Sequence[Inspected]) -> dict[str, bool]:
-        """{volume that only services in profiles mount: whether it must not start empty}.
+        """{volume that only services in profiles mount: whether it must not start empty}, and
+        {path of the host to which such a service may write: False}.
 
         :raises FilesError: they cannot be read.
         """
         if not all(may_exist(path, self._files) for path in compose_files(containers)):
             raise FilesError('A Compose file is missing')
         model = self._model(labels_of(containers[0])[LABEL_PROJECT], containers, 'profiles')
-        found = {}
+        tools = [each for each in (model.get('services') or {}).values() if each.get('profiles')]
+        found = {mount['source']: False for each in tools for mount in each.get('volumes') or ()
+                 if _source_of(mount).startswith('/') and isinstance(mount, dict)
+                 if not mount.get('read_only')}
         for key, volume in (model.get('volumes') or {}).items():
             users = [each for each in model['services'].values()
                      if key in map(_source_of, each.get('volumes') or ())]

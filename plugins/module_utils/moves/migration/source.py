@@ -235,7 +235,7 @@ class Source:
         if waits:
             # The next pass stops the workload, and copies again.
             return waits
-        if self._workloads.files_differ(request):
+        if self._workloads.files_differ(request) or self._workloads.has_new_volume(request):
             # The target has the files as they were when the move was planned.
             return self._abort(plan, row, move, copy, 'files of the project changed during the move') or ''
         self._check_ring(plan)

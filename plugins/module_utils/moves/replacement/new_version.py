@@ -10,7 +10,7 @@ from __future__ import annotations
 from ...cluster.spec_store import Spec, keep, new_spec
 from ...errors import MoveRefused
 from ...store.interface import Store
-from ...workloads.data import VOLUME, data_in
+from ...workloads.data import VOLUME, data_in, written_in
 from ...workloads.workload import Workload
 from ...workloads.workloads import Workloads
 from ..migration.planner import pinned
@@ -27,7 +27,7 @@ def store_version(workloads: Workloads, store: Store, key: bytes, workload: Work
     :raises MoveRefused: the new version cannot be created without its present containers.
     """
     written = [each for each in data_in(old.request) if each.kind != VOLUME and not each.read_only]
-    workloads.data.written.record([each.path for each in written])
+    workloads.data.written.record(written_in(old.request))
     containers = workloads.inspect(workload.id)
     reasons = pinned(workloads, workload, containers)
     if reasons:

@@ -30,6 +30,7 @@ from ...moves.migration.state_machine import took_effect
 from ...names import LABEL_MANAGED, LABEL_MOVE, LABEL_PROJECT, UP, container_of, has_leftover_name, is_replica, selects, workload_of
 from ...rpc.operation_record import DEPLOYMENT
 from ...workloads.idle import untouched_by
+from ...workloads.workload import restarts_with
 from ..decision import is_wanted
 from . import adoption
 from .adoption import DesiredState
@@ -470,16 +471,17 @@ class Reconciler:
             if not self.time.take():
                 break
             workload, container = there.get(name, (None, None))
-            if container is not None and container.id == ident and self._may_start_again(workload, ident, rows.get(workload.name, WorkloadRow(''))):
+            if container is not None and container.id == ident and self._may_start_again(workload, container, rows.get(workload.name, WorkloadRow(''))):
                 continue
             if container is None or container.id != ident or container.state in UP or self._desired_state.write(
                     rows, workload, (name,), self._dependents(), (name,) if ident in self._abandoned else rows.get(workload.name, WorkloadRow('')).failed):
                 self._stops.recorded(name)
 
-    def _may_start_again(self, workload, ident, row):
-        """Whether Compose may still be at work on a stopped container. It stops the services that depend on one before it replaces that."""
-        is_at_work = row.change or any(self._stops.is_being_stopped(each.id) for each in workload.containers)
-        return workload.is_changing or self._is_replaced(workload.name) or bool(is_at_work) and self._stops.is_listed_late(ident)
+    def _may_start_again(self, workload, container, row):
+        """Whether it is too early to record a stop. Compose stops a container before it replaces that, and first the services that restart with it."""
+        is_at_work = self._is_replaced(workload.name) or any(self._stops.is_being_stopped(each.id) for each in workload.containers)
+        is_early = (is_at_work or row.change or container.state in UP) and self._stops.was_just_stopped(container.id)
+        return bool(workload.is_changing or is_early or is_at_work and restarts_with(container))
 
     def _confirm_removals(self, rows, names):
         for name, removal in self._pending_removals.removals():

@@ -209,8 +209,7 @@ class Inspector:
         try:
             containers = self._workloads.inspect(workload.id)
             self._workloads.restarts.ask_compose(containers, again=True)
-            if not is_replica(workload.name):
-                self._workloads.data.unmounted.ask_compose(containers)
+            self._workloads.data.unmounted.ask_compose(containers, is_replica(workload.name))
             volumes = self._workloads.data.unmounted.data(workload.labels)
             profile = self.surroundings.profile(workload, containers)
             hazard = self._hazard(workload, containers)

@@ -18,9 +18,10 @@ from ...data.history.restic import IMAGE_FILE
 from ...data.standby.received import name_of
 from ...data.version import mounted_by
 from ...errors import HistoryError
+from ...lib.files.folders import parents
 from ...operations.steps import Steps
 from ...workloads.code import CODE, SPARED, Code, Request, stored_in
-from ...workloads.data import VOLUME, data_in
+from ...workloads.data import VOLUME, as_written, data_in
 from ...workloads.file_versions import is_below
 from ...workloads.host_files import FILE, FOLDER, HostFiles
 from .former_files import FilePlan, is_inside
@@ -45,7 +46,8 @@ class FormerCode:
         :raises HistoryError: the version would get the code of another one.
         """
         request, now, files = spec.request, present.request if present else {}, self._files
-        for data in (each for each in data_in(request) if each.path in request.get(CODE, ())):
+        for data in (each for each in as_written(request, now)
+                     if each.path in request.get(CODE, ())):
             path, part = data.path, posixpath.join(folder, name_of(data))
             spared = self._code.spared_now(path, request, now)
             if is_below(path, spared) or not (is_rollback or path in stored_in(request)):
@@ -109,6 +111,9 @@ class FormerCode:
         returning = set(map(posixpath.dirname, changed & missing))
         changed.update(name for name in missing
                        if with_keys or posixpath.dirname(name) in returning)
+        ways = parents([each for each in spared if self._files.exists(each)])
+        if way := min(ways.intersection(path + name for name in changed - missing), default=''):
+            raise HistoryError('%s has data, and was no folder in that version' % way, _REMEDY)
         return sorted(changed), [name for name in names(present, path, spared, with_folders=False)
                                  if not self._files.exists(former + name)]
 

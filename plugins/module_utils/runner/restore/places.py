@@ -22,8 +22,8 @@ from ...engine.interface import Engine, Inspected
 from ...errors import FilesError, HistoryError
 from ...lib.files.folders import parents
 from ...names import LABEL_MOVE, UP, is_one_off
-from ...workloads.code import CODE
-from ...workloads.data import LAYER, VOLUME, Data, data_in, project_in
+from ...workloads.code import CODE, SPARED
+from ...workloads.data import LAYER, VOLUME, Data, as_written, data_in, project_in, written_in
 from ...workloads.file_versions import hidden, is_below
 from ...workloads.host_files import FILE, FOLDER, MISSING, HostFiles
 from ...workloads.local_data import LocalData, volume_names
@@ -50,8 +50,12 @@ class Places:
 
         :param folder: has the point. :raises HistoryError: the application would lack data.
         """
-        files, suffix, sources, untouched = self._files, entry.id[:12], {}, []
-        for each in data_in(spec.request):
+        files, suffix, sources = self._files, entry.id[:12], {}
+        now = present.request if present else {}
+        # Nobody has seen a container write there, so it may be code.
+        untouched = [each for each in now.get(SPARED, ()) if is_below(each, plan.code)
+                     if not is_below(each, written_in(now)) and files.children(each)]
+        for each in as_written(spec.request, now):
             path = posixpath.join(folder, name_of(each))
             if each.read_only and each.path in plan.code:
                 continue

@@ -83,8 +83,9 @@ class Present:
         name, containers = workload.name, self._workloads.inspect(workload.id)
         last = kept_if_any(self._store, self._key, name,
                            self._recorder.last_inspected(name, containers))
-        if last is None or self._workloads.files_differ(last.request) or (
-                self._workloads.files.code.changed(last.request)):
+        workloads = self._workloads
+        if last is None or workloads.files_differ(last.request) or workloads.has_new_volume(
+                last.request) or workloads.files.code.changed(last.request):
             self._inspect(workload)
         verdict = self._ledger.check(name, workload.id, containers)
         if not verdict.is_right and verdict.kind is not Kind.UNKNOWN:

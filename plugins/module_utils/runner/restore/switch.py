@@ -48,7 +48,7 @@ from ...operations.runner import OperationRunner
 from ...operations.steps import Ending, Progress, Steps, Wait
 from ...rpc.operation_record import FAILED
 from ...store.interface import Store
-from ...workloads.data import LAYER, VOLUME, Data, data_in, layer_of
+from ...workloads.data import LAYER, Data, data_in, layer_of, written_in
 from ...workloads.host_files import FILE, FOLDER, HostFiles
 from ...workloads.host_names import present_host_names
 from ...workloads.workloads import NO_RESTART, Workloads, stop_timeout_s
@@ -321,8 +321,7 @@ class Switch:
         for path in entry.vacated:
             # Compose may name an anonymous volume in a request, and Docker needs its folder then.
             self._files.create_empty(path, FOLDER)
-        local.written.record([each.path for each in data_in(spec.request)
-                              if each.kind != VOLUME and not each.read_only])
+        local.written.record(written_in(spec.request))
         if self._row(entry.name).instance != entry.instance:
             # This host has failed meanwhile, and another one runs the former data.
             return

@@ -23,7 +23,7 @@ from ...model import HostRow
 from ...names import application_of, check_workload_name
 from ...rpc.registry import method
 from ...settings import Settings
-from ...workloads.data import VOLUME
+from ...workloads.data import written_paths
 from ...workloads.file_versions import is_below, is_rewritten, is_settings
 from ...workloads.host_files import FOLDER, LARGE, LIMIT, HostFiles
 from ...workloads.local_data import overlap
@@ -300,7 +300,9 @@ class ProjectFiles:
         """Paths of this host with data of a project, or with placeholders for it."""
         workloads = self._workloads
         found = set(workloads.data.written.by_containers())
-        found.update(workloads.data.placeholders.known().get(name, {}).get('paths', ()))
+        left = workloads.data.placeholders.known().get(name, {}).get('paths', ())
+        # Git replaces the placeholder of a folder with code.
+        found.update(filter(workloads.data.placeholders.is_file, left))
         for workload in workloads.list():
             if application_of(workload.name) == name:
                 found.update(self._mounted_data(workload.id))
@@ -314,7 +316,7 @@ class ProjectFiles:
         except NoSuchContainer:
             # A person removed it just now.
             return ()
-        local = [each.path for each in mounts.data if each.kind != VOLUME and not each.read_only]
+        local: list[str] = written_paths(mounts.data, mounts.inner)
         return local + [mount['Source'] for each in containers for mount in each.get('Mounts') or ()
                         if mount.get('RW') and mounts.of_the_host.get(mount.get('Source'))]
 

@@ -2,56 +2,35 @@
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Large mounted code has data, keys and tools in and around it. A rollback takes back only the code, and a restore the data too."""
-import io
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.cli.main import main
-from ansible_collections.ringfleet.core.plugins.module_utils.deploy.supervision.failure import ComposeEnd
+from ansible_collections.ringfleet.core.plugins.module_utils.deploy.supervision.failure import (
+    ComposeEnd,
+)
 from simulator.fake_guard import exit_process
 from simulator.fake_images import image_of
-from simulator.fixtures.command_line import connect
 from simulator.fixtures.exclusive import power_off
-from simulator.fixtures.history import CONTAINER, backup, deploy, fleet_with_history, new_fleet, points, running
+from simulator.fixtures.history import CONTAINER, backup, points, running
+from simulator.fixtures.mounted_code import (
+    APP,
+    BINDS,
+    CODE,
+    HOME,
+    LARGE,
+    LIBRARY,
+    SMALL,
+    deploy_bad,
+    pull,
+    run,
+    shop,
+    text,
+)
 from simulator.fixtures.supervision import ALLOWED, WEB, Shop
 
-HOME, APP = "/srv/shop", "/srv/shop/app"
-CODE, LIBRARY, BINDS = f"{APP}/index.php", f"{APP}/vendor/library.php", ["shop_db:/var/lib/db", f"{APP}:/app:ro"]
-SMALL, LARGE = 1 << 10, 5 << 20
 SIZES = pytest.mark.parametrize("size", [SMALL, LARGE], ids=["control: 1 KiB of code", "5 MiB of code"])
 MANUAL = {"ringfleet.standby.failover": "manual", "ringfleet.exclusive": "true"}
 STORAGE, UPLOAD = f"{APP}/storage:/app/storage", f"{APP}/storage/upload"
 pytestmark = pytest.mark.extended
-
-
-def shop(size=LARGE, binds=BINDS, files=None, before=lambda host: None, labels=None):
-    fleet = new_fleet(prefetch_s=60, settle_s=5, standby_delay_s=10)
-    pull(fleet["h1"], {CODE: "good code", LIBRARY: "x" * size, **(files or {})})
-    before(fleet["h1"])
-    fleet_with_history(labels, fleet, Binds=binds)
-    fleet.run(70)
-    return fleet
-
-
-def pull(host, files):
-    for path, text in files.items():
-        host.host_files.edit(path, text)
-
-
-def deploy_bad(fleet, binds=BINDS, labels=None):
-    pull(fleet["h1"], {CODE: "bad code"})
-    deploy(fleet["h1"], "db:2", labels, Binds=binds)
-    fleet.run(130)
-
-
-def run(monkeypatch, host, *words):
-    out = io.StringIO()
-    connect(monkeypatch, host)
-    status = main([words[0], "shop", "--yes", *words[1:]], out, out)
-    return status, out.getvalue()
-
-
-def text(host, path):
-    return host.host_files.content.get(path, "missing")[:20]
 
 
 @pytest.mark.parametrize("source", [f"{HOME}/data", "shop_files"], ids=["control: bind mount", "volume with driver_opts o=bind"])

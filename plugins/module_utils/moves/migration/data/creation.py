@@ -14,7 +14,7 @@ from ....data.standby.received import is_copied
 from ....engine.images import ImageIdentity
 from ....model import MovePlan, MoveRow, WorkloadRow
 from ....store.recent_rows import RecentRows
-from ....workloads.data import VOLUME, data_in
+from ....workloads.data import data_in, written_in
 from ....workloads.workloads import Workloads
 from ..context import Requests
 from ..state_machine import CREATED, committed
@@ -71,8 +71,7 @@ class Creation:
             copy = copies_of(self._store, plan.name).hosts.get(self._host, copy)
             replay = self._failover_data.fill(plan, request, instance, copy)
         if data := data_in(request):
-            local.written.record([each.path for each in data
-                                  if each.kind != VOLUME and not each.read_only])
+            local.written.record(written_in(request))
             places = self._ledger.observer.places(data, workloads.inspect(instance))
             self._ledger.arrive(plan.name, self._arrived(plan, instance, places, copy, replay))
         # From here on, the recorded places show a disk that is mounted.

@@ -1,0 +1,163 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Large mounted code with writable mounts inside: on other hosts, and after an update of the fleet."""
+import json
+
+import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.deploy.supervision.failure import (
+    ComposeEnd,
+)
+from ansible_collections.ringfleet.core.plugins.module_utils.workloads import code, mounts
+from simulator.fake_guard import exit_process
+from simulator.fake_images import image_of
+from simulator.fixtures import ledger
+from simulator.fixtures.exclusive import power_off
+from simulator.fixtures.history import COMPOSE, CONTAINER, backup, deploy, restore, running
+from simulator.fixtures.mounted_code import (
+    APP,
+    BINDS,
+    CODE,
+    HOME,
+    LARGE,
+    LIBRARY,
+    SMALL,
+    deploy_bad,
+    pull,
+    run,
+    shop,
+    text,
+)
+from simulator.fixtures.supervision import WEB, Shop
+
+pytestmark = pytest.mark.extended
+SIZES = pytest.mark.parametrize("size", [SMALL, LARGE], ids=["control: 1 KiB", "5 MiB"])
+MOUNT = {"Type": "bind", "Source": APP, "Target": "/app", "ReadOnly": True}
+
+
+def send(fleet, used):
+    """What "ringfleet compose up -d" does on h2 before it runs Compose."""
+    fleet["h2"].call("compose.send", name="shop", host="h1", folder=HOME, named=[COMPOSE], used=used)
+
+
+@SIZES
+def test_a_rollback_takes_back_a_configuration_file_that_is_mounted_without_ro(monkeypatch, size):
+    settings = f"{APP}/nginx.conf"
+    binds = [*BINDS, f"{settings}:/etc/nginx/nginx.conf"]
+    fleet = shop(size, binds, {settings: "deny all"})
+    deploy_bad(fleet, binds, files={settings: "allow all"})
+    assert (run(monkeypatch, fleet["h1"], "rollback")[0], text(fleet["h1"], CODE), text(fleet["h1"], settings)) == (0, "good code", "deny all")
+
+
+@pytest.mark.parametrize("is_read_only", [True, False], ids=["control: with ro", "without ro"])
+def test_such_a_file_does_not_end_the_automatic_rollback(is_read_only):
+    site, settings = Shop(), f"{APP}/nginx.conf"
+    site.mounts = [MOUNT, {"Type": "bind", "Source": settings, "Target": "/etc/nginx/nginx.conf", "ReadOnly": is_read_only}]
+    pull(site.host, {CODE: "good code", LIBRARY: "x" * LARGE, settings: "deny all"})
+    site.fleet.run(1)
+    site.deploy("web:2", ComposeEnd.SUCCEEDED)
+    site.fleet.run(70)
+    site.deploy("broken:3", ComposeEnd.SUCCEEDED)
+    assert site.engine.inspect(WEB)["Config"]["Image"] == "web:2"
+
+
+@SIZES
+def test_a_deployment_from_another_host_sends_code_that_has_uploads_inside(size):
+    library = {f"{APP}/vendor/{number}.php": "x" * (size // 2) for number in range(2)}
+    fleet = shop(0, [*BINDS, f"{APP}/storage:/app/storage"], {**library, f"{APP}/storage/upload": "first"})
+    fleet["h1"].host_files.write(f"{APP}/storage/upload", "second")
+    pull(fleet["h2"], {COMPOSE: "image: db:1", CODE: "good code", **library})
+    send(fleet, [APP, f"{APP}/storage"])
+    pull(fleet["h2"], {CODE: "security fix"})
+    send(fleet, [APP, f"{APP}/storage"])
+    assert text(fleet["h1"], CODE) == "security fix"
+
+
+@pytest.mark.parametrize("is_shared", [True, False], ids=["control: a service that runs mounts it too", "only run --rm mounts it"])
+def test_a_rollback_leaves_what_a_service_in_a_profile_has_written(monkeypatch, is_shared):
+    """".:/app:ro", and "docker compose run export" with "./invoices:/invoices"."""
+    binds, book = ["shop_db:/var/lib/db", f"{HOME}:/app:ro"], f"{HOME}/invoices/book.csv"
+    binds += [f"{HOME}/invoices:/invoices"] * is_shared
+    fleet = shop(binds=binds, files={book: "invoice 1"})
+    host = fleet["h1"]
+    pull(host, {CODE: "bad code"})
+    deploy(host, "db:2", Binds=binds)
+    host.host_files.edit(COMPOSE, json.dumps({"services": {"db": {}, "export": {"profiles": ["tools"], "volumes": [{"source": f"{HOME}/invoices"}]}}}))
+    fleet.run(130)
+    host.engine.add_image(image_of("tool:1"))
+    labels = {"com.docker.compose." + key: value for key, value in {"project": "shop", "service": "export", "oneoff": "True"}.items()}
+    ident = host.engine.run("shop-export-run-1a2b3c", "tool:1", labels, Binds=[f"{HOME}/invoices:/invoices"])
+    fleet.run(20)
+    host.host_files.write(book, "invoices 1 and 2")
+    fleet.run(20)
+    exit_process(host.engine, ident)
+    host.engine.remove(ident)
+    fleet.run(5)
+    assert (run(monkeypatch, host, "rollback")[0], text(host, CODE), text(host, book)) == (0, "good code", "invoices 1 and 2")
+
+
+def test_a_folder_to_which_nobody_has_written_is_named():
+    binds = [*BINDS, f"{APP}/conf.d:/etc/nginx/conf.d"]
+    fleet = shop(binds=binds, files={f"{APP}/conf.d/site.conf": "deny all"})
+    deploy_bad(fleet, binds)
+    assert f"{APP}/conf.d" in str(restore(fleet, rollback=True))
+
+
+def update_the_fleet(fleet, patch):
+    patch.undo()
+    for host in fleet.hosts.values():
+        host.boot()
+    fleet.run(200)
+
+
+def as_before(patch):
+    """Requests as in release 2.0: no digests of code, and a read-only folder is one whatever it contains."""
+    patch.setattr(code.Code, "for_request", lambda *_all: {})
+    patch.setattr(mounts, "replace", lambda data, **_changes: data)
+    patch.setattr(mounts, "Mounts", lambda *fields, real=mounts.Mounts: real(*fields[:-2]))
+
+
+@SIZES
+def test_a_rollback_after_an_update_of_the_fleet_undoes_the_last_deployment(monkeypatch, size):
+    as_before(patch := pytest.MonkeyPatch())
+    try:
+        fleet = shop(size)
+        deploy(fleet["h1"], "db:2", Binds=BINDS)
+        fleet.run(130)
+    finally:
+        patch.undo()
+    update_the_fleet(fleet, patch)
+    assert (run(monkeypatch, fleet["h1"], "rollback")[0], running(fleet["h1"])[CONTAINER]) == (0, "db:1")
+
+
+@pytest.mark.parametrize("is_old", [False, True], ids=["control: a new point", "a point from before the update"])
+def test_a_restore_takes_back_the_database_in_the_mounted_project_folder(monkeypatch, is_old):
+    rows, patch = f"{HOME}/data/rows", pytest.MonkeyPatch()
+    if is_old:
+        as_before(patch)
+    try:
+        fleet = shop(binds=["shop_db:/var/lib/db", f"{HOME}:/app:ro", f"{HOME}/data:/data"], files={rows: "no orders"})
+        fleet["h1"].host_files.write(rows, "all orders")
+        fleet.run(70)
+        point = backup(fleet)["id"]
+    finally:
+        patch.undo()
+    update_the_fleet(fleet, patch)
+    fleet["h1"].host_files.write(rows, "table dropped")
+    assert (run(monkeypatch, fleet["h1"], "restore", "--to", point)[0], text(fleet["h1"], rows)) == (0, "all orders")
+
+
+@pytest.mark.parametrize("how", ["move", "failover"])
+def test_a_deployment_on_the_next_host_is_taken_back(monkeypatch, how):
+    binds, upload = [*BINDS, f"{APP}/storage:/app/storage"], f"{APP}/storage/upload"
+    fleet = shop(binds=binds, files={upload: "first"})
+    if how == "move":
+        ledger.move(fleet, "h2")
+    else:
+        power_off(fleet["h1"])
+        fleet.run_until(lambda: fleet.row("shop").owner != "h1" and not fleet.open_moves(), 900)
+    fleet.run(70)
+    host = fleet[fleet.row("shop").owner]
+    deploy_bad(fleet, binds)
+    host.host_files.write(upload, "second")
+    assert (run(monkeypatch, host, "rollback")[0], text(host, CODE), text(host, upload)) == (0, "good code", "second")
