@@ -179,7 +179,7 @@ def _changed(holding: Holding | None, used: Mapping[str, Place]) -> tuple[str, .
     if added and any(holding.places[part].is_used for part in set(holding.lasting) - used.keys()):
         return tuple(added)
     return tuple(sorted(part for part, place in used.items()
-                        if place.is_used and _differs(holding.places.get(part), place.folder)))
+                        if _differs(holding.places.get(part), place.folder)))
 
 
 def _compare(found: Found, holding: Holding | None, known: Known) -> Verdict:

@@ -23,8 +23,9 @@ from ..lib.files.tree import Entry
 from ..names import NOT_DATA, is_one_off
 from .data import VOLUME, data_in
 from .file_versions import KEY_BEGIN, KEYS, STAY_DELETED, is_below
-from .host_files import FILE, HostFiles
-from .mounts import Mounts, is_wide, mount_sources, real_path, working_dir, writable
+from .host_files import HostFiles
+from .mounts import Mounts, is_wide, real_path, working_dir, writable
+from .tracking.written import Written
 
 # Keys of a request: {path: its digest}, and the paths in them to which containers write.
 CODE, SPARED = 'code', 'spared'
@@ -41,11 +42,15 @@ Digest = dict[str, str]
 class Code:
     """Methods raise FilesError, and as the engine does.
 
-    :param written: returns the paths of this host that are written to, mounted now or not.
+    All that a service may write is spared, also before it does: its first write would otherwise
+    make a version.
+
+    :param of_profiles: returns the paths to which services without a container may write.
     """
 
-    def __init__(self, files: HostFiles, engine: Engine, written: Callable[[], Collection[str]],
-                 clock: Clock) -> None:
+    def __init__(self, files: HostFiles, engine: Engine, written: Written, clock: Clock,
+                 of_profiles: Callable[[], list[str]] = list) -> None:
+        self._of_profiles = of_profiles
         self._files = files
         self._engine = engine
         self._written = written
@@ -58,15 +63,11 @@ class Code:
         paths = [each for each in mounts.only_read
                  if is_below(each, (folder,)) and not is_wide(folder)]
         # A one-off container, such as that of a package manager, comes and goes.
-        spared = self._spared(paths, folder, mounts.unwritten, False) if paths else []
+        spared = self._spared(paths, folder, with_one_offs=False) if paths else []
         return {SPARED: spared, CODE: {path: self.digest(path, spared) for path in paths
                                        if not is_below(path, spared)}}
 
-    def _spared(self, paths: Collection[str], folder: str, unwritten: Collection[str],
-                with_one_offs: bool) -> list[str]:
-        """:param unwritten: files that only lack ":ro". An empty folder for uploads is spared from
-        the start: its first file would make a new version.
-        """
+    def _spared(self, paths: Collection[str], folder: str, with_one_offs: bool) -> list[str]:
         real_folder, listed = self._files.locally_real(folder), self._engine.containers()
 
         def located(source: str) -> str:
@@ -77,10 +78,12 @@ class Code:
             others = [each for each in listed if is_one_off(each.labels) == are_one_offs]
             return set(writable(self._engine, others, paths, folder, located))
 
-        inner = {*self._written(), *self._files.storage_below(folder),
+        inner = {*self._written.by_containers(), *self._files.storage_below(folder),
                  *(of(True) if with_one_offs else ())}
-        return sorted(of(False).difference(map(located, unwritten)).union(
-            each for each in inner.difference(paths) if is_below(each, paths)))
+        tools = {each for each in self._of_profiles() if each.startswith(folder + '/')
+                 if is_below(each, paths) or any(is_below(path, (each,)) for path in paths)}
+        return sorted(of(False).union(tools, (each for each in inner.difference(paths)
+                                              if is_below(each, paths))))
 
     def digest(self, path: str, spared: Collection[str], rest_s: float = 0.0) -> Digest:
         """That of the code in a path. :param rest_s: it is not read more often."""
@@ -143,12 +146,8 @@ class Code:
         folder = working_dir([{'Config': each['config']} for each in request['containers']])
         data = {each.path for each in (data_in(present) if present else ())
                 if each.kind != VOLUME and not each.read_only}
-        # If one of these has been written to, it is among the SPARED.
-        former = [each for each in mount_sources([one['config'] for one in request['containers']])
-                  if is_below(each, (path,)) and each != path and self._files.kind(each) == FILE]
         return {*request.get(SPARED, ()), *present.get(SPARED, ()),
-                *data.difference(present.get(CODE, ())),
-                *self._spared([path], folder, former if present else (), True)}
+                *data.difference(present.get(CODE, ())), *self._spared([path], folder, True)}
 
     def packed(self, path: str, request: Request) -> Iterator[bytes]:
         """The code in a path as a tar file. Raises at its end unless that is the request's."""

@@ -67,8 +67,7 @@ class Configuration:
 
     def __init__(self, host_files: Any, engine: Any, written: Written, clock: Clock,
                  of_profiles: Callable[[], list[str]] = list) -> None:
-        self.code = Code(host_files, engine,
-                         lambda: [*written.by_containers(), *of_profiles()], clock)
+        self.code = Code(host_files, engine, written, clock, of_profiles)
         self._files = host_files
         self._engine = engine
         self._written = written

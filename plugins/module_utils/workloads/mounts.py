@@ -70,8 +70,6 @@ class Mounts:
     only_read: tuple = ()
     # {one of these: the mounts in it to which containers have written}.
     inner: dict = field(default_factory=dict)
-    # The files that are mounted writable, and to which no container has written.
-    unwritten: frozenset = frozenset()
 
 
 def sort_mounts(containers, host_files, volume, may_be_data, recorded):
@@ -81,7 +79,7 @@ def sort_mounts(containers, host_files, volume, may_be_data, recorded):
     :param may_be_data: as workloads.tracking.written.Written.is_data. :param recorded: {path: network storage that belongs there}.
     """
     files, of_the_host, shared, data, reasons, bypassed = set(), {}, set(), {}, [], set()
-    wide, faults, gaps, shared_volumes, unwritten = set(), [], [], set(), set()
+    wide, faults, gaps, shared_volumes = set(), [], [], set()
     is_agent = any(replica_count(labels_of(each).get(LABEL_REPLICAS, '')) == ALL for each in containers)
     for each in containers:
         for mount in each.get('Mounts') or ():
@@ -114,7 +112,6 @@ def sort_mounts(containers, host_files, volume, may_be_data, recorded):
                     data[path] = Data(FILE if host_files.kind(path) == FILE else FOLDER, path, read_only=not is_written)
                 elif not reason:
                     files.add(path)
-                    unwritten.update([path] if mount.get('RW') and host_files.kind(path) == FILE else ())
     folders = {each.path for each in data.values() if each is not None and each.kind != VOLUME}
     small, project = local_project_files(containers, host_files, folders.union(path for path, storage in of_the_host.items() if storage))
     gaps.extend('bind mount %s leads out of %s by a link, which a copy would not follow' % (path, outer)
@@ -131,7 +128,7 @@ def sort_mounts(containers, host_files, volume, may_be_data, recorded):
     return Mounts(tuple(sorted(files)), tuple(sorted(found, key=str)), of_the_host, tuple(sorted(shared)),
                   tuple(dict.fromkeys(reasons + faults + gaps)), tuple(Data(host_files.kind(each), each, read_only=True) for each in project),
                   tuple(sorted(bypassed)), tuple(sorted(wide)), tuple(dict.fromkeys(faults)), tuple(dict.fromkeys(gaps)), tuple(sorted(shared_volumes)),
-                  tuple(sorted(only_read)), inner, frozenset(unwritten.difference(written)))
+                  tuple(sorted(only_read)), inner)
 
 
 def _is_bypassed(container, mount, host_files):

@@ -68,7 +68,7 @@ class Unmounted:
         project = labels_of(containers[0]).get(LABEL_PROJECT)
         mounted = {mount.get('Name') for each in containers for mount in each.get('Mounts') or ()}
         known, carried = self._known(project or ''), self.data(labels_of(containers[0]))
-        for name in self._engine.volume_names(LABEL_PROJECT, project) if project else ():
+        for name in self.names(project) if project else ():
             if name in mounted or ANONYMOUS.fullmatch(name) or name in carried or not known.get(
                     name, True):
                 continue
@@ -76,11 +76,19 @@ class Unmounted:
             declared = [parse(each.encode())
                         for each in self._files.texts(compose_files(containers)).values()]
             # What a former version has left is no part of this one.
-            is_declared = not declared or any(
+            is_declared = name in known or not declared or any(
                 _may_name(each, volume['Labels'].get(_LABEL_VOLUME, name)) for each in declared)
             if is_declared and not is_placeholder(volume) and self._files.children(
                     real_path(self._folder(name), self._files, self._engine)):
                 yield _REASON % name
+
+    def names(self, project: str) -> list[str]:
+        """The volumes of a project, and those of its profiles that a person has created."""
+        found = set(self._engine.volume_names(LABEL_PROJECT, project))
+        for name in (name for name, is_data in self._known(project).items() if is_data):
+            with suppress(NoSuchVolume):
+                found.update(() if LABEL_PROJECT in self._engine.volume(name)['Labels'] else [name])
+        return sorted(found)
 
     def _known(self, project: str) -> dict[str, bool]:
         return dict(self._record.entries().get(project, {}))

@@ -81,7 +81,7 @@ class Workload:
 
     def is_stopped_by_compose(self, container):
         """Whether Compose is replacing the service of one of its Summaries, or one with which that restarts."""
-        return not self._changing().isdisjoint((container.labels.get(LABEL_SERVICE), *restarts_with(container)))
+        return not self._changing().isdisjoint((container.labels.get(LABEL_SERVICE), *restarts_with(container.labels)))
 
     @property
     def networks(self):
@@ -89,9 +89,9 @@ class Workload:
         return {name for each in self.containers for name in each.networks}
 
 
-def restarts_with(container):
-    """The services whose replacement makes Compose stop a container, by its Summary."""
-    needed = (each.split(':') for each in container.labels.get(LABEL_DEPENDS_ON, '').split(','))
+def restarts_with(labels):
+    """The services whose replacement makes Compose stop a container, by its labels."""
+    needed = (each.split(':') for each in labels.get(LABEL_DEPENDS_ON, '').split(','))
     return [each[0] for each in needed if each[-1] == 'true']
 
 

@@ -154,3 +154,37 @@ def test_nothing_starts_what_was_stopped_during_the_watch_of_plain_compose():
         site.engine.stop(name, 1)
     site.fleet.run(120)
     assert set(states(site.host).values()) == {"exited"}
+
+
+class Independent(Shop):
+    """No service restarts with another one."""
+
+    def _create(self, name, service, image, labels, **options):
+        return super()._create(name, service, image, {**labels, "com.docker.compose.depends_on": ""}, **options)
+
+
+def test_a_stop_while_compose_waits_is_no_crash():
+    site = Independent()
+    site.edit("web:2")
+    site.begin()
+    site.up("web:2")
+    site.fleet.run(5)
+    site.engine.stop(WEB, 1)
+    site.fleet.run(20)
+    site.end = ComposeEnd.SUCCEEDED
+    site.result()
+    site.fleet.run(30)
+    assert (states(site.host)[WEB], site.engine.inspect(WEB)["Config"]["Image"]) == ("exited", "web:2")
+
+
+def test_the_automatic_rollback_starts_no_other_service_that_a_person_has_stopped():
+    site = Independent()
+    site.edit("broken:2")
+    site.begin()
+    site.up("broken:2")
+    site.end = ComposeEnd.SUCCEEDED
+    site.fleet.run(5)
+    site.engine.stop(DB, 1)
+    site.result()
+    site.fleet.run(30)
+    assert (states(site.host), site.engine.inspect(WEB)["Config"]["Image"]) == ({DB: "exited", WEB: "running"}, "web:1")

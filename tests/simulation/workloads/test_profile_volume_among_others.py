@@ -185,17 +185,44 @@ def test_a_backup_right_after_the_first_run_has_the_volume(monkeypatch):
     assert on_owner(fleet) == "invoices"
 
 
-@pytest.mark.parametrize("is_filled_again", [False, True], ids=["and the containers are pruned", "and a tool runs again"])
-def test_the_other_data_stays_right_if_it_is_removed(is_filled_again):
-    fleet = new_shop()
-    host = fleet["h1"]
-    fill(host)
-    fleet.run(130)
+def prune(host):
     host.host_files.delete(f"/var/lib/docker/volumes/{VOLUME}")
     host.engine.remove_volume(VOLUME)
-    book, instance = host.watcher.ledger, fleet.row("shop").instance
-    if is_filled_again:
-        fill(host)
-        assert book.check("shop", instance, host.watcher.workloads.inspect(instance)).is_right
-    else:
-        assert judge(book.observer.remains("shop", [data.Data(data.VOLUME, "", volume=VOLUME)]), None).may_start
+
+
+def test_the_other_data_may_start_after_a_prune_of_containers_and_volumes():
+    fleet = new_shop()
+    fill(fleet["h1"])
+    fleet.run(130)
+    prune(fleet["h1"])
+    assert judge(fleet["h1"].watcher.ledger.observer.remains("shop", [data.Data(data.VOLUME, "", volume=VOLUME)]), None).may_start
+
+
+@pytest.mark.parametrize("pause_s", [0, 70, 130])
+def test_a_new_volume_of_that_name_does_not_end_the_last_copy_of_the_old_one(pause_s):
+    fleet = new_shop(has_data=False, data_grace_s=400)
+    fill(fleet["h1"])
+    fleet.run(130)
+    ledger.move(fleet, "h2")
+    fleet.run(30)
+    prune(fleet["h2"])
+    fleet.run(pause_s)
+    fill(fleet["h2"], path=INVOICES.replace("invoices", "fresh"))
+    fleet.run(700)
+    assert any(path.endswith("/invoices") for path in fleet["h1"].host_files.content)
+
+
+def test_one_that_was_created_by_hand_is_reported():
+    fleet = new_shop()
+    fleet["h1"].engine.create_volume({"Name": VOLUME, "Driver": "local", "DriverOpts": {}, "Labels": {}})
+    fleet["h1"].host_files.write(INVOICES, "invoices")
+    fleet.run(400)
+    assert any(VOLUME in each for each in warnings(fleet))
+
+
+def test_a_restore_names_one_that_was_empty_at_its_point():
+    fleet = new_shop()
+    point = history.backup(fleet)["id"]
+    fill(fleet["h1"])
+    fleet.run(130)
+    assert VOLUME in history.restore(fleet, to=point)

@@ -641,7 +641,7 @@ class StandbyCopier:
         found = {}
         for each in view.managed:
             project = each.labels.get(LABEL_PROJECT)
-            if project == each.name and view.statuses.get(each.name) == OURS and self._engine.volume_names(LABEL_PROJECT, project):
+            if project == each.name and view.statuses.get(each.name) == OURS and self._workloads.data.unmounted.names(project):
                 # A person has removed it just now.
                 with suppress(NoSuchContainer, NoSuchVolume):
                     found[_with_containers(each)] = '; '.join(self._workloads.left_behind(self._workloads.inspect(each.id)))

@@ -165,6 +165,9 @@ class Lookout:
             stopper = Stopper.ITSELF
         elif health.status == 'exited' and not self._stops.may_be_stopping(ident):
             stopper = self._stops.stopper(container)
+            # The row may have had that stop for long.
+            if stopper is Stopper.ITSELF and self._stops.is_meant(ident):
+                stopper = Stopper.PERSON
         has_ended = stopper in (Stopper.ITSELF, Stopper.UNKNOWN)
         is_job = service in jobs or not before.ports.get(service)
         has_restarted = health.restarts or health.status == 'restarting' or (

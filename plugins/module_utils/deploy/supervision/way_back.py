@@ -36,6 +36,7 @@ from ...workloads.data import VOLUME, data_in
 from ...workloads.file_versions import is_below
 from ...workloads.host_files import HostFiles
 from ...workloads.start_order import are_conditions_met, jobs_of, levels, waits_for
+from ...workloads.workload import restarts_with
 from ...workloads.workloads import KEEPS_TAGS, Workloads, stop_timeout_s
 from .baseline import Baseline, service_of
 from .lookout import Lookout
@@ -224,9 +225,13 @@ class WayBack:
                     data.container not in map(name_of, containers)):
                 raise HistoryError('the container that had %s is gone' % data)
         present = self._record(row) if containers else ''
+        # Compose has had no reason to stop these, so a person did.
+        alone = {name_of(each) for each in containers if not restarts_with(labels_of(each))}
+        stopped = alone.intersection(row.stopped).difference(differing, row.failed)
         entry = Restore(
-            ident, name, is_partial=True, present_hash=present, running=target.running,
-            idle=target.idle,
+            ident, name, is_partial=True, present_hash=present,
+            running=tuple(each for each in target.running if each not in stopped),
+            idle=tuple(sorted(stopped.union(target.idle))),
             staying={name_of(each): each['Id'] for each in containers
                      if name_of(each) not in differing})
 

@@ -481,7 +481,7 @@ class Reconciler:
         """Whether it is too early to record a stop. Compose stops a container before it replaces that, and first the services that restart with it."""
         is_at_work = self._is_replaced(workload.name) or any(self._stops.is_being_stopped(each.id) for each in workload.containers)
         is_early = (is_at_work or row.change or container.state in UP) and self._stops.was_just_stopped(container.id)
-        return bool(workload.is_changing or is_early or is_at_work and restarts_with(container))
+        return bool(workload.is_changing or is_early or is_at_work and restarts_with(container.labels))
 
     def _confirm_removals(self, rows, names):
         for name, removal in self._pending_removals.removals():

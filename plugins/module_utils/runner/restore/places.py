@@ -23,7 +23,7 @@ from ...errors import FilesError, HistoryError
 from ...lib.files.folders import parents
 from ...names import LABEL_MOVE, UP, is_one_off
 from ...workloads.code import CODE, SPARED
-from ...workloads.data import LAYER, VOLUME, Data, as_written, data_in, project_in, written_in
+from ...workloads.data import LAYER, VOLUME, Data, as_written, data_in, project_in
 from ...workloads.file_versions import hidden, is_below
 from ...workloads.host_files import FILE, FOLDER, MISSING, HostFiles
 from ...workloads.local_data import LocalData, volume_names
@@ -54,7 +54,12 @@ class Places:
         now = present.request if present else {}
         # Nobody has seen a container write there, so it may be code.
         untouched = [each for each in now.get(SPARED, ()) if is_below(each, plan.code)
-                     if not is_below(each, written_in(now)) and files.children(each)]
+                     if not is_below(each, self._local.written.by_containers())
+                     if files.kind(each) == FILE or files.children(each)]
+        # The point has no volume of a profile that was still empty.
+        had = {each.volume for each in data_in(spec.request)}
+        untouched += [each.volume for each in (data_in(now) if now and entry.with_data else ())
+                      if each.is_unmounted and each.volume not in had]
         for each in as_written(spec.request, now):
             path = posixpath.join(folder, name_of(each))
             if each.read_only and each.path in plan.code:

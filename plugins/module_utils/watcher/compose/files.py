@@ -305,20 +305,24 @@ class ProjectFiles:
         found.update(filter(workloads.data.placeholders.is_file, left))
         for workload in workloads.list():
             if application_of(workload.name) == name:
-                found.update(self._mounted_data(workload.id))
+                written, only_read = self._mounted_data(workload.id)
+                # ":ro" may have been added since.
+                found = found.difference(only_read).union(written)
         return sorted(found)
 
-    def _mounted_data(self, ident: str) -> Iterable[str]:
+    def _mounted_data(self, ident: str) -> tuple[Iterable[str], Iterable[str]]:
+        """The paths to which a workload writes, and the large ones that it only reads."""
         workloads = self._workloads
         try:
             containers = workloads.inspect(ident)
             mounts = workloads.mounts(containers)
         except NoSuchContainer:
             # A person removed it just now.
-            return ()
+            return (), ()
         local: list[str] = written_paths(mounts.data, mounts.inner)
-        return local + [mount['Source'] for each in containers for mount in each.get('Mounts') or ()
-                        if mount.get('RW') and mounts.of_the_host.get(mount.get('Source'))]
+        shared = [mount['Source'] for each in containers for mount in each.get('Mounts') or ()
+                  if mount.get('RW') and mounts.of_the_host.get(mount.get('Source'))]
+        return local + shared, mounts.only_read
 
 
 def check_open(host: str, compose_from: Iterable[str], asking: str) -> None:

@@ -13,7 +13,7 @@ from simulator.fake_guard import exit_process
 from simulator.fake_images import image_of
 from simulator.fixtures import ledger
 from simulator.fixtures.exclusive import power_off
-from simulator.fixtures.history import COMPOSE, CONTAINER, backup, deploy, restore, running
+from simulator.fixtures.history import COMPOSE, CONTAINER, backup, deploy, running
 from simulator.fixtures.mounted_code import (
     APP,
     BINDS,
@@ -40,15 +40,6 @@ def send(fleet, used):
     fleet["h2"].call("compose.send", name="shop", host="h1", folder=HOME, named=[COMPOSE], used=used)
 
 
-@SIZES
-def test_a_rollback_takes_back_a_configuration_file_that_is_mounted_without_ro(monkeypatch, size):
-    settings = f"{APP}/nginx.conf"
-    binds = [*BINDS, f"{settings}:/etc/nginx/nginx.conf"]
-    fleet = shop(size, binds, {settings: "deny all"})
-    deploy_bad(fleet, binds, files={settings: "allow all"})
-    assert (run(monkeypatch, fleet["h1"], "rollback")[0], text(fleet["h1"], CODE), text(fleet["h1"], settings)) == (0, "good code", "deny all")
-
-
 @pytest.mark.parametrize("is_read_only", [True, False], ids=["control: with ro", "without ro"])
 def test_such_a_file_does_not_end_the_automatic_rollback(is_read_only):
     site, settings = Shop(), f"{APP}/nginx.conf"
@@ -73,36 +64,6 @@ def test_a_deployment_from_another_host_sends_code_that_has_uploads_inside(size)
     assert text(fleet["h1"], CODE) == "security fix"
 
 
-@pytest.mark.parametrize("is_shared", [True, False], ids=["control: a service that runs mounts it too", "only run --rm mounts it"])
-def test_a_rollback_leaves_what_a_service_in_a_profile_has_written(monkeypatch, is_shared):
-    """".:/app:ro", and "docker compose run export" with "./invoices:/invoices"."""
-    binds, book = ["shop_db:/var/lib/db", f"{HOME}:/app:ro"], f"{HOME}/invoices/book.csv"
-    binds += [f"{HOME}/invoices:/invoices"] * is_shared
-    fleet = shop(binds=binds, files={book: "invoice 1"})
-    host = fleet["h1"]
-    pull(host, {CODE: "bad code"})
-    deploy(host, "db:2", Binds=binds)
-    host.host_files.edit(COMPOSE, json.dumps({"services": {"db": {}, "export": {"profiles": ["tools"], "volumes": [{"source": f"{HOME}/invoices"}]}}}))
-    fleet.run(130)
-    host.engine.add_image(image_of("tool:1"))
-    labels = {"com.docker.compose." + key: value for key, value in {"project": "shop", "service": "export", "oneoff": "True"}.items()}
-    ident = host.engine.run("shop-export-run-1a2b3c", "tool:1", labels, Binds=[f"{HOME}/invoices:/invoices"])
-    fleet.run(20)
-    host.host_files.write(book, "invoices 1 and 2")
-    fleet.run(20)
-    exit_process(host.engine, ident)
-    host.engine.remove(ident)
-    fleet.run(5)
-    assert (run(monkeypatch, host, "rollback")[0], text(host, CODE), text(host, book)) == (0, "good code", "invoices 1 and 2")
-
-
-def test_a_folder_to_which_nobody_has_written_is_named():
-    binds = [*BINDS, f"{APP}/conf.d:/etc/nginx/conf.d"]
-    fleet = shop(binds=binds, files={f"{APP}/conf.d/site.conf": "deny all"})
-    deploy_bad(fleet, binds)
-    assert f"{APP}/conf.d" in str(restore(fleet, rollback=True))
-
-
 def update_the_fleet(fleet, patch):
     patch.undo()
     for host in fleet.hosts.values():
@@ -114,7 +75,7 @@ def as_before(patch):
     """Requests as in release 2.0: no digests of code, and a read-only folder is one whatever it contains."""
     patch.setattr(code.Code, "for_request", lambda *_all: {})
     patch.setattr(mounts, "replace", lambda data, **_changes: data)
-    patch.setattr(mounts, "Mounts", lambda *fields, real=mounts.Mounts: real(*fields[:-2]))
+    patch.setattr(mounts, "Mounts", lambda *fields, real=mounts.Mounts: real(*fields[:-1]))
 
 
 @SIZES
@@ -161,3 +122,79 @@ def test_a_deployment_on_the_next_host_is_taken_back(monkeypatch, how):
     deploy_bad(fleet, binds)
     host.host_files.write(upload, "second")
     assert (run(monkeypatch, host, "rollback")[0], text(host, CODE), text(host, upload)) == (0, "good code", "second")
+
+
+def release(fleet, image, binds, tool):
+    deploy(fleet["h1"], image, Binds=binds)
+    fleet["h1"].host_files.edit(COMPOSE, json.dumps({"services": {"db": {"image": image}, "tool": tool}}))
+    fleet.run(130)
+
+
+def run_tool(fleet, source, path, content):
+    host = fleet["h1"]
+    host.engine.add_image(image_of("tool:1"))
+    labels = {"com.docker.compose." + key: value for key, value in {"project": "shop", "service": "tool", "oneoff": "True"}.items()}
+    ident = host.engine.run("shop-tool-run-1a2b3c", "tool:1", labels, Binds=[f"{source}:/out"])
+    fleet.run(5)
+    host.host_files.write(path, content)
+    exit_process(host.engine, ident)
+    host.engine.remove(ident)
+    fleet.run(5)
+
+
+@pytest.mark.parametrize("source", ["data/public/invoices", "data/public", "data"])
+def test_a_rollback_leaves_what_a_tool_has_written(monkeypatch, source):
+    book, binds = f"{HOME}/data/public/invoices/book.csv", ["shop_db:/var/lib/db", f"{HOME}/data/public:/downloads:ro"]
+    tool = {"volumes": [{"source": f"{HOME}/{source}"}], "profiles": ["tools"]}
+    fleet = shop(0, binds, {book: "invoice 1", f"{HOME}/data/public/catalogue.pdf": "x" * LARGE})
+    release(fleet, "db:2", binds, tool)
+    release(fleet, "db:3", binds, tool)
+    run_tool(fleet, f"{HOME}/{source}", book, "invoices 1 and 2")
+    status, output = run(monkeypatch, fleet["h1"], "rollback", "--to", "db:2")
+    assert (status, text(fleet["h1"], book)) == (0, "invoices 1 and 2"), output
+
+
+@pytest.mark.parametrize("is_read_only", [True, False], ids=["control: with ro", "without ro"])
+def test_a_file_that_a_tool_mounts_is_taken_back_or_named(monkeypatch, is_read_only):
+    settings = f"{APP}/settings.php"
+    tool = {"profiles": ["tools"], "volumes": [{"source": settings, "read_only": is_read_only}]}
+    fleet = shop(files={settings: "debug off"})
+    release(fleet, "db:2", BINDS, tool)
+    pull(fleet["h1"], {CODE: "bad code", settings: "debug on"})
+    release(fleet, "db:3", BINDS, tool)
+    status, output = run(monkeypatch, fleet["h1"], "rollback")
+    assert (status, text(fleet["h1"], CODE)) == (0, "good code")
+    assert text(fleet["h1"], settings) == "debug off" or settings in output, output
+
+
+@pytest.mark.parametrize("mode", [":ro", ""], ids=["control: always ro", "ro was added after a move"])
+def test_code_is_sent_after_ro_was_added(mode):
+    library = {f"{APP}/vendor/{number}.php": "x" * (LARGE // 2) for number in range(2)}
+    fleet = shop(0, ["shop_db:/var/lib/db", f"{APP}:/app{mode}"], library)
+    ledger.move(fleet, "h2")
+    deploy(fleet["h2"], "db:2", Binds=BINDS)
+    fleet.run(130)
+    pull(fleet["h3"], {COMPOSE: "image: db:2", CODE: "good code", **library})
+    for files in ({}, {CODE: "security fix"}):
+        pull(fleet["h3"], files)
+        answer = fleet["h3"].call("compose.send", name="shop", host="h2", folder=HOME, named=[COMPOSE], used=[APP])
+    assert text(fleet["h2"], CODE) == "security fix", answer
+
+
+@pytest.mark.parametrize(("mounted", "size"), [("nginx.conf", 1), ("conf.d", 1), ("conf.d", LARGE)], ids=["a file", "a folder", "a large folder"])
+def test_a_writable_mount_to_which_nobody_has_written_is_named(monkeypatch, mounted, size):
+    binds = [*BINDS, f"{APP}/{mounted}:/etc/nginx/{mounted}"]
+    fleet = shop(binds=binds, files={f"{APP}/conf.d/site.conf": "x" * size, f"{APP}/nginx.conf": "x"})
+    deploy_bad(fleet, binds)
+    status, output = run(monkeypatch, fleet["h1"], "rollback")
+    assert (status, text(fleet["h1"], CODE), f"{APP}/{mounted}" in output) == (0, "good code", True)
+
+
+def test_the_first_write_to_a_file_makes_no_version(monkeypatch):
+    state = f"{APP}/state.json"
+    binds = [*BINDS, f"{state}:/state.json"]
+    fleet = shop(binds=binds, files={state: "{}"})
+    deploy_bad(fleet, binds)
+    fleet["h1"].host_files.write(state, "written")
+    fleet.run(200)
+    assert (run(monkeypatch, fleet["h1"], "rollback")[0], text(fleet["h1"], CODE), text(fleet["h1"], state)) == (0, "good code", "written")

@@ -31,7 +31,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.workloads.mounts im
 class Project:
     def __init__(self, home):
         self.home, self.app, self.files = home, home / "shop/app", HostFiles(str(home))
-        self.code = Code(self.files, Mock(containers=list), list, SystemClock())
+        self.code = Code(self.files, Mock(containers=list), Mock(by_containers=list), SystemClock())
         self.journal, self.spec, self.tar = Journal(self.files), None, b""
         self.write({"index.php": "1", "-odd\nname": "1", "was a file": "1", "was a folder/x": "1", "app.jar": "1" * (5 << 20), ".env": "V=1"})
         (self.app / "index.php").chmod(0o750)
@@ -97,7 +97,7 @@ def test_a_link_does_not_return_in_the_place_of_a_folder_with_data(project):
     project.deploy()
     (project.app / "storage").unlink()
     project.write({"storage/db/rows": "orders"})
-    project.code = Code(project.files, Mock(containers=list), lambda: [str(project.app / "storage/db")], SystemClock())
+    project.code = Code(project.files, Mock(containers=list), Mock(by_containers=lambda: [str(project.app / "storage/db")]), SystemClock())
     with pytest.raises(HistoryError, match="storage has data"):
         project.roll_back()
 
@@ -201,7 +201,7 @@ def test_what_a_container_mounts_writable_stays(project, source):
     (project.app.parent / "storage").symlink_to("app/storage")
     path = str(project.app.parent / source)
     engine = Mock(containers=lambda: [Mock(mounts=(path,), labels={})], inspect=lambda _id: {"Mounts": [{"Source": path, "RW": True}]})
-    project.code = Code(project.files, engine, list, SystemClock())
+    project.code = Code(project.files, engine, Mock(by_containers=list), SystemClock())
     project.write({"storage/rows": "old"})
     project.deploy()
     project.write({"index.php": "2", "storage/rows": "new"})
