@@ -116,6 +116,7 @@ class DaemonInfo:
         self._ask = ask
         # A new list for each connection, so that a late answer of an old daemon is not kept.
         self._known: list[tuple[Any, Any]] | None = None
+        self._root = ''
 
     def read(self) -> tuple[Any, Any]:
         """(version, info). Raises as ``ask`` does."""
@@ -125,6 +126,12 @@ class DaemonInfo:
         if not known:
             known.append(self._ask())
         return known[0]
+
+    def root(self) -> str:
+        """Docker's folder. Each inspect needs it, so it is kept also without a connection."""
+        if self._known is not None or not self._root:
+            self._root = self.read()[1]['DockerRootDir']
+        return self._root
 
     @contextmanager
     def same_process(self) -> Iterator[None]:

@@ -121,7 +121,7 @@ class DockerEngine(Engine):
             return paused
         with self._locks.asking(ref), _translated():
             found = query(self._loop_client, '/containers/%s/json' % ref.lstrip('/'), timeout_s=_INSPECT_S)
-            found['DockerRootDir'] = self._daemon.read()[1]['DockerRootDir']
+            found['DockerRootDir'] = self._daemon.root()
             if not found.get('LogPath') and found['HostConfig'].get('LogConfig', {}).get('Type') == 'json-file':
                 # Docker tells the path only after the first start.
                 found['LogPath'] = '%s/containers/%s/%s-json.log' % (found['DockerRootDir'], found['Id'], found['Id'])

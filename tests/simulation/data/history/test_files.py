@@ -7,6 +7,7 @@ from __future__ import annotations
 
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.workloads import code
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import LIMIT
 from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.history import UPLOADS, backup, deploy, fleet_with_history, new_fleet, points, read, write
@@ -76,7 +77,8 @@ def test_a_backup_has_the_files_as_they_are(seconds):
     assert files.content[CONF] == "new", said
 
 
-def test_a_large_read_only_folder_is_restored_if_it_is_empty_and_otherwise_named():
+def test_a_read_only_folder_that_is_too_large_for_code_is_restored_if_it_is_empty_and_otherwise_named(monkeypatch):
+    monkeypatch.setattr(code, "LARGEST", LIMIT)
     fleet, files = shop("ro", {CONF: "right", f"{FOLDER}/video": "x" * LIMIT})
     point = backup(fleet)["id"]
     files.edit(CONF, "of another program")

@@ -142,12 +142,14 @@ def test_a_container_that_docker_is_removing_is_gone(api: DockerApi, monkeypatch
 @pytest.mark.parametrize("method, call", [("changes", "diff"), ("layer_size", "containers")])
 def test_a_walk_is_repeated_a_few_times_if_a_path_vanishes(api: DockerApi, monkeypatch: pytest.MonkeyPatch, method: str, call: str) -> None:
     api.answers["GET /containers/abc/json"] = {"Id": "abc", "HostConfig": {}, "GraphDriver": {"Data": {"UpperDir": "/layer"}}}
+    api.answers["GET /info"] = {"DockerRootDir": "/var/lib/docker"}
     gone = docker.errors.APIError("500", explanation="mount callback failed: lstat /a: no such file or directory")
     monkeypatch.setattr(docker.APIClient, call, Mock(side_effect=[gone, gone, [], gone, gone, gone]))
     walk = getattr(DockerEngine(api.url), method)
     assert not walk("abc")
     with pytest.raises(EngineError, match="no such file"):
         walk("abc")
+    assert [each[:2] for each in api.seen].count(("GET", "/info")) <= 1
 
 
 def test_the_output_of_a_command_may_arrive_together_with_the_headers(api: DockerApi) -> None:

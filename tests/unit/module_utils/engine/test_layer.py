@@ -55,7 +55,8 @@ class Docker(BaseHTTPRequestHandler):
     """Docker's API with fixed answers."""
 
     def do_GET(self):
-        answers = {'/version': {'ApiVersion': '1.41'}, '/v1.41/containers/web/json': INSPECTED, '/v1.41/containers/web/changes': DIFF}
+        answers = {'/version': {'ApiVersion': '1.41'}, '/v1.41/containers/web/json': INSPECTED, '/v1.41/containers/web/changes': DIFF,
+                   '/v1.41/version': {}, '/v1.41/info': {'DockerRootDir': '/var/lib/docker'}}
         self.answer(200, json.dumps(answers[urlsplit(self.path).path]).encode())
 
     def do_HEAD(self):

@@ -56,7 +56,7 @@ def sort(files, *containers, options=None, is_written=False):
 ])
 def test_a_bind_mount_is_data_if_it_is_large_or_written_and_read_only_if_no_container_can_write(size, writable, is_written, data):
     found = sort(host_with({'/srv/a': size}), *(container(bind('/srv/a', each)) for each in writable), is_written=is_written)
-    assert found == (Mounts(data=(data,)) if data else Mounts(files=('/srv/a',)))
+    assert found == (Mounts(data=(data,), only_read=('/srv/a',) * data.read_only) if data else Mounts(files=('/srv/a',)))
 
 
 def test_what_is_mounted_from_inside_a_data_folder_moves_with_that_folder():

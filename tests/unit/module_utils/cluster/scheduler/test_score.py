@@ -189,7 +189,7 @@ def test_route_times_ignore_the_guard_of_another_host_and_forget_hosts_that_left
     assert times.all() == {'h2': 4.0}
     assert times.answers_of('h3').error == 'the guard at this address belongs to h9'
     times.measure([])
-    assert times.of('h2') is None
+    assert times.all() == {}
 
 
 class Guards:
