@@ -98,7 +98,7 @@ class Forecast:
             reports[host] = {row.name: with_obstacles(self._store, self._key, row, reports[host].get(row.name), copies.get(row.name, StandbyCopies()),
                                                       self._heartbeats.heard_at(host)) for row in running}
             leavers = [leaver_of(row, reports[host].get(row.name), self._hosts, copies.get(row.name, StandbyCopies()),
-                                 refusals.for_forecast(row, self._backups.get(host, ()))) for row in running]
+                                 refusals.for_forecast(row, self._backups.get(host, ()), copies.get(row.name, StandbyCopies()).hosts)) for row in running]
             departures, after = rehearsal.of(self._scheduler.origin(host), leavers)
             # For every host of a large fleet the utilisation of all others would be millions of figures.
             shown = rehearsal.before if len(hosts) * len(rehearsal.before) <= _MOST_FIGURES else after
@@ -160,7 +160,7 @@ class Forecast:
         row, reason = self._rows[departure.name], departure.reason
         others = _with_copies(row, self._hosts, copies)
         kind = obstacle(row, report, copies, bool(copies.usable(row, others, report)),
-                        refusals.is_awaited(row, self._backups.get(row.owner, ())))
+                        refusals.is_awaited(row, self._backups.get(row.owner, ()), copies.hosts))
         backups = [self._hosts[host] for host in self._backups.get(row.owner, ()) if host in self._hosts]
         if kind == UNDER_WAY and not row.change and not any(each.state == NORMAL for each in backups):
             kind = NO_PLACE

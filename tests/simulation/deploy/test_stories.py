@@ -10,9 +10,11 @@ from simulator.seeded.run import simulate
 from simulator.stories.story import ACTIONS, FAULTS, plot_of
 
 SEEDS = range(1, 31)
+# A new copy arrives on a host that lacks the image; a rollback creates a job that was removed.
+RARE = (5100, 5168)
 
 
-@variants("seed", SEEDS, regular=range(4))
+@variants("seed", (*SEEDS, *RARE), regular=range(4))
 def test_no_story_breaks_a_rule(seed):
     outcome = simulate(seed, about=("stories",))
     assert outcome.problem == "", "\n".join(outcome.lines)

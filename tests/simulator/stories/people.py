@@ -115,7 +115,9 @@ def _follow(command, lives):
 
 def stop(site, command):
     """``docker compose stop`` or ``down``, or ``docker rm -f`` of all containers."""
-    for name in (WEB, JOB, DB):
+    # Compose finds containers by their labels, so it also removes those that a rollback has renamed.
+    renamed = [name for name in states(site.host) if name.startswith(WEB + ".") and command == "down"]
+    for name in (WEB, *renamed, JOB, DB):
         with contextlib.suppress(EngineError):
             if command == "rm -f":
                 site.engine.remove_running(name)

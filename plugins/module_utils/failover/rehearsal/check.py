@@ -18,6 +18,7 @@ from ...moves.images import prefetch_protocol
 from ...moves.migration.admission import Admission
 from ...moves.migration.controller import MigrationController
 from ...moves.migration.request import failover_plan
+from ...names import LABEL_STANDBY
 from ...store.interface import Store
 from ...workloads.data import bound_to_host
 from ...workloads.pinned import is_pinned
@@ -52,6 +53,7 @@ class Check:
     """One pass over many workloads, with the state of this host at its begin.
 
     ``postponed``: the workloads whose containers are still to be created.
+    ``without_copy``: those whose data is not here, so that nothing is known.
     ``awaiting``: those that only lack images which are being copied here.
     """
 
@@ -70,6 +72,7 @@ class Check:
         self._creating_s = 0.0
         self.postponed: set[str] = set()
         self.awaiting: set[str] = set()
+        self.without_copy: set[str] = set()
         self._specs = specs
         self._copies: dict[str, StandbyCopies] | None = None
         self._failed_images: dict[str, set[str]] = {}
@@ -93,6 +96,8 @@ class Check:
             if is_pinned(spec.request):
                 return None
             if copy is None and bound_to_host(spec.request, row.exclusive):
+                if LABEL_STANDBY in spec.labels:
+                    self.without_copy.add(row.name)
                 return None
             # A move removes them before it looks at the names.
             unstarted = admission.workloads.data.placeholders.unstarted(row.name)

@@ -30,7 +30,7 @@ from ...store.interface import Store
 from ...workloads.host_files import HostFiles
 from .check import Check, Specs
 from .creation import Creations
-from .refusals import FleetRefusals, Refusals, version_of
+from .refusals import NO_COPY, FleetRefusals, Refusals, version_of
 
 # Everything is checked this often, and earlier if something has changed on this host.
 _ALL_S = 60.0
@@ -118,8 +118,11 @@ class Rehearsal:
             found = {row.name: check.reasons(row, row.name in copies) for row in due}
             self._found.update((name, each or []) for name, each in found.items())
             self._awaiting = self._awaiting.difference(found) | check.awaiting
+            # A copy may arrive at any moment, and must not count before it has been checked.
             self._versions.update((row.name, version_of(row)) for row in due)
-            self._checked.update((row.name, () if row.name in check.postponed else _state_of(row))
+            self._versions.update(dict.fromkeys(check.without_copy, NO_COPY))
+            again = check.postponed | check.without_copy
+            self._checked.update((row.name, () if row.name in again else _state_of(row))
                                  for row in due)
         if is_complete:
             self._all_at, self._view = now, view

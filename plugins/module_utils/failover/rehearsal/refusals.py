@@ -16,6 +16,8 @@ from ...names import is_replica
 from ...store.host_values import HostValues
 
 KEY = 'refusals of %s'
+# In Refusals.checked: the host had no copy of the data, so it has checked nothing.
+NO_COPY = ''
 _UNCHECKED = 'it has not been checked there yet'
 
 
@@ -65,23 +67,30 @@ class KnownRefusals:
                            if host not in reasons and name not in each.accepted)
         return reasons
 
-    def for_forecast(self, row: WorkloadRow, backups: Iterable[str]) -> dict[str, list[str]]:
+    def for_forecast(self, row: WorkloadRow, backups: Iterable[str],
+                     with_copy: Iterable[str] = ()) -> dict[str, list[str]]:
         """Like ``against``, but no host counts before one has accepted the present version. A
-        real failover asks the hosts instead.
+        real failover asks the hosts instead. :param with_copy: the hosts that have its data now.
         """
         if self._is_unchecked(row, backups):
             return {host: [_UNCHECKED] for host in self.hosts}
-        return self.against(row.name, backups)
+        new = {host: [_UNCHECKED] for host in self._with_new_copy(row, with_copy)}
+        return new | self.against(row.name, backups)
 
-    def is_awaited(self, row: WorkloadRow, backups: Iterable[str]) -> bool:
+    def _with_new_copy(self, row: WorkloadRow, with_copy: Iterable[str]) -> list[str]:
+        return [host for host in with_copy if host in self.hosts and host != row.owner
+                if self.hosts[host].checked.get(row.name) == NO_COPY]
+
+    def is_awaited(self, row: WorkloadRow, backups: Iterable[str],
+                   with_copy: Iterable[str] = ()) -> bool:
         """Whether a host may be able to start a workload after a check, or with its images."""
-        return self._is_unchecked(row, backups) or any(
+        return self._is_unchecked(row, backups) or bool(self._with_new_copy(row, with_copy)) or any(
             row.name in self.hosts[host].awaiting for host in self._by_name.get(row.name, ()))
 
     def _is_unchecked(self, row: WorkloadRow, backups: Iterable[str]) -> bool:
         rehearsing = {host for host in backups if host in self.hosts}
         done = {host for host in rehearsing
-                if self.hosts[host].checked.get(row.name) == version_of(row)}
+                if self.hosts[host].checked.get(row.name) in (version_of(row), NO_COPY)}
         return not is_replica(row.name) and bool(row.spec_hash) and done != rehearsing and (
             done <= self._by_name.get(row.name, {}).keys())
 

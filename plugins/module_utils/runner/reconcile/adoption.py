@@ -46,11 +46,19 @@ class LocalWorkload:
     is_lease_ending: bool = False
     # As workloads.idle.untouched_by.
     untouched: tuple = ()
+    # The names of its containers.
+    names: tuple = ()
 
 
 def local_workload(summary, priority=0):
     """LocalWorkload of a Workload. A container that the engine is restarting counts as running."""
-    return LocalWorkload(summary.name, summary.id, summary.state in UP, summary.labels.get(LABEL_MOVE, ''), summary.image, priority)
+    return LocalWorkload(summary.name, summary.id, summary.state in UP, summary.labels.get(LABEL_MOVE, ''), summary.image, priority,
+                         names=tuple(each.name for each in summary.containers))
+
+
+def _removed_jobs(row, names):
+    """The finished jobs of a WorkloadRow that have no container any more. A rollback creates them again, and must not run them."""
+    return tuple(name for name in row.finished if name not in names and name not in row.failed)
 
 
 def recovery_of(row):
@@ -122,7 +130,7 @@ class Adoption:
                             locked_by=locked_by, locked_for=locked_for, locked_until=locked_until,
                             desired_state=RUNNING if should_run else STOPPED, priority=local.priority, exclusive=local.exclusive)
         if row:
-            after = replace(after, revision=row.revision, good=row.good, watch=row.watch)
+            after = replace(after, revision=row.revision, good=row.good, watch=row.watch, finished=_removed_jobs(row, local.names))
         # Nobody knows what has happened to the data while it had no owner.
         made = self._swap(row, record.revised(after, True))
         if made is not None:
@@ -133,7 +141,8 @@ class Adoption:
         """The user recreated a workload of this host. Without a ``spec_hash``, the row keeps its own and the change stays open."""
         stopped, finished = (tuple(name for name in names if name in local.untouched) for names in (row.stopped, row.finished))
         after = replace(row, instance=local.instance, image=local.image, moved_for='', priority=local.priority, exclusive=local.exclusive,
-                        stopped=stopped, finished=finished, failed=tuple(name for name in row.failed if name in stopped + finished),
+                        stopped=stopped, finished=finished + _removed_jobs(row, local.names),
+                        failed=tuple(name for name in row.failed if name in stopped + finished),
                         desired_state=RUNNING if local.running or local.has_failed else STOPPED,
                         change=row.change if row.change == record.DEPLOYMENT else record.NEW_CONTAINERS)
         return self._swap(row, after if local.spec_hash is None else record.closed(self._store, self._key, after, local.spec_hash))
@@ -244,6 +253,7 @@ class DesiredState:
         fenced = row.exclusive and known and {each.name for each in workload.containers} - known - waiting
         desired_state = RUNNING if workload.state in UP or started or fenced else STOPPED
         finished = tuple(name for name in ended if name in (*row.finished, *finished) and len(workload.containers) > 1)
+        finished += _removed_jobs(row, [each.name for each in workload.containers])
         if not (stopped or started):
             desired_state = row.desired_state
         if (row.desired_state, row.stopped, row.failed, row.finished) == (desired_state, down, failed, finished):

@@ -149,5 +149,5 @@ def _unavailable(path: str, request: Request) -> HistoryError:
     text = 'The code in %s has changed since that version, and ' % path
     if path in stored_in(request):
         return HistoryError(text + 'no repository has it', _REMEDY)
-    return HistoryError(text + 'has over 1 GiB or is behind a link',
+    return HistoryError(text + 'is not stored: it is larger than 1 GiB, or a symbolic link',
                         _REMEDY + ' To leave it as it is, use "ringfleet restore --to POINT".')

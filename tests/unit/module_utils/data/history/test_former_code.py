@@ -136,7 +136,7 @@ def test_no_release_behind_a_link_is_overwritten(project):
     project.app.symlink_to(project.home / "release 1")
     project.deploy()
     project.write({"index.php": "release 2"})
-    with pytest.raises(HistoryError, match="behind a link"):
+    with pytest.raises(HistoryError, match="a symbolic link"):
         project.roll_back()
 
 
