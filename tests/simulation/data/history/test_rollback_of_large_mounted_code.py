@@ -136,7 +136,7 @@ def test_beyond_the_limit_a_rollback_refuses(monkeypatch, has_changed):
     fleet = shop()
     deploy_bad(fleet, **{} if has_changed else {CODE: "good code"})
     status, output = run(monkeypatch, fleet["h1"], "rollback")
-    assert (bool(status), "over 1 GiB" in output, running(fleet["h1"])[CONTAINER]) == (has_changed, has_changed, "db:2" if has_changed else "db:1"), output
+    assert (bool(status), "larger than 1 GiB" in output, running(fleet["h1"])[CONTAINER]) == (has_changed, has_changed, "db:2" if has_changed else "db:1"), output
 
 
 def test_the_automatic_rollback_brings_it_back_too():
