@@ -1410,6 +1410,12 @@ releases:
           Such a folder is now restored and moved as a whole.
         - An application stays down if its host fails seconds after ``docker stop``
           or ``docker rm -f``.
+        - A checkout of large mounted code no longer keeps a failover from its host.
+          It is put aside.
+        - '``status`` was well although the only host with a new copy lacked the image.'
+        - A rollback ran a finished job again if its container had been removed.
+        - The automatic rollback no longer starts a service that a person has stopped
+          during the deployment.
         - A host without the group of ``deploy_group`` reports that, and its other
           problems.
         - A data folder that is a symbolic link stays one after a move back.

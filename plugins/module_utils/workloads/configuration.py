@@ -26,7 +26,7 @@ from ..errors import FilesError, NoSuchContainer
 from ..lib.clock import Clock
 from ..lib.files.folders import parents
 from ..lib.files.record import Record
-from ..names import COMPOSE_FILES, LABEL_PROJECT, workload_of
+from ..names import COMPOSE_FILES, LABEL_PROJECT, UP, workload_of
 from ..store.encryption import canonical
 from .code import CODE, SPARED, Code
 from .data import VOLUME, data_in
@@ -157,6 +157,22 @@ class Configuration:
         # The archive may have a link where this host has a folder with data.
         return [path for path in found if self._files.kind(path) != FOLDER
                 if not any(overlap(self._located(path), self._located(each)) for each in kept)]
+
+    def checkouts(self, request: dict[str, Any]) -> list[str]:
+        """The paths of the large code of a request that may give way in a failover. Never those
+        that are of another application, have data, or are mounted or linked.
+        """
+        files = self._files
+        found = [path for path in request.get(CODE, ()) if not files.network_storage(path)
+                 if files.exists(path) and files.real(path) == self._located(path)
+                 if not (files.is_mount_point(path) or files.storage_below(path))]
+        if not found:
+            return []
+        kept = (*self._used_by_others([each['config'] for each in request['containers']]),
+                *(path for path in self._written.by_containers() if files.children(path)),
+                *(path for each in self._engine.containers() if each.state in UP
+                  for path in each.mounts if is_below(path, found)))
+        return [path for path in found if not any(overlap(path, each) for each in kept)]
 
     def _located(self, path: str) -> str:
         """A path without links in the folders above it."""

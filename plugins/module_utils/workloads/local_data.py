@@ -122,15 +122,18 @@ class LocalData:
         is_older = self._files.is_remembered(data.path) or left_ns is not None and not self._files.changed_since(data.path, left_ns)
         return is_older and not any(each.state in UP and self._mounts(each, self._real(data.path)) for each in self._engine.containers())
 
-    def expect(self, move, data):
+    def expect(self, move, data, make_way=lambda _data: None):
         """Check once more, right before the copy for a move is created, that Data replaces nothing here. The image may have taken an hour to arrive, and
         a person may have restored a backup meanwhile. Can be repeated: what the move itself has brought does not count.
 
-        :raises EngineError: there is data of the same name.
+        :param make_way: is called with each Data that is in the way, and may put that aside. :raises EngineError: there is data of the same name.
         """
         known = self._files.read_record(_EXPECTED)
         if move in known.get('moves', ()) or not data:
             return
+        for each in data:
+            if any(self.conflicts([each])):
+                make_way(each)
         reasons = list(self.conflicts(data))
         if reasons:
             raise EngineError('; '.join(reasons))

@@ -235,7 +235,8 @@ class Workloads:
             elif not storage and not path.startswith('/dev') and self._host_files.kind(path) == MISSING:
                 found.append('%s does not exist on %s' % (path, self._host))
         found.extend('%s has no %s' % (self._host, in_words(each)) for each in missing(self._engine, request['containers']))
-        found.extend(self.data.conflicts(data_in(request)))
+        checkouts = self.files.checkouts(request) if is_failover else ()
+        found.extend(self.data.conflicts(each for each in data_in(request) if each.container or each.path not in checkouts))
         found.extend(other_volumes(request['volumes'], self._engine, self._host))
         differ = self.files.conflicts(request, is_failover)
         renewed = dict.fromkeys(self.files.outside.entries().get(request['name'], ()) if differ else (),

@@ -13,7 +13,7 @@ from simulator.fake_guard import exit_process
 from simulator.fake_images import image_of
 from simulator.fixtures import ledger
 from simulator.fixtures.exclusive import power_off
-from simulator.fixtures.history import COMPOSE, CONTAINER, backup, deploy, running
+from simulator.fixtures.history import COMPOSE, CONTAINER, backup, deploy, problems, running
 from simulator.fixtures.mounted_code import (
     APP,
     BINDS,
@@ -198,3 +198,23 @@ def test_the_first_write_to_a_file_makes_no_version(monkeypatch):
     fleet["h1"].host_files.write(state, "written")
     fleet.run(200)
     assert (run(monkeypatch, fleet["h1"], "rollback")[0], text(fleet["h1"], CODE), text(fleet["h1"], state)) == (0, "good code", "written")
+
+
+@pytest.mark.parametrize("storage", [APP, HOME], ids=["uploads inside", "uploads beside"])
+@pytest.mark.parametrize("is_used", [False, True], ids=["a checkout", "another container mounts it"])
+def test_a_checkout_gives_way_in_a_failover(storage, is_used):
+    upload = f"{storage}/storage/upload"
+    fleet = shop(LARGE, [*BINDS, f"{storage}/storage:/app/storage"], {upload: "first"})
+    fleet["h1"].host_files.write(upload, "second")
+    for host in (fleet["h2"], fleet["h3"]):
+        pull(host, {CODE: "work in progress", LIBRARY: "x" * LARGE})
+        if is_used:
+            host.engine.add_image(image_of("other:1"))
+            host.engine.run("other", "other:1", Binds=[f"{APP}/vendor:/vendor:ro"])
+    fleet.run(130)
+    assert bool(problems(fleet)) == is_used
+    power_off(fleet["h1"])
+    fleet.run(500)
+    owner = fleet[fleet.row("shop").owner]
+    assert (owner.name != "h1", text(owner, CODE), text(owner, upload)) == (not is_used, "good code", "second")
+    assert all("work in progress" in fleet[name].host_files.content.values() for name in ("h2", "h3"))

@@ -12,9 +12,9 @@ from ....data.entries import Holding, Place, Replay
 from ....data.ledger import Ledger
 from ....data.standby.received import is_copied
 from ....engine.images import ImageIdentity
-from ....model import MovePlan, MoveRow, WorkloadRow
+from ....model import FAILOVER, MovePlan, MoveRow, WorkloadRow
 from ....store.recent_rows import RecentRows
-from ....workloads.data import data_in, written_in
+from ....workloads.data import Data, data_in, written_in
 from ....workloads.workloads import Workloads
 from ..context import Requests
 from ..state_machine import CREATED, committed
@@ -48,10 +48,15 @@ class Creation:
         workloads, local = self._workloads, self._workloads.data
         request = self._requests.of(plan)
         is_committed = committed(plan, row)
+
+        def make_way(data: Data) -> None:
+            if plan.mode == FAILOVER and data.path in workloads.files.checkouts(request):
+                workloads.files.put_aside(data.path, (), plan.id[:12])
+
         if is_committed:
             self._arriving.prepare_recreation(plan, request)
         else:
-            local.expect(plan.id, data_in(request))
+            local.expect(plan.id, data_in(request), make_way)
             local.placeholders.remove(plan.name)
         project = self._projects.replaceable(request) if not plan.replacement else []
         if not is_committed:
