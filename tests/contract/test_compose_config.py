@@ -108,5 +108,5 @@ volumes: {{archive: , cache: , db: , unused: , blog: {{external: true}}, named: 
     labels = {"com.docker.compose.project": "shop", "com.docker.compose.project.working_dir": str(folder),
               "com.docker.compose.project.config_files": f"{folder}/compose.yaml"}
     reader = compose_config.PolicyReader(HostFiles(str(folder)), compose_config.run_compose)
-    assert reader.profile_volumes([{"Config": {"Labels": labels}}]) == {"shop_archive": True, "invoices": True, "shop_cache": False,
-                                                                         f"{folder}/folder": False}
+    assert reader.profile_volumes([{"Config": {"Labels": labels}}]) == {
+        "shop_archive": True, "invoices": True, "shop_cache": False, f"{folder}/folder": False}

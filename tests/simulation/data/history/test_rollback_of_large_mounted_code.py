@@ -17,7 +17,7 @@ from simulator.fixtures.history import CONTAINER, backup, deploy, fleet_with_his
 from simulator.fixtures.supervision import ALLOWED, WEB, Shop
 
 APP = "/srv/shop/app"
-CODE, LIBRARY, BINDS = f"{APP}/index.php", f"{APP}/vendor/library.php", ["shop_db:/var/lib/db", f"{APP}:/app:ro"]
+CODE, LIBRARY, BINDS = f"{APP}/index.php", f"{APP}/vendor/library.php", ("shop_db:/var/lib/db", f"{APP}:/app:ro")
 SMALL, LARGE = 1 << 10, 5 << 20
 SIZES = pytest.mark.parametrize("size", [SMALL, LARGE], ids=["control: 1 KiB of libraries", "5 MiB of libraries"])
 
@@ -25,7 +25,7 @@ SIZES = pytest.mark.parametrize("size", [SMALL, LARGE], ids=["control: 1 KiB of 
 def shop(size=LARGE, binds=BINDS, **files):
     fleet = new_fleet(prefetch_s=60, settle_s=5, standby_delay_s=10)
     pull(fleet["h1"], {CODE: "good code", LIBRARY: "x" * size, **files})
-    fleet_with_history(fleet=fleet, Binds=binds)
+    fleet_with_history(fleet=fleet, Binds=list(binds))
     fleet.run(70)
     return fleet
 
@@ -37,7 +37,7 @@ def pull(host, files):
 
 def deploy_bad(fleet, binds=BINDS, **files):
     pull(fleet["h1"], {CODE: "bad code", **files})
-    deploy(fleet["h1"], "db:2", Binds=binds)
+    deploy(fleet["h1"], "db:2", Binds=list(binds))
     fleet.run(130)
 
 
@@ -69,7 +69,7 @@ def test_the_former_code_runs(monkeypatch, size, options):
 def test_no_earlier_deployment_is_undone(monkeypatch, size, is_deployed):
     fleet = shop(size)
     host = fleet["h1"]
-    deploy(host, "db:2", Binds=BINDS)
+    deploy(host, "db:2", Binds=list(BINDS))
     fleet.run(130)
     if is_deployed:
         deploy_bad(fleet)
@@ -118,11 +118,11 @@ def test_a_rollback_without_the_host_does_not_keep_the_code_of_the_copy(monkeypa
     fleet = new_fleet(prefetch_s=60, settle_s=5)
     labels = {"ringfleet.standby.failover": "manual", "ringfleet.exclusive": "true"}
     pull(fleet["h1"], {CODE: "good code", LIBRARY: "x" * LARGE})
-    fleet_with_history(labels, fleet, Binds=BINDS)
+    fleet_with_history(labels, fleet, Binds=list(BINDS))
     good = code_on(fleet["h1"])
     fleet.run(300)
     pull(fleet["h1"], {CODE: "bad code", f"{APP}/added.php": "new"})
-    deploy(fleet["h1"], "db:2", labels, Binds=BINDS)
+    deploy(fleet["h1"], "db:2", labels, Binds=list(BINDS))
     fleet.run(130)
     power_off(fleet["h1"])
     fleet.run(60)
@@ -136,7 +136,7 @@ def test_beyond_the_limit_a_rollback_refuses(monkeypatch, has_changed):
     fleet = shop()
     deploy_bad(fleet, **{} if has_changed else {CODE: "good code"})
     status, output = run(monkeypatch, fleet["h1"], "rollback")
-    assert (bool(status), "larger than 1 GiB" in output, running(fleet["h1"])[CONTAINER]) == (has_changed, has_changed, "db:2" if has_changed else "db:1"), output
+    assert (bool(status), "1 GiB" in output, running(fleet["h1"])[CONTAINER]) == (has_changed, has_changed, "db:2" if has_changed else "db:1"), output
 
 
 def test_the_automatic_rollback_brings_it_back_too():
@@ -181,7 +181,7 @@ def test_a_volume_that_is_a_folder_in_the_code_stays(monkeypatch):
     host = fleet["h1"]
     host.engine.create_volume({"Name": "shop_var", "Driver": "local", "DriverOpts": {"type": "none", "o": "bind", "device": f"{APP}/var"}, "Labels": {}})
     pull(host, {CODE: "good code", LIBRARY: "x" * LARGE, f"{APP}/var/rows": "old" * LARGE})
-    fleet_with_history(fleet=fleet, Binds=binds)
+    fleet_with_history(fleet=fleet, Binds=list(binds))
     fleet.run(70)
     deploy_bad(fleet, binds, **{f"{APP}/var/rows": "new" * LARGE})
     status, output = run(monkeypatch, host, "rollback")

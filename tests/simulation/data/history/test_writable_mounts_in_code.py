@@ -83,7 +83,7 @@ def test_a_rollback_after_an_update_of_the_fleet_undoes_the_last_deployment(monk
     as_before(patch := pytest.MonkeyPatch())
     try:
         fleet = shop(size)
-        deploy(fleet["h1"], "db:2", Binds=BINDS)
+        deploy(fleet["h1"], "db:2", Binds=list(BINDS))
         fleet.run(130)
     finally:
         patch.undo()
@@ -172,7 +172,7 @@ def test_code_is_sent_after_ro_was_added(mode):
     library = {f"{APP}/vendor/{number}.php": "x" * (LARGE // 2) for number in range(2)}
     fleet = shop(0, ["shop_db:/var/lib/db", f"{APP}:/app{mode}"], library)
     ledger.move(fleet, "h2")
-    deploy(fleet["h2"], "db:2", Binds=BINDS)
+    deploy(fleet["h2"], "db:2", Binds=list(BINDS))
     fleet.run(130)
     pull(fleet["h3"], {COMPOSE: "image: db:2", CODE: "good code", **library})
     for files in ({}, {CODE: "security fix"}):
