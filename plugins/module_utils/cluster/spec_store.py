@@ -15,6 +15,9 @@ from ..store.encryption import seal, spec_hash, unseal
 from ..workloads.host_names import host_names
 from ..workloads.workload import merged_labels
 
+# The key of a request that names the services which should run and have no container.
+MISSING_SERVICES = 'missing'
+
 
 @dataclass(frozen=True)
 class Spec:
@@ -44,12 +47,13 @@ class Spec:
         return {name: each for name, each in self.images.items() if name not in unused}
 
 
-def spec_of(workloads, key, workload, containers, is_pinned=False, notes=None):
+def spec_of(workloads, key, workload, containers, is_pinned=False, missing=()):
     """The Spec of a workload on this host. Raises as workloads.workloads.Workloads does.
 
-    :param containers: the inspected containers of the workload. :param is_pinned: whether it cannot move. :param notes: more keys for its request.
+    :param containers: the inspected containers of the workload. :param is_pinned: whether it cannot move.
+    :param missing: the services that should run and have no container.
     """
-    request = {**workloads.request(workload, containers, is_pinned), **(notes or {})}
+    request = {**workloads.request(workload, containers, is_pinned), **({MISSING_SERVICES: list(missing)} if missing else {})}
     return new_spec(key, request, workloads.images(containers), host_names(request, containers))
 
 

@@ -65,6 +65,12 @@ def down_and_up(site, build_s):
     return "done"
 
 
+def create_web(site):
+    """``docker compose up -d`` where web has no container."""
+    site.edit(site.version.image)
+    site.engine.start(_create_web(site, WEB, {}))
+
+
 def _create_web(site, name, labels):
     return site._create(name, "web", site.version.image, labels, PortBindings=PORTS, Binds=[f"{CONFIG}:/web.conf:ro"])
 

@@ -285,6 +285,12 @@ class Story:
             700, "a change, a move, an operation or a twin is left")
         self._check_rows()
         row = fleet.row("shop")
+        if row.owner and DB in states(fleet[row.owner]) and WEB not in states(fleet[row.owner]) and any(
+                "service web" in each and "compose up" in each for each in fleet[row.owner].call("fleet.status")["problems"]):
+            self._tell("a person creates web again, as status says")
+            people.create_web(self._site.on(fleet[row.owner], self._site.version))
+            self._pass(5)
+            self._promised = None
         if not row.owner or WEB not in states(fleet[row.owner]) or DB not in states(fleet[row.owner]):
             self._begin("restore --to latest")
             if not self._site.serving():

@@ -325,6 +325,10 @@ class Supervisor:
         if deployed.end is not ComposeEnd.SUCCEEDED:
             yield from way_back.tidy(name)
         containers, changed = self._lookout.containers(name), self._changed(deployed)
+        # Compose creates a container before it removes the former one.
+        if deployed.end is ComposeEnd.INTERRUPTED and before.starts and not (
+                containers or standing.is_returning or deployed.version):
+            return Ending('Compose was interrupted, and %s was removed since.' % name, CANCELLED)
         up = {name_of(each) for each in containers if each['State']['Status'] != 'exited'}
         is_judged = deployed.end is ComposeEnd.SUCCEEDED and not deployed.twin_failure
         if not is_judged and not changed and up.issuperset(before.running):

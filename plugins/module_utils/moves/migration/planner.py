@@ -22,7 +22,7 @@ from ...cluster.scheduler.cooldown import ASKED, DOWN, DRAIN, FOR_BALANCE, REBAL
 from ...cluster.scheduler.decision_log import Considered
 from ...cluster.scheduler.placement_labels import problems
 from ...cluster.scheduler.select_host import plan as choose_target
-from ...cluster.spec_store import keep, kept, spec_of
+from ...cluster.spec_store import MISSING_SERVICES, keep, kept, kept_if_any, spec_of
 from ...cluster.standby_copies import copies_of, starts_with
 from ...cluster.takeover import in_words, is_down, is_replacing, misfit
 from ...data import texts
@@ -155,7 +155,9 @@ class Planner:
             reasons = list(_inner_disks(self._workloads, self._records, containers)) if verdict.may_move else [texts.against_move(verdict, name)]
         if reasons:
             raise NotMovable('Application %s cannot move: %s' % (name, '; '.join(reasons)), 'It stays on %s.' % self._host)
-        spec = spec_of(self._workloads, self._key, workload, containers)
+        # The target must go on reporting a service that was lost here.
+        before = kept_if_any(self._store, self._key, name, row.spec_hash)
+        spec = spec_of(self._workloads, self._key, workload, containers, missing=before.request.get(MISSING_SERVICES, ()) if before else ())
         version = kept(self._store, self._key, name, request.version) if request.version else None
         reason = misfit(spec.request, version.request) if version is not None else ''
         if reason:

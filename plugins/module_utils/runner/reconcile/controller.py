@@ -111,7 +111,7 @@ class Reconciler:
         # A workload without a label is known by its name only, and a rename event has the new name: let all of them through.
         if event.action in STATE or not (known or event.action in ('rename', 'prune')):
             return
-        self._inspector.services.event(event, by_hand)
+        self._inspector.services.event(event, by_hand, is_meant)
         if not can_wait:
             self._last_pass.dirty = True
         if event.action in ('start', 'update', 'rename'):

@@ -27,7 +27,6 @@ from ...workloads.code import REST_S, stored_part
 from ...workloads.data import bound_to_host, data_in
 from ...workloads.hazards import databases_in, hazard_of, kept_layers, unmounted_servers
 from ...workloads.pinned import unmarked
-from . import missing_services
 
 _FILES_S = 60.0
 # No event of a workload tells that an obstacle has gone, such as a backup container or a missing file.
@@ -257,8 +256,7 @@ class Inspector:
 
     def _with_spec(self, found, workload, containers, stored, former):
         """Store the creation request, and complete an Inspection with it. :param former: the Spec that the row of a project names, or None."""
-        notes = {missing_services.KEY: list(found.missing)} if found.missing else {}
-        spec = spec_of(self._workloads, self._key, workload, containers, bool(found.pinned), notes)
+        spec = spec_of(self._workloads, self._key, workload, containers, bool(found.pinned), found.missing)
         if former is not None and former.images == spec.images and self._workloads.files.lacks_only_folder(spec.request, former.request):
             # The ring may have the last copy of the Compose file.
             spec = replace(former, host_names=spec.host_names)

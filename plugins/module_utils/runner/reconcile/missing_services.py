@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
-from ...cluster.spec_store import Spec
+from ...cluster.spec_store import MISSING_SERVICES, Spec
 from ...engine.create_request import labels_of
 from ...engine.interface import Event, Inspected
 from ...engine.labels import standby_s
@@ -24,8 +24,6 @@ from ...workloads.host_files import FILE, LIMIT, HostFiles
 from ...workloads.mounts import compose_files
 from ...workloads.start_order import jobs_of
 
-KEY = 'missing'
-
 
 class MissingServices:
     """Any thread may call."""
@@ -35,15 +33,17 @@ class MissingServices:
         # {(project, service) that a person has stopped, or that has done its work: True}
         self._ended = Notes()
 
-    def event(self, event: Event, by_hand: bool) -> None:
-        """Take note of an event. :param by_hand: a person has stopped its container."""
+    def event(self, event: Event, is_signalled: bool, is_meant: bool) -> None:
+        """Take note of an event. The other arguments are as in Stops, for its container."""
         key = event.labels.get(LABEL_PROJECT), event.labels.get(LABEL_SERVICE)
         if is_one_off(event.labels):
             return
         # A former container of the service may have been removed since this one has started.
         if event.action == 'start' or event.action == 'die' and event.labels.get('exitCode') != '0':
             self._ended.drop(key)
-        elif event.action in ('stop', 'destroy') and by_hand or event.labels.get('exitCode') == '0':
+        # Watchtower ends a container with a signal, and may never create the next one.
+        elif (event.action == 'stop' or event.action == 'destroy' and is_meant if is_signalled
+              else event.labels.get('exitCode') == '0'):
             self._ended.put(key, True)
 
     def retain(self, projects: Collection[str]) -> None:
@@ -67,7 +67,7 @@ class MissingServices:
         needed = _with_lost_data(before, containers, unmounted) if has_copies else set()
         wanted = {each['config']['Labels'].get(LABEL_SERVICE, '')
                   for each in before.request['containers'] if each['name'] not in row.stopped}
-        absent = wanted.union(needed, before.request.get(KEY, ())).difference(
+        absent = wanted.union(needed, before.request.get(MISSING_SERVICES, ())).difference(
             (labels_of(each).get(LABEL_SERVICE, '') for each in containers),
             jobs_of({'Config': each} for each in before.configs))
         return sorted(each for each in absent

@@ -100,3 +100,19 @@ def test_it_is_reported_after_the_removal_of_an_older_container_of_that_service(
     engine.remove_running("former-db")
     fleet.run(40)
     assert lacks(end_and_prune(fleet))
+
+
+def test_it_is_reported_after_a_move():
+    fleet = end_and_prune(shop(more={"worker": ("web:1", "", {})}), "shop-worker-1")
+    fleet["h2"].engine.add_image(fleet["h1"].engine.image("db:1"))
+    fleet["h3"].call("move.ask", name="shop", target="h2")
+    fleet.run(60)
+    assert fleet.row("shop").owner == "h2"
+    assert "lacks its service worker" in str(fleet["h2"].call("fleet.status")["problems"])
+
+
+def test_a_service_that_watchtower_has_removed_and_not_created_again_is_missing():
+    fleet = shop(more={"worker": ("web:1", "", {})})
+    fleet["h1"].engine.remove_running("shop-worker-1", signal="15")
+    fleet.run(60)
+    assert lacks(fleet, "worker")
