@@ -1440,3 +1440,22 @@ releases:
     fragments:
       - 2.1.0.yml
     release_date: '2027-01-08'
+  2.2.0:
+    changes:
+      bugfixes:
+        - An application whose pause cannot end within ``standby_pause_s`` was frozen
+          for that long every minute, and got no copy. The pause is now tried out
+          while it runs, and ``status`` says how long it would take.
+        - A service that Watchtower has removed and not created again is reported,
+          and a missing service stays a problem after a move.
+        - An interrupted deployment of a project that was removed since ends.
+      minor_changes:
+        - The pauses of periodic copies take at most 2 % of the time, with any period.
+          ``status`` shows a stretched period, and the default ``ringfleet.standby.max_age``
+          follows it. To limit what a failover may lose, set that label.
+        - '``ringfleet move`` and the module ``migrate`` say beforehand how long an
+          application with standby copies will be down.'
+      release_summary: Large databases are no longer frozen in vain.
+    fragments:
+      - 2.2.0.yml
+    release_date: '2027-01-08'

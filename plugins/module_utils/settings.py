@@ -78,7 +78,7 @@ KEYS = {
     'maintenance_s': Key(float, 600.0, 30.0, 'seconds that a planned reboot may take before the failure detector counts the silence of the host'),
     'standby_delay_s': Key(float, 120.0, 0.0, 'seconds to wait for a lost host before a copy of its data is used elsewhere'),
     'docker_wait_s': Key(float, 300.0, 60.0, 'seconds for which Docker on a host may be silent before its applications start elsewhere'),
-    'standby_pause_s': Key(float, 30.0, 1.0, 'seconds for which an application may be paused to copy its data; the copy is aborted at this limit'),
+    'standby_pause_s': Key(float, 30.0, 1.0, 'seconds for which an application may be paused to copy its data; a copy that needs longer fails'),
     'lease_ttl_s': Key(float, 30.0, 3.0, 'seconds that a lease lasts; after two thirds without a renewal, the guard stops exclusive applications'),
     'lease_renew_s': Key(float, 2.0, 0.2, 'seconds between renewals of the lease'),
     'lease_margin_s': Key(float, 3.0, 1.0, 'safety margin in seconds before the lease of another host counts as expired'),

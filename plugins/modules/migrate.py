@@ -89,6 +89,13 @@ predicted:
   description: Expected utilisation of both hosts after the move, C(cpu) and C(memory) from 0 to 1.
   returned: success
   type: dict
+downtime_s:
+  description:
+    - Expected seconds for copying the last changes while the workload is down, as measured in its last standby copy. Its stop and start come on top.
+    - It is null if the workload is stopped or has no recent copy.
+  returned: success
+  type: int
+  version_added: 2.2.0
 changed_files:
   description:
     - Files that were added, changed or deleted inside its containers, which the move does not copy. If there are more than 100, the last entry is the
@@ -120,7 +127,7 @@ def migrate(module, client):
     target = '' if params['host'] == 'best' else params['host']
     check = client.call('move.check', name=params['name'], target=target)
     result = {'changed': check['moves'], 'name': check['name'], 'source': check['source'], 'target': check['target'],
-              'reason': check['reason'], 'candidates': check['candidates'], 'predicted': check['predicted'],
+              'reason': check['reason'], 'candidates': check['candidates'], 'predicted': check['predicted'], 'downtime_s': check.get('downtime_s'),
               'changed_files': check['changed_files'], 'move': None, 'diff': {'before': {'owner': check['source']}, 'after': {'owner': check['target']}}}
     if module.check_mode or not check['moves']:
         return result

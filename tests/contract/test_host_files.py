@@ -206,6 +206,7 @@ def test_data_that_was_put_aside_in_a_folder_is_not_part_of_it(host, folder):
 def test_a_snapshot_keeps_the_content_of_its_moment(disk):
     host, folder = disk
     host.write(folder + '/data/rows', 'row 1')
+    assert host.files.can_snapshot(folder + '/data', folder + '/snapshots')
     assert host.files.snapshot(folder + '/data', folder + '/snapshots/1/data')
     host.write(folder + '/data/rows', 'row 2')
     assert (host.read(folder + '/snapshots/1/data/rows'), host.read(folder + '/data/rows')) == ('row 1', 'row 2')
@@ -216,6 +217,7 @@ def test_a_disk_without_reflinks_takes_no_snapshots(tmp_path):
     with tempfile.TemporaryDirectory(dir='/dev/shm', prefix='rflab-') as folder:
         host = RealFiles(tmp_path)
         host.write(folder + '/data/rows', 'row 1')
+        assert not host.files.can_snapshot(folder + '/data', folder + '/snapshots')
         assert not host.files.snapshot(folder + '/data', folder + '/snapshots/1/data')
         assert host.files.children(folder + '/snapshots/1') == []
 

@@ -219,6 +219,9 @@ class FakeHostFiles:
     def create_folders(self, wanted):
         """A folder appears with its first file."""
 
+    def can_snapshot(self, _path, _folder):
+        return self.has_reflinks
+
     def snapshot(self, path, new):
         if self.has_reflinks:
             for each in self._below(path):

@@ -11,6 +11,7 @@ from ..rpc.operation_record import of_drain, outcome_of
 from . import tables
 
 _MOVE_S, _MORE_S, _RELEASE_S, _SEND_S = 3600, 300, 30, 120
+_DOWNTIME = '\nJudging by its last standby copy, it will be down for about %s, plus the time to stop and start it.'
 
 
 def move(client, arguments):
@@ -19,9 +20,10 @@ def move(client, arguments):
     check = client.call('move.check', name=arguments.name, target=arguments.host, **more)
     if not check['moves']:
         return check, 'Application %s is on %s already.' % (check['name'], check['target']), True
+    downtime = _DOWNTIME % texts.age(max(1, check['downtime_s'])) if check['downtime_s'] is not None else ''
     if arguments.dry_run:
-        return check, 'Application %s would move from %s to %s: %s' % (check['name'], check['source'], check['target'], check['reason']), True
-    arguments.say('Moving %s from %s to %s.' % (check['name'], check['source'], check['target']))
+        return check, 'Application %(name)s would move from %(source)s to %(target)s: %(reason)s' % check + downtime, True
+    arguments.say('Moving %(name)s from %(source)s to %(target)s.' % check + downtime)
     answer = operations.move(client, arguments.name, arguments.host, person(), _MOVE_S, arguments.progress.show, **more)
     return answer, outcome_of(answer), answer['outcome'] == 'done'
 

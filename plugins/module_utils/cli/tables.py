@@ -60,10 +60,8 @@ def copies(answer):
              each['folder'], 'yes' if each['usable'] else ': '.join(filter(None, ('no', each.get('reason'))))) for each in answer['copies']]
     if not rows:
         return 'There are no copies. The label ringfleet.standby=15m on an application asks for them.'
-    stretched = {each['name']: each['stretched_s'] for each in answer['copies'] if each.get('stretched_s')}
-    notes = ['%s is copied only every %d s, so that pauses take at most 2 %% of its time.' % each for each in sorted(stretched.items())]
     agents = {each['name']: ', '.join(each['agents']) for each in answer['copies'] if each.get('agents')}
-    notes += ['The data of %s is also writable for %s, through a mount of the system. That is not paused for a copy.' % each for each in sorted(agents.items())]
+    notes = ['The data of %s is also writable for %s, through a mount of the system. That is not paused for a copy.' % each for each in sorted(agents.items())]
     return Table(('APPLICATION', 'COPY ON', 'AGE', 'MB', 'PAUSED FOR', 'FOLDER', 'USABLE'), rows,
                  after='\n'.join(filter(None, (costs(answer.get('costs', ())), *notes))))
 

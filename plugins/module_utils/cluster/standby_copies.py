@@ -7,6 +7,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field, replace
 
 from ..engine.failover_label import MANUAL, mode_in_force
+from ..engine.labels import standby_max_age_s
 from ..from_dict import FromDict
 from ..lib.timestamps import time_of
 from ..model import FleetRow
@@ -31,7 +32,7 @@ class StandbyCopy(FromDict):
     the identity of the data, '' if an older version made the copy. ``seals``: its history. ``generation``: its number, or 0 (data/entries.py).
     ``is_superseded``: a person has accepted other data since. ``is_changed``: somebody has changed the copy itself. ``revision``: that of the WorkloadRow.
     ``is_asked``: a person wants it to become a restore point. ``kept_for``: Point.why if it becomes one as the last copy before a change.
-    ``stretched_s``: seconds until the next copy if its pause was too long for the period in the label, otherwise 0.
+    ``last_changes_ms``: how long the changes took to send that were left for the pause. A move does that while the workload is down.
     ``host_names``: {container: the default host name with which it wrote this data}. ``idle``: the containers that stay stopped when it is restored,
     None if an older version made the copy.
     """
@@ -50,7 +51,7 @@ class StandbyCopy(FromDict):
     kept_for: str = ''
     generation: int = 0
     is_asked: bool = False
-    stretched_s: int = 0
+    last_changes_ms: int = 0
     host_names: dict = field(default_factory=dict)
     # As data.history.points.Point.position.
     position: dict = field(default_factory=dict)
@@ -89,11 +90,13 @@ class StandbyCopies(FromDict):
     """``hosts``: {host: StandbyCopy}. ``max_age_s``: a failover does not use older copies. ``size``: bytes that the next copy will need.
 
     ``forced_at``: LoadReport.sampled_at of the last report of the workload before "ringfleet use-copy".
+    ``stretched_s``: the period of the copies if the last pause was too long for that in the label, otherwise 0.
     """
     hosts: dict = field(default_factory=dict)
     max_age_s: int = 0
     size: int = 0
     forced_at: int = 0
+    stretched_s: int = 0
     # The mode that the owner has chosen, '' for the default. Read it with engine.failover_label.mode_in_force.
     failover: str = ''
 
@@ -134,10 +137,14 @@ class StandbyCopies(FromDict):
         """Whether there are copies, and only "ringfleet use-copy" starts one. :param row: the WorkloadRow."""
         return bool(self.hosts) and mode_in_force(row, self.failover) == MANUAL
 
-    def unforced(self, max_age_s):
+    def unforced(self, labels):
         """The same after the failover for which a person ran "ringfleet use-copy", or after the return of the host."""
         hosts = {host: replace(each, may_lack_log=False) for host, each in self.hosts.items()}
-        return replace(self, hosts=hosts, max_age_s=max_age_s, forced_at=0) if self.is_forced else self
+        return replace(self, hosts=hosts).paced(labels, self.stretched_s) if self.is_forced else self
+
+    def paced(self, labels, stretched_s):
+        """The same with the period and the greatest age that follow from the labels of the workload and its last pause."""
+        return replace(self, stretched_s=stretched_s, max_age_s=standby_max_age_s(labels, stretched_s), forced_at=0)
 
     def without(self, host):
         """The same without the copy on a host."""

@@ -69,21 +69,22 @@ class Sender:
                 if path and (not since_ns or self._local.has_changed(each, path, since_ns))}
 
     def converge(self, rounds: Rounds, send: Callable[[int], int],
-                 begin: Callable[[], None] = lambda: None) -> int:
-        """Send data that is in use until little is left. Returns when the last round began.
+                 begin: Callable[[], None] = lambda: None) -> tuple[int, float]:
+        """Send data that is in use until little is left. Returns when the last round began, and
+        its seconds.
 
         :param send: sends one round. Gets ``since_ns``, and returns the bytes sent.
         :param begin: is called before each round, and before memory is written to the disks.
         """
-        since_ns = 0
+        since_ns, began = 0, 0.0
         for _round in range(rounds.most):
-            began_ns = self._clock.wall() * 10**6
+            began_ns, began = self._clock.wall() * 10**6, self._clock.monotonic()
             begin()
             self._local.flush()
             sent, since_ns = send(since_ns), began_ns
             if sent < rounds.little:
                 break
-        return since_ns
+        return since_ns, self._clock.monotonic() - began
 
     def send(self, to: HostRow, ident: str, paths: Mapping[int, str], since_ns: int, *,
              progress: Callable[[int], None] = lambda _done: None, limit_s: float = 0.0,

@@ -50,8 +50,8 @@ _INTEGER = re.compile(r'\s*[+-]?\d{1,4}\s*')
 # Priorities range from -PRIORITY_LIMIT to PRIORITY_LIMIT.
 PRIORITY_LIMIT = 1000
 _LEAST_STANDBY_S, _USUAL_STANDBY_S = 10, 900
-# By default a copy of data may be this number of periods old for a failover. A shorter period counts as a minute, to which it may be stretched.
-_MAX_PERIODS, STRETCHED_S = 4, 60
+# By default a copy of data may be this number of periods old for a failover. A short period counts as a minute, because the copy takes time too.
+_MAX_PERIODS, SHORT_STANDBY_S = 4, 60
 _LONGEST_WINDOW_S = 3600
 # The words of the label ringfleet.ignore (network/surroundings/dependencies.py).
 IGNORABLE = ('address', 'files', 'firewall', 'owner', 'starter')
@@ -142,9 +142,9 @@ def _standby_s(labels):
     return period_s
 
 
-def standby_max_age_s(labels):
-    """How old a copy of the data may be for a failover, in seconds. :raises LabelError: if the value is no duration."""
-    return _seconds(labels, LABEL_STANDBY_MAX_AGE) or _MAX_PERIODS * (standby_s(labels) and max(standby_s(labels), STRETCHED_S))
+def standby_max_age_s(labels, stretched_s=0):
+    """How old a copy may be for a failover, in seconds. :param stretched_s: as in StandbyCopies. :raises LabelError: if the value is no duration."""
+    return _seconds(labels, LABEL_STANDBY_MAX_AGE) or _MAX_PERIODS * (standby_s(labels) and max(standby_s(labels), stretched_s, SHORT_STANDBY_S))
 
 
 def _seconds(labels, name):

@@ -28,6 +28,7 @@ class Exposure:
     ``log_lag_s``: how far the log that continues it is behind, None without such a log.
     ``is_spare``: another replica serves. ``maintenance_s``: its host's remaining maintenance.
     ``boot_wait_until``: the latest of the hosts that may coordinate, as in copy_delay.py.
+    ``stretched_s``: as in StandbyCopies.
     """
 
     mode: str = ''
@@ -40,13 +41,14 @@ class Exposure:
     is_spare: bool = False
     maintenance_s: float = 0.0
     boot_wait_until: int = 0
+    stretched_s: int = 0
 
 
 @dataclass(frozen=True)
 class Cost(FromDict):
     """``lost_s``: seconds of writes that no other host has; None for all. ``files_lost_s``: the
     same for data beside a streamed database. ``downtime_s``: None if it does not start by itself.
-    ``note``: why more is lost than the age of the copy, or ''.
+    ``note``: why more may be lost than the period in the label, or ''.
     """
 
     failover: str
@@ -76,7 +78,7 @@ class Cost(FromDict):
 def cost_of(exposure: Exposure, settings: Settings, now: int) -> Cost:
     """:param now: wall-clock milliseconds."""
     lost_s = files_s = None if exposure.has_data else 0
-    note = ''
+    notes = []
     if exposure.copy is not None:
         # Never 0: copies and logs are asynchronous.
         lost_s = files_s = max(1, math.ceil((now - exposure.copy.taken_at) / 1000))
@@ -85,11 +87,14 @@ def cost_of(exposure: Exposure, settings: Settings, now: int) -> Cost:
         unsaved = {name: math.ceil((now - at) / 1000)
                    for name, at in exposure.copy.saved_at.items()}
         if seldom := sorted(name for name, each in unsaved.items() if each > files_s + _SELDOM_S):
-            note = '%s saves seldom without appendonly; other writes: %s' % (
-                ', '.join(seldom), age(lost_s))
+            notes.append('%s saves seldom without appendonly; other writes: %s' % (
+                ', '.join(seldom), age(lost_s)))
+        if exposure.stretched_s:
+            notes.append('copied only every %s, so that pauses take at most 2 %% of its time'
+                         % age(exposure.stretched_s))
         lost_s, files_s = max([lost_s, *unsaved.values()]), max([files_s, *unsaved.values()])
     return Cost(exposure.mode, lost_s, files_s if exposure.is_ahead_of_files else lost_s,
-                _downtime_s(exposure, settings, now), note)
+                _downtime_s(exposure, settings, now), '; '.join(notes))
 
 
 def _downtime_s(exposure: Exposure, settings: Settings, now: int) -> int | None:

@@ -127,7 +127,7 @@ class Forecast:
         # The inspection of a pinned workload may have ended before it came to the data.
         has_data = bool(report.data) or bool(report.pinned or not report.inspected) and row.name in self._with_data
         exposure = Exposure(
-            mode=mode_in_force(row, copies.failover) if copy else '', has_lease=row.exclusive, has_data=has_data, copy=copy,
+            mode=mode_in_force(row, copies.failover) if copy else '', has_lease=row.exclusive, has_data=has_data, copy=copy, stretched_s=copies.stretched_s,
             log_lag_s=min(lags, default=None), is_ahead_of_files=row.name in load.ahead_of_files, can_start=can_start and (bool(copy) or not has_data),
             is_spare=self._is_spare_replica(row.name), maintenance_s=self._members.maintenance_left_s(self._hosts[row.owner]),
             boot_wait_until=max((self._last_load(host)[0].boot_wait_until for host in self._backups.get(row.owner, ()) if copy), default=0))

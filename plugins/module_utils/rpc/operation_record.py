@@ -112,7 +112,10 @@ def _step_of(move: Mapping[str, Any]) -> str:
     if step == 'created' and move['source_step'] == 'copying data':
         return 'copying its data to %s while it runs' % target
     if step == 'created' and move['mode'] == 'stop-first':
-        return 'stopping it on %s, and copying what has changed' % move['source']
+        times = {each['step']: each['at'] for each in move['steps']}
+        round_s = (times.get('source data copied', 0) - times.get('source copying data', 0)) // 1000
+        return 'stopping it on %s, and copying what has changed%s' % (
+            move['source'], ', which took %d s while it ran' % round_s if round_s >= 2 else '')
     if move.get('stopped'):
         return 'handing it over to %s' % target
     return 'starting it on %s, and waiting until it is healthy' % target

@@ -27,7 +27,7 @@ from ..lib.files.folders import create_folders, make_parents, permissions
 from ..lib.files.identity import identity
 from ..lib.files.text import text_of
 from .file_versions import PERSONAL, after_unpacking, counted, hidden, is_below, repository_of
-from .snapshot import snapshot
+from .snapshot import can_snapshot, snapshot
 
 # Largest size of the files of a workload, in bytes and before compression.
 LIMIT = 4 << 20
@@ -265,6 +265,7 @@ class HostFiles(DataFiles):
             raise FilesError('%s cannot be created: %s' % (path, exc), 'Check the path and the space on its disk.') from exc
 
     database_in = staticmethod(database_in)
+    can_snapshot = staticmethod(can_snapshot)
     snapshot = staticmethod(snapshot)
     identity = staticmethod(identity)
     has_other_folder = staticmethod(container_view.has_other_folder)

@@ -16,14 +16,18 @@ from ..errors import FilesError
 _CLONE = 0x40049409
 
 
+def can_snapshot(path, folder):
+    """Whether ``snapshot`` can copy a path into a folder, which this creates."""
+    os.makedirs(folder, exist_ok=True)
+    return os.stat(path).st_dev == os.stat(folder).st_dev and _has_reflinks(folder)
+
+
 def snapshot(path, new):
     """Create the folder or file ``new`` with the present content of ``path``. Returns False, and creates nothing, if their disk has no reflinks.
 
     :raises FilesError: the copy failed.
     """
-    folder = os.path.dirname(new)
-    os.makedirs(folder, exist_ok=True)
-    if os.stat(path).st_dev != os.stat(folder).st_dev or not _has_reflinks(folder):
+    if not can_snapshot(path, os.path.dirname(new)):
         return False
     done = subprocess.run(['cp', '-a', '--reflink=always', path, new], capture_output=True, text=True, check=False)
     if done.returncode:

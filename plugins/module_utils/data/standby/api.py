@@ -60,7 +60,7 @@ class StandbyApi:
             owner = rows[name].owner if name in rows else ''
             found.extend({'name': name, 'host': host, 'age_s': max(0, now - each.taken_at) // 1000, 'size': each.size,
                           'pause_ms': each.pause_ms, 'reason': reason,
-                          'stretched_s': each.stretched_s, 'agents': list(each.agents), 'folder': posixpath.join(root, name, str(each.slot)),
+                          'stretched_s': copies.stretched_s, 'agents': list(each.agents), 'folder': posixpath.join(root, name, str(each.slot)),
                           'usable': not reason}
                          for host, each in sorted(copies.hosts.items()) if owner not in ('', host)
                          for reason in [_WITNESS if host in witnesses else copies.flaw(rows[name], each, now)])

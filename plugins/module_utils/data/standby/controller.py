@@ -7,7 +7,6 @@ Most of the data is copied while a workload runs. For the rest its containers ar
 """
 from __future__ import annotations
 
-import math
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 from logging import Logger
@@ -20,7 +19,7 @@ from ...cluster.spec_store import kept
 from ...cluster.standby_copies import StandbyCopies, StandbyCopy, all_copies, change_copies, copies_of, keep_newest
 from ...cluster.workload_status import OURS
 from ...engine.interface import Engine
-from ...engine.labels import STRETCHED_S, standby_max_age_s, standby_s
+from ...engine.labels import SHORT_STANDBY_S, standby_s
 from ...errors import EngineError, MoveRefused, NoSuchContainer, NoSuchVolume, RingfleetError, StoreError, TransferTimeout
 from ...lib.clock import STEP_MS, Clock, offset_ms
 from ...lib.files.record import Record
@@ -60,8 +59,8 @@ _INTERRUPTED_S = 900.0
 # Longer than a reboot of the only other host.
 _ALONE_S = 600.0
 _NO_BACKUP = 'no other host can take a copy. Add a host, or start or resume one'
-# The share of its time for which a workload with a short period may be paused.
-_PAUSED_SHARE = 0.02
+# After a round that takes this share of the longest pause, the pause is tried out first.
+_DOUBTED_SHARE = 0.5
 _NO_DATA = ('it has no volume or data folder, so a failover would lose what it writes into its containers. Mount a volume there, or replace the label '
             'ringfleet.standby by ringfleet.exclusive=true')
 # Older versions could leave wrong bytes in a file with the right size and time (data/transfer/data_server.py).
@@ -72,6 +71,10 @@ _EVER_NS = 1
 
 class _Interrupted(MoveRefused):
     """A deployment, a restore, a move or the end of the watcher has overtaken a copy."""
+
+
+class _TooLong(EngineError):
+    """The pause was not begun, because it could not end in time."""
 
 
 class _WrongData(MoveRefused):
@@ -119,6 +122,13 @@ class _Shipment:
         """Give it up, unless it is closed already."""
         if self.is_open:
             self.is_open, self.error = False, exc
+
+    def next_in_s(self, took_s):
+        """Seconds until the next try. :param took_s: the duration of this one."""
+        if isinstance(self.error, _TooLong):
+            # Each try reads the large files several times.
+            return max(_AGAIN_S, min(self.wait_s, took_s))
+        return _AGAIN_S if self.error else self.wait_s
 
     def problem(self, name):
         """The Problem of a shipment that has failed. :param name: that of its workload."""
@@ -190,6 +200,7 @@ class StandbyCopier:
         self.period_s = 5.0
         self.changed = changed_copies
         self._quiescer = quiescer
+        self._budget = quiescer.budget
         self._ending = False
 
     def problems(self):
@@ -303,11 +314,12 @@ class StandbyCopier:
         self._alone = {row.name: self._alone.get(row.name, now) for _workload, row in wanted if not backups}
         # A pass that does not know the status of a workload must not end a request.
         self._asked.retain({workload.name for workload in view.managed})
-        self.period_s = 1.0 if any(self._asked.get(row.name) or standby_s(workload.labels) < STRETCHED_S for workload, row in wanted) else 5.0
+        self._budget.retain({workload.id for workload in view.managed})
+        self.period_s = 1.0 if any(self._asked.get(row.name) or standby_s(workload.labels) < SHORT_STANDBY_S for workload, row in wanted) else 5.0
         for notes in (self.taken, self._problems, self._for_stream):
             notes.retain({(row.name, backup.host) for _workload, row in wanted for backup in backups})
         for workload, row in wanted:
-            due = [backup for backup in backups if now >= self._due.get(self._due_key(row, backup), now) or self._refreshes.get(row.name) or (
+            due = [backup for backup in backups if self._is_due(row, backup, now) or self._refreshes.get(row.name) or (
                 self._is_due_for_stream((row.name, backup.host), now))]
             if self._recorder.is_shrinking(workload) and not self._asked.get(row.name) or self._is_suspended(row.name):
                 continue
@@ -319,6 +331,11 @@ class StandbyCopier:
         # The return of this host must end "ringfleet use-copy" at once, not at the next copy.
         own = self._members.of(self._host)
         return row.instance, row.spec_hash, row.revision, row.desired_state, backup.host, own and own.since_at
+
+    def _is_due(self, row, backup, now):
+        """A copy of a new state, or one that a person asks for, has no time yet. Only the others wait for the budget of pauses."""
+        at = self._due.get(self._due_key(row, backup))
+        return at is None or now >= max(at, self._budget.rests_until(row.instance))
 
     def _is_due_for_stream(self, key, now):
         return self._streamer.needs_copy(*key) and not self._problems.get(key) and now >= self._for_stream.get(key, now)
@@ -335,14 +352,15 @@ class StandbyCopier:
         due = backups if asked or refresh else due
         shipments = [_Shipment(backup, wait_s=period_s, is_asked=bool(asked)) for backup in due]
         try:
-            request = self._request(workload, row)
+            request, copies = self._request(workload, row)
+            old_s = max(period_s, copies.stretched_s)
             for each in shipments:
-                each.attempt(lambda each: self._plan(each, workload, row, request, 0 if refresh else period_s))
+                each.attempt(lambda each: self._plan(each, workload, row, request, 0 if refresh else old_s))
             # The others come along, so that one pause serves all. A backup that keeps failing must not cause more copies.
             if any(each.is_open and (row.name, each.backup.host) not in problems for each in shipments):
                 more = [_Shipment(backup, wait_s=period_s) for backup in backups if backup not in due and (row.name, backup.host) not in problems]
                 for each in more:
-                    each.attempt(lambda each: self._plan(each, workload, row, request, period_s / 2))
+                    each.attempt(lambda each: self._plan(each, workload, row, request, old_s / 2))
                 shipments.extend(each for each in more if each.is_open)
             if any(each.is_open for each in shipments):
                 self.copying.put(row.name, Meter())
@@ -361,7 +379,7 @@ class StandbyCopier:
                 self._problems.drop((row.name, each.backup.host))
             elif not self._has_other_cause(row):
                 self._problems.put((row.name, each.backup.host), each.problem(row.name))
-            self._due.put(self._due_key(row, each.backup), self._clock.monotonic() + (_AGAIN_S if each.error else each.wait_s))
+            self._due.put(self._due_key(row, each.backup), self._clock.monotonic() + each.next_in_s(self._clock.monotonic() - began))
         if refresh and self._refreshes.get(row.name) is refresh and not all(isinstance(each.error, _Interrupted) for each in shipments):
             self._refreshes.drop(row.name)
             refresh.errors = {each.backup.host: each.error for each in shipments}
@@ -374,6 +392,11 @@ class StandbyCopier:
         if asked and not has_failed:
             # One backup is enough: with one that keeps failing, the other would store a point every minute.
             self._asked.drop(row.name)
+        if has_failed and self._budget.rests_until(row.instance) > self._clock.monotonic() + period_s and not self._has_other_cause(row):
+            change_copies(self._store, row.name, lambda found: found if found.is_forced else found.paced(workload.labels, self._stretched_s(workload)))
+
+    def _stretched_s(self, workload):
+        return self._budget.stretched_s(workload.id, standby_s(workload.labels))
 
     def _has_other_cause(self, row):
         """Whether a workload was moved or deployed since its row was read, or the ring is out of reach. That ends a copy, and is not its problem."""
@@ -384,11 +407,11 @@ class StandbyCopier:
         return bool(now.move) or (now.owner, now.instance, now.revision) != (row.owner, row.instance, row.revision) or self._is_suspended(row.name)
 
     def _request(self, workload, row):
-        """The creation request of a workload. :raises MoveRefused: its data must not replace the copies, or it has none."""
+        """The creation request of a workload, and its StandbyCopies. :raises MoveRefused: its data must not replace the copies, or it has none."""
         copies = copies_of(self._store, row.name)
         spec = kept(self._store, self._key, row.name, row.spec_hash)
         if copies.is_forced and workload.state in UP:
-            change_copies(self._store, row.name, lambda found: found.unforced(standby_max_age_s(workload.labels)))
+            change_copies(self._store, row.name, lambda found: found.unforced(workload.labels))
         keep_newest(self._store, row.name, BEFORE_DEPLOYMENT, lambda copy: copy.revision < row.revision)
         verdict = self._ledger.settle(row.name, row.instance, self._workloads.inspect(workload.id))
         # A person has deployed other data, or the data is on network storage now. A failover must not return to the copies unasked.
@@ -399,7 +422,7 @@ class StandbyCopier:
             raise MoveRefused('; '.join(against_copies(spec.request)))
         if not data_in(spec.request) and not spec.request['shared']:
             raise MoveRefused(_NO_DATA)
-        return spec.request
+        return spec.request, copies
 
     def _reject(self, seen, copy):
         """Let no failover start a StandbyCopy unasked. :param seen: the WorkloadRow of the containers that have other data."""
@@ -434,7 +457,7 @@ class StandbyCopier:
             # The final state of a stopped workload is copied at once.
             if age_s < old_s and row.desired_state == RUNNING:
                 # Made before this watcher started.
-                shipment.is_open, shipment.wait_s = False, shipment.wait_s - age_s
+                shipment.is_open, shipment.wait_s = False, old_s - age_s
                 return
             slot = '%s/%d' % (shipment.backup.host, last.slot)
             if self._must_compare(row, slot):
@@ -446,7 +469,7 @@ class StandbyCopier:
             since_ns = min(self._filled.entries().get(row.name, {}).get(slot, _EVER_NS), last.taken_at * 10 ** 6)
             if same_clock and not has_command and not self._sender.changed(copied_data(request), containers, since_ns):
                 self._record(workload, row, shipment.backup.host, last,
-                             replace(last, taken_at=began, pause_ms=0, stretched_s=0, idle=idle_at_copy(containers, (*row.stopped, *row.finished)),
+                             replace(last, taken_at=began, pause_ms=0, last_changes_ms=0, idle=idle_at_copy(containers, (*row.stopped, *row.finished)),
                                      failed=row.failed, saved_at=self._quiescer.saved_at(containers, data_in(request))))
                 self._offsets.put(key, offset)
                 shipment.is_open = False
@@ -500,6 +523,7 @@ class StandbyCopier:
             if rest:
                 self._to_all(shipments, lambda each: self._sender.sync(each.backup, row.instance))
             self._to_all(shipments, lambda each: self._sender.send(each.backup, row.instance, snapshots, since_ns, originals=changed))
+            last_changes_ms = round((self._clock.monotonic() - paused_at) * 1000)
         done = [each for each in shipments if each.is_open]
         if not done:
             return
@@ -518,14 +542,13 @@ class StandbyCopier:
         if not generation:
             raise MoveRefused('another host has taken it over')
         copy = StandbyCopy(0, 0, row.instance, row.spec_hash, taken_at, size, pause_ms, verdict.identity, verdict.history, revision=row.revision,
-                           generation=generation, stretched_s=stretched_s(standby_s(workload.labels), pause_ms), host_names=host_names(request, containers),
+                           generation=generation, last_changes_ms=last_changes_ms, host_names=host_names(request, containers),
                            idle=idle_at_copy(containers, (*row.stopped, *row.finished)), failed=row.failed, position=position,
                            streams=streams, saved_at=saved_at, agents=agents)
         for each in done:
             each.attempt(lambda each: self._record(workload, row, each.backup.host, each.last,
                                                    replace(copy, slot=next_slot(each.last), is_asked=each.is_asked and self.is_asked(row.name))))
             if each.is_open:
-                each.wait_s = copy.stretched_s or each.wait_s
                 self._offsets.put((row.name, each.backup.host), offset)
         if any(each.is_open for each in done):
             self._ledger.observer.note_content(row.name)
@@ -576,11 +599,23 @@ class StandbyCopier:
                                                                          progress=lambda count: note(each, count))))
             return max(sent)
 
-        began_ns = sender.converge(FOR_A_COPY, send)
+        began_ns, last_s = sender.converge(FOR_A_COPY, send)
         compared = [each.slot for each in shipments if each.is_open and each.slot in doubted]
         # With its time, because a power cut before the copy is complete may leave right times on wrong bytes.
         self._note_filled(row, {**dict.fromkeys(compared, began_ns), **{slot + _COMPARED: True for slot in compared}})
+        if last_s >= _DOUBTED_SHARE * self._settings.standby_pause_s:
+            paths = self._quiescer.without_snapshots(sender.changed(copied_data(request), containers, began_ns))
+            self._to_all(shipments if paths else (), lambda each: self._try_pause(each.backup, row, paths, began_ns))
         return began_ns
+
+    def _try_pause(self, backup, row, paths, since_ns):
+        """Do the work of a pause while the workload runs. A round is no measure, because it does more. :raises _TooLong: it takes too long."""
+        began = self._clock.monotonic()
+        self._sender.send(backup, row.instance, paths, since_ns, is_paused=True, syncs_later=True)
+        took_s = self._clock.monotonic() - began
+        self._sender.sync(backup, row.instance)
+        if took_s > self._settings.standby_pause_s:
+            raise _TooLong(self._quiescer.too_long(took_s))
 
     def _must_compare(self, row, slot):
         """Whether an older version may have damaged the folder "backup/slot", and a comparison of all contents would now heal it."""
@@ -599,7 +634,8 @@ class StandbyCopier:
             if copies.hosts.get(host) != last:
                 raise _Interrupted('its last copy was changed, or is to become a restore point')
             number = 1 + max((each.number for each in copies.hosts.values()), default=0)
-            return replace(copies, hosts={**copies.hosts, host: replace(copy, number=number)}, max_age_s=standby_max_age_s(workload.labels), forced_at=0)
+            copies = replace(copies, hosts={**copies.hosts, host: replace(copy, number=number)})
+            return copies.paced(workload.labels, self._stretched_s(workload) if copy.pause_ms else 0)
 
         # This copy may have what a one-off container has written.
         self._one_offs.decide(row.name)
@@ -650,9 +686,3 @@ class StandbyCopier:
 
 def _with_containers(workload):
     return workload.name, frozenset(each.id for each in workload.containers)
-
-
-def stretched_s(period_s, pause_ms):
-    """StandbyCopy.stretched_s for the period in the label."""
-    found = min(STRETCHED_S, math.ceil(pause_ms / 1000.0 / _PAUSED_SHARE))
-    return found if found > period_s else 0

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import math
 import posixpath
 from functools import partial
 
@@ -19,6 +20,7 @@ from ...workloads.host_files import HostFiles
 from ...workloads.mounts import real_path
 from ...workloads.workloads import Workloads
 from . import redis
+from .pause_budget import PauseBudget
 from .received import now_ns
 
 # Name of the record with the ids of the containers that Docker has paused.
@@ -45,6 +47,7 @@ class Quiescer:
         self._workloads = workloads
         self._freezer = freezer
         self._cgroups = cgroups
+        self.budget = PauseBudget(clock, settings)
         # A crash of the watcher may have left paused containers and snapshots. Later: whether Docker refused to unpause a container.
         self.must_tidy, self._has_tidied = True, False
         # (monotonic second at which the present pause must end, ids of its containers, those that Docker has paused), or None
@@ -130,6 +133,9 @@ class Quiescer:
         self._records.write_record(_RECORD, {'containers': by_docker})
         self._started = ()
         try:
+            self.budget.begin(ident)
+            if not running:
+                self.budget.end()
             for each in running:
                 if each['Id'] in by_docker:
                     self._pause_by_docker(each)
@@ -142,6 +148,7 @@ class Quiescer:
             yield check, agents
         finally:
             self._pause = None
+            self.budget.end()
             self._unpause()
 
     def _pause_by_docker(self, container):
@@ -161,10 +168,10 @@ class Quiescer:
         if pause is not None and self._clock.monotonic() > pause[0]:
             self._end(pause, self.too_long())
 
-    def too_long(self):
-        """Why a copy fails whose pause has reached its limit."""
-        return ('it would have to be paused for more than %d s (standby_pause_s). Raise that setting, or keep the data on XFS or Btrfs'
-                % self._settings.standby_pause_s)
+    def too_long(self, needs_s=0.0):
+        """Why a copy fails whose pause has reached its limit, or would. :param needs_s: how long it would take, if that is known."""
+        return ('it would have to be paused for %smore than %d s (standby_pause_s). Raise that setting, or keep the data on XFS or Btrfs'
+                % ('about %d s, which is ' % math.ceil(needs_s) if needs_s else '', self._settings.standby_pause_s))
 
     def event(self, event):
         """End the pause if somebody stops one of its containers: Docker would kill a frozen one that cannot handle its stop signal."""
@@ -176,6 +183,7 @@ class Quiescer:
 
     def _end(self, pause, why):
         self._ended, self._pause = why, None
+        self.budget.end()
         # The other thread may have done that. Otherwise that thread tries again and reports the error.
         with contextlib.suppress(OSError):
             self._freezer.thaw()
@@ -216,6 +224,10 @@ class Quiescer:
     def _folder(self):
         """The folder of all snapshots, on the disk of Docker's volumes."""
         return posixpath.join(self._engine.about()['root'], 'ringfleet', 'snapshots')
+
+    def without_snapshots(self, paths):
+        """Those of {number: path} that have to be sent during a pause."""
+        return {number: path for number, path in paths.items() if not self._records.can_snapshot(self._records.real(path), self._folder())}
 
     @contextlib.contextmanager
     def snapshots(self, name):

@@ -7,6 +7,7 @@ No method waits for a move. Clients poll move.info.
 """
 from __future__ import annotations
 
+import math
 from collections.abc import Callable
 
 from ...cluster.host_states import NORMAL
@@ -17,6 +18,7 @@ from ...cluster.membership import Membership
 from ...cluster.scheduler import select_host
 from ...cluster.scheduler.decision_log import Considered, DecisionLog
 from ...cluster.scheduler.host_view import predicted
+from ...cluster.standby_copies import copies_of
 from ...errors import MoveRefused, ProtocolError, UnknownMove
 from ...cluster.scheduler.limits import limits_of
 from ...lib.bulk import at_once
@@ -24,7 +26,7 @@ from ...lib.clock import Clock
 from ...lib.ids import made_at
 from ...lib.timestamps import day_of
 from ...lib.workers import ForEach, Hurry
-from ...model import WorkloadRow
+from ...model import RUNNING, WorkloadRow
 from ...names import WITNESS, application_of, check_workload_name, is_replica, selects
 from ...rpc.peers import is_move
 from ...rpc.registry import method, query
@@ -112,9 +114,16 @@ class MigrationApi:
         return {'name': name, 'source': row.owner, 'target': target, 'moves': row.owner != target,
                 'mode': self._mode(name), 'epoch': row.epoch, 'reason': choice.reason,
                 'candidates': [each.to_dict() for each in choice.scores], 'changed_files': files,
+                'downtime_s': self._downtime_s(row),
                 'predicted': {row.owner: predicted(by_host[row.owner], -need.cpu, -need.memory),
                               target: predicted(by_host[target], need.cpu, need.memory)}
                 if row.owner != target and row.owner in by_host else {}}
+
+    def _downtime_s(self, row):
+        """Seconds for the last changes of a stopped workload, as measured in its last standby copy. None if there is no such measure."""
+        copies = copies_of(self._store, row.name)
+        is_known = copies.hosts and row.desired_state == RUNNING and not copies.flaw(row, copies.newest, self._clock.wall())
+        return math.ceil(copies.newest.last_changes_ms / 1000) if is_known else None
 
     def _former_host(self, row):
         """The host on which the version ran that the present one has replaced, or ''."""

@@ -330,8 +330,10 @@ def test_a_short_period_is_stretched_if_its_pauses_are_long():
     assert copies_in(60) in (5, 6)
     freeze = fleet["h1"].freezer.freeze
     fleet["h1"].freezer.freeze = lambda *arguments: (freeze(*arguments), fleet.time.pass_(0.59))
-    copies_in(12)
-    assert {each["stretched_s"] for each in fleet["h2"].call("standby.info")["copies"]} == {30}
+    # What it has saved so far pays for the first ones.
+    copies_in(90)
+    # Fifty times the pause, less the pause itself and the wait for the loop.
+    assert {each["stretched_s"] for each in fleet["h2"].call("standby.info")["copies"]} == {28}
     assert copies_in(62) == 2
 
 

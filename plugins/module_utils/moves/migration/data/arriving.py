@@ -20,7 +20,6 @@ from ....data import texts
 from ....data.ledger import Ledger
 from ....data.standby.received import ReceivedCopies, is_copied, now_ns
 from ....engine.interface import Engine
-from ....engine.labels import standby_max_age_s
 from ....engine.layer import NEVER
 from ....errors import EngineError, FilesError, MoveRefused, RingfleetError
 from ....lib.clock import Clock
@@ -129,7 +128,7 @@ class ArrivingData:
             labels = merged_labels({each['name']: each['config'].get('Labels') or {}
                                     for each in request['containers']})[0]
             change_copies(self._store, plan.name,
-                          lambda copies: copies.unforced(standby_max_age_s(labels)))
+                          lambda copies: copies.unforced(labels))
 
     def _note(self, ident: str, path: str) -> None:
         known, real = self._arrived(ident), self._records.real

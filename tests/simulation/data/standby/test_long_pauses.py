@@ -1,0 +1,152 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Large files that change all the time. Mostly only the copier of h1 runs, so that hours pass at no cost."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_copies import copies_of
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import TransferTimeout
+from simulator.fixtures.command_line import ringfleet
+from simulator.fixtures.standby import fleet_with, state, write
+
+
+class Database:
+    """Writes all the time. Its changes take ``running_s`` to reach h2, or ``paused_s`` in a pause."""
+
+    def __init__(self, running_s, paused_s, **labels):
+        self.fleet = fleet_with(**{"ringfleet.standby": "1m", **labels})
+        self.host, self.running_s, self.paused_s, self.pauses = self.fleet["h1"], running_s, paused_s, []
+        self._copy, self.host.transfer.copy = self.host.transfer.copy, self._slowly
+
+    def _slowly(self, row, ident, number, path, *arguments, limit_s=None, **options):
+        sent = self._copy(row, ident, number, path, *arguments, **options)
+        if (row.host, number) == ("h2", 0):
+            is_paused = state(self.host) != "running"
+            seconds = min(self.paused_s, limit_s or self.paused_s) if is_paused else self.running_s
+            self.fleet.time.pass_(seconds)
+            if not is_paused:
+                write(self.host, f"row {self.fleet.time.now}")
+                return sent
+            self.pauses.append(seconds)
+            if seconds < self.paused_s:
+                raise TransferTimeout("it took too long")
+        return sent
+
+    def run(self, seconds):
+        ends = self.fleet.time.now + seconds
+        while self.fleet.time.now < ends:
+            write(self.host, f"row {self.fleet.time.now}")
+            self.fleet.time.pass_(5)
+            self.host.watcher.standby.run()
+
+    @property
+    def copies(self):
+        return copies_of(self.host.store, "db")
+
+    @property
+    def problems(self):
+        return str(self.host.call("standby.info")["problems"])
+
+    def age_s(self, host):
+        return (self.host.clock.wall() - self.copies.hosts[host].taken_at) / 1000
+
+
+def test_a_pause_that_cannot_end_in_time_is_not_begun():
+    db = Database(55, 55)
+    # The other host would get a short pause of its own.
+    db.host.watcher.standby._detector.own_backups = lambda: [db.host.watcher.members.row("h2")]
+    db.host.freezer.freeze = lambda *_arguments: pytest.fail("it was frozen")
+    db.run(900)
+    assert "about 55 s, which is more than 30 s (standby_pause_s). Raise that setting" in db.problems
+    assert db.copies.stretched_s == 0
+
+
+def test_a_slow_host_does_not_cost_the_other_its_copies():
+    db = Database(55, 55)
+    db.run(900)
+    assert (db.pauses, "to h2" in db.problems, "to h3" in db.problems) == ([], True, False)
+    assert db.age_s("h3") < 200
+
+
+def test_the_copies_return_when_the_pause_fits_again():
+    db = Database(55, 55)
+    db.run(300)
+    db.running_s = db.paused_s = 0.5
+    db.run(200)
+    assert (db.problems, db.age_s("h2") < 70) == ("[]", True)
+
+
+def test_slow_rounds_do_not_count_if_the_pause_takes_a_snapshot():
+    db = Database(55, 55)
+    db.host.host_files.has_reflinks = True
+    db.run(300)
+    assert (db.pauses, db.problems, db.copies.stretched_s, db.age_s("h2") < 130) == ([], "[]", 0, True)
+
+
+@pytest.mark.parametrize("paused_s", [3, 13, 29, 45], ids="{} s".format)
+def test_pauses_take_at_most_a_fiftieth_of_the_time(paused_s):
+    db = Database(1, paused_s)
+    db.run(4 * 3600)
+    # The last one is not paid for yet.
+    assert 0.017 < sum(db.pauses) / (4 * 3600) and sum(db.pauses[:-1]) / (4 * 3600) <= 0.02
+    assert db.copies.max_age_s == 4 * db.copies.stretched_s > 160 * min(paused_s, 30)
+
+
+def test_a_greatest_age_in_a_label_stays():
+    db = Database(1, 13, **{"ringfleet.standby.max_age": "5m"})
+    db.run(900)
+    assert (db.copies.max_age_s, db.copies.stretched_s > 600) == (300, True)
+
+
+def test_one_long_pause_after_many_short_ones_stretches_nothing():
+    db = Database(0.1, 0.1)
+    db.run(3600)
+    db.paused_s = 45
+    while db.pauses[-1] < 1:
+        db.run(5)
+    db.paused_s = 0.1
+    db.run(70)
+    assert (db.problems, db.copies.stretched_s, db.age_s("h2") < 20) == ("[]", 0, True)
+
+
+def test_a_restart_of_the_watcher_keeps_the_stretched_period():
+    db = Database(1, 5)
+    db.run(70)
+    db.host.boot()
+    db.fleet.run(10)
+    db.run(120)
+    assert db.pauses == [5]
+    db.run(200)
+    assert db.pauses == [5, 5]
+
+
+def test_a_person_gets_a_copy_at_once_and_that_adds_no_debt():
+    db = Database(1, 13)
+    for _number in range(5):
+        db.host.watcher.standby.ask(db.fleet.row("db"))
+        db.run(5)
+    assert (len(db.pauses), db.copies.stretched_s) == (5, 637)
+
+
+def test_status_shows_the_stretched_period_and_a_move_its_downtime():
+    db = Database(3, 4)
+    while not db.pauses:
+        db.run(5)
+    db.fleet.run(30)
+    for command in ("status", "copies"):
+        assert "(copied only every 2 min, so that pauses take at most 2 % of its time)" in ringfleet(db.fleet["h3"], command)
+    assert "it will be down for about 4 s, plus" in ringfleet(db.fleet["h3"], "move", "db", "h2", "--dry-run")
+    said = ringfleet(db.fleet["h3"], "move", "db", "h2")
+    assert said.splitlines()[1].startswith("Judging by its last standby copy, it will be down for about 4 s")
+
+
+def test_a_copy_that_is_too_old_says_nothing_about_a_move():
+    db = Database(55, 55)
+    db.host.watcher.standby._detector.own_backups = lambda: [db.host.watcher.members.row("h2")]
+    db.run(400)
+    db.running_s = 0
+    db.host.watcher.standby.end()
+    db.fleet.run(30)
+    assert db.host.call("move.check", name="db", target="h2")["downtime_s"] is None
